@@ -139,9 +139,13 @@ public final class SegmentReader: Sendable {
     }
 
     /// Replaces what `batch` held by all rows of block `number`; runs carry this segment's stream numbers.
-    public func read(_ number: Int, into batch: inout LogBatch, scratch: Scratch) throws(StorageError) {
+    public func read(_ number: Int, into batch: inout LogBatch, scratch: Scratch, withLines: Bool = true) throws(StorageError) {
         _ = try readTimes(number, into: &batch, scratch: scratch)
-        _ = try readLines(number, into: &batch, scratch: scratch)
+        if withLines {
+            _ = try readLines(number, into: &batch, scratch: scratch)
+        } else {
+            batch.lineEnds = Array(repeating: 0, count: batch.timestamps.count)
+        }
         try readMetadata(number, into: &batch, scratch)
     }
 

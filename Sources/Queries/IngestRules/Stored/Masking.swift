@@ -63,6 +63,10 @@ extension Masking {
     private typealias Version = (redactor: Redactor, text: [UInt8])
 
     static func line(ofRow row: Int, in source: EntryColumns, after outcomes: [Outcome]) -> [UInt8] {
+        if outcomes.count == 1 {
+            let columns = outcomes[0].columns
+            return Array(columns.lines[columns.lineRange(row)])
+        }
         let versions = outcomes.map { Version($0.redactor, Array($0.columns.lines[$0.columns.lineRange(row)])) }
         return join(versions, of: Array(source.lines[source.lineRange(row)]))
     }

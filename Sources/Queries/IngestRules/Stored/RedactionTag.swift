@@ -24,6 +24,7 @@ public struct RedactionTag: Sendable {
         var metadata = columns.metadata(ofRow: row)
         metadata[Sampler.rateName] = nil
         var bytes: [UInt8] = []
+        bytes.reserveCapacity(32 + labels.encoded.count + columns.byteCount(of: row..<row + 1))
         bytes.append(int64: columns.timestamps[row])
         bytes.append(counted: labels.encoded)
         bytes.append(counted: metadata.encoded)

@@ -92,6 +92,8 @@ public struct Redactor: Sendable {
 
         var result: [MaskedText.Edit] = []
         for (index, piece) in layout.pieces.enumerated() {
+            let mayChange = matchesOfPiece[index] != nil || Escaping.outermost(in: text.part(piece.range)) != nil
+            guard mayChange else { continue }
             for edit in edits(in: text.part(piece.range), piece.kind, matchesOfPiece[index] ?? [], depth: depth, found: &found) {
                 result.append(MaskedText.Edit(range: edit.range.shifted(by: piece.range.lowerBound), replacement: edit.replacement))
             }
@@ -194,6 +196,18 @@ public struct Redactor: Sendable {
     }
 
     private func matches(in value: UnsafeRawBufferPointer, named name: UnsafeRawBufferPointer) -> [Match] {
+        let named = presetMatches(in: value, named: name)
+        if expression == nil { return named }
+        var pair: [UInt8] = []
+        pair.reserveCapacity(name.count + 1 + value.count)
+        pair += name
+        pair.append(UInt8(ascii: "="))
+        pair += value
+        return named + matches(in: pair, atStartOf: name.count + 1..<pair.count)
+    }
+
+    private func presetMatches(in value: UnsafeRawBufferPointer, named name: UnsafeRawBufferPointer) -> [Match] {
+        if presets.isEmpty { return [] }
         guard expression != nil || presets.nextCandidate(in: name, from: 0) < name.count else { return [] }
         // In quotes, all of the value belongs to the name. Its own quotes and backslashes must not end it.
         var member = Array(name) + "\":\"".utf8
@@ -202,10 +216,7 @@ public struct Redactor: Sendable {
         member.append(UInt8(ascii: "\""))
         var matches: [Match] = []
         member.withUnsafeBytes { _ = presets.find(in: $0, into: &matches, before: name.count) }
-        let named = matches.filter { $0.range.overlaps(valueRange) }.map { $0.within(valueRange) }
-        if expression == nil { return named }
-        let pair = Array(name) + [UInt8(ascii: "=")] + value
-        return named + self.matches(in: pair, atStartOf: name.count + 1..<pair.count)
+        return matches.filter { $0.range.overlaps(valueRange) }.map { $0.within(valueRange) }
     }
 
     /// Returns ranges within the value.

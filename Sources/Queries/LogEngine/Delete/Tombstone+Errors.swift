@@ -18,6 +18,11 @@ extension Tombstone {
         }
     }
 
+    /// Returns false only if removing the covered entries leaves the snapshot's errors as they are.
+    public func mayCoverErrors(in snapshot: any LogSnapshot) throws -> Bool {
+        try !coveredErrors(within: plan.request(time), of: snapshot).isEmpty
+    }
+
     private func coveredErrors(within outer: ScanRequest, of snapshot: any LogSnapshot) throws -> [Labels: [TimeRange]] {
         let filters = query.stages.prefix { if case .lineFilter = $0 { true } else { false } }
         let stages = Array(filters) + [Stage.errors] + query.stages[filters.endIndex...]

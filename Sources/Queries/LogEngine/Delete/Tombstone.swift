@@ -26,6 +26,11 @@ public struct Tombstone: Sendable {
 
     var matching: LabelMatching { plan.matching }
 
+    /// False if labels and metadata decide.
+    public var needsLines: Bool {
+        query.stages.contains { if case .labelFilter = $0 { false } else { true } }
+    }
+
     /// Whether deciding needs more of a row than its stream and its time.
     var needsRows: Bool { !plan.blockFilters.isEmpty || !plan.steps.isEmpty }
 }

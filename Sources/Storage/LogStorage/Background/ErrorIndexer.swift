@@ -98,7 +98,12 @@ final class ErrorIndexer: Sendable {
         let successor = merged.first {
             ($0.tenant, $0.rows, $0.rawBytes) == (sources[0].record.tenant, totals.rows, totals.rawBytes) && $0.firstTime == first
         }
-        guard options.indexErrors != nil, let successor, isWanted(successor), sources.allSatisfy({ isWanted($0.record) }) else { return }
+        if let successor { try copyErrors(of: sources, to: successor) }
+    }
+
+    /// Indexes an uncommitted segment that has exactly the errors of its sources.
+    func copyErrors(of sources: [LiveSegment], to successor: SegmentRecord) throws {
+        guard options.indexErrors != nil, isWanted(successor), sources.allSatisfy({ isWanted($0.record) }) else { return }
         defer { cache.forget(successor.id) }
         let streams = try cache.reader(LiveSegment(successor, in: catalog.segmentObjects)).directory.streams
         var builder = ErrorIndexBuilder()

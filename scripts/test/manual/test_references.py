@@ -22,9 +22,9 @@ class ReferenceTests(ProcessTest):
 
     def test_every_row_is_described_once(self):
         for name in ["configuration.md", "logship-configuration.md", "commands.md", "metrics.md"]:
-            rows = Counter(re.findall(r"(?m)^\| `.*", reference(name)))
+            rows = Counter(re.findall(r"(?m)^(?:\| `|- `-).*", reference(name)))
             self.assertGreater(len(rows), 100)
-            self.assertEqual([row for row, count in rows.items() if count > 1 or row.endswith("|  |")], [], name)
+            self.assertEqual([row for row, count in rows.items() if count > 1 or row.endswith(("|  |", ": "))], [], name)
 
     def test_a_scrape_has_only_documented_metrics_and_labels(self):
         text = self.serve().send("GET", "/metrics").checked("the scrape").decode()

@@ -139,6 +139,19 @@ class ErrorIndexTest(SharingTest):
         self.assertEqual(self.results(User(node)), expected)
         self.until(lambda: self.indexes(node) == indexes)
 
+    def test_erasure_of_other_lines_or_of_errors(self):
+        node = self.indexed_node()
+        # This stream is the first of its segment, so its erasure gives the others new numbers.
+        User(node).push([(self.now - MINUTE, {"a": "first"}, "INFO hello")]).checked("the push")
+        self.push_round(node, 1)
+        User(node).flush()
+        queries = ['{a="first"}', '{pod=~".+"} |= "paid"', '{pod=~".+"} | detected_level="unknown"']
+        for query in [*queries, '{pod=~".+"} | zone="a"', '{pod="2"}']:
+            self.delete(node, query)
+            self.await_erasure(node)
+            self.until(lambda: User(node).metric(PENDING), equals=0)
+            self.assertEqual(self.results(User(node)), self.results(User(node), PLAIN), query)
+
     def test_a_pending_delete_request_costs_only_the_errors_that_it_hides(self):
         node = self.indexed_node()
         node.stop()

@@ -14,7 +14,9 @@ extension SegmentRewriting {
         try run(on: tombstones, extraBytes: 0, isStopping: isStopping) {
             var eraser = try RowEraser(tombstones, streams: streams)
             var batch = LogBatch()
-            while try next(&batch) {
+            keepsErrors = try !mayCoverErrors(tombstones)
+            let needsLines = tombstones.contains(where: \.needsLines)
+            while try next(&batch, withLines: needsLines) {
                 if isStopping() { throw BudgetError.cancelled }
                 try drop(try eraser.rows(of: batch))
             }
@@ -56,6 +58,16 @@ extension SegmentRewriting {
             throw error
         }
         return try commit()
+    }
+
+    private func mayCoverErrors(_ tombstones: [Tombstone]) throws -> Bool {
+        var mayCover = true
+        do {
+            try Regex2.allowingSlowMatches {
+                mayCover = try tombstones.contains { try $0.mayCoverErrors(in: snapshot) }
+            }
+        } catch let error as StorageError where error.kind == .corrupt { return true }
+        return mayCover
     }
 
     /// Searches as a query does. Returns nil if that fails on a corrupt index, which a rewrite may not need.

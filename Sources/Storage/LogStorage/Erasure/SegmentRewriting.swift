@@ -26,6 +26,8 @@ public final class SegmentRewriting {
     /// Of the batches: `LogBatch.Run.stream` is an index into it.
     public let streams: StreamList
     public let blocks: Int
+    /// Whether no error is dropped or changed, so that the old error index holds for the new segment.
+    public var keepsErrors = false
     /// The blocks that `next` and `edit` read; nil: all. The others stay as they are.
     public var wantedBlocks: Set<Int>?
     /// Whether the kept rows of a block that loses others are moved column by column, as retention
@@ -150,9 +152,9 @@ public final class SegmentRewriting {
     }
 
     /// Reads the next wanted block, all of its rows; false at the end. A block whose rows are not dropped stays as it is.
-    public func next(_ batch: inout LogBatch) throws(StorageError) -> Bool {
+    public func next(_ batch: inout LogBatch, withLines: Bool = true) throws(StorageError) -> Bool {
         guard try advance() else { return false }
-        try reader.read(nextBlock, into: &batch, scratch: scratch)
+        try reader.read(nextBlock, into: &batch, scratch: scratch, withLines: withLines)
         batch.selection = nil
         batch.openRows = .untested
         batch.runs.removeAll(keepingCapacity: true)
@@ -238,11 +240,19 @@ public final class SegmentRewriting {
         }
     }
 
+    private func copyErrorIndex(to new: SegmentRecord) {
+        do { try erasure.merger.errorIndexer.copyErrors(of: [live], to: new) } catch {
+            let message = "cannot copy an error index, the segment is indexed again"
+            erasure.report(StorageEvent(.debug, message, ["error": "\(error)"]))
+        }
+    }
+
     /// To be called when `next` has answered false: the new segment takes the old one's place in one transaction.
     public func commit() throws(StorageError) -> Outcome {
         try finish()
         guard let written = finished.take() else { return .unchanged }
         let (old, record) = (live.record, written.record)
+        if keepsErrors, let record { copyErrorIndex(to: record) }
         var isHandedOver = false
         defer { if !isHandedOver, let record { erasure.objects.abandon([record.objectID]) } }
         return try erasure.merger.maintain { () throws(StorageError) in

@@ -91,15 +91,21 @@ def growth(days: list[IdleHour]) -> list[str]:
     young, full = days[1:RETENTION_DAYS], days[RETENTION_DAYS + 1 :][:COMPARED_DAYS]
     problems = []
     for name, (factor, slack) in TOLERANCES.items():
-        first, later, last = (min(getattr(day, name) for day in part) for part in (young, full, days[-COMPARED_DAYS:]))
+        first, later, last = (
+            min(getattr(day, name) for day in part) for part in (young, full, days[-COMPARED_DAYS:])
+        )
         base = later if name == "resident_mb" else min(first, later)
         if max(later, last) > base * factor + slack:
-            problems.append(f"{name} grows with age: {first:.0f} before the first expiry, {later:.0f} after it, {last:.0f} at the end")
+            problems.append(
+                f"{name} grows with age: {first:.0f} before the first expiry, {later:.0f} after it, {last:.0f} at the end"
+            )
     return problems
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
     parser.add_argument("--days", type=int, default=16)
     parser.add_argument("--megabytes", type=positive_size, default=48, help="of logs a day")
@@ -116,7 +122,12 @@ def main() -> None:
             "retention": {"period": f"{RETENTION_DAYS * 24}h"},
             "ruler": {"directory": str(rule_directory(work, options.rules))},
             "limits": {"query_timeout": "12h"},
-            "server": {"header_timeout": "0s", "write_timeout": "0s", "idle_timeout": "0s", "body_rate_min": 0},
+            "server": {
+                "header_timeout": "0s",
+                "write_timeout": "0s",
+                "idle_timeout": "0s",
+                "body_rate_min": 0,
+            },
         }
         store = Sigyn(options.sigyn, work, config)
         start = (int(time.time()) // DAY + 2) * DAY
@@ -129,7 +140,10 @@ def main() -> None:
                 for hour in range(IDLE_HOUR - 23, IDLE_HOUR):
                     server.busy_hour(start + day * DAY + hour * HOUR)
                 days.append(server.idle_hour())
-                print(f"{day + 1:3} {days[-1].cpu_ms:18.0f} {days[-1].read_kb:8.0f} {days[-1].resident_mb:12.0f}", end="")
+                print(
+                    f"{day + 1:3} {days[-1].cpu_ms:18.0f} {days[-1].read_kb:8.0f} {days[-1].resident_mb:12.0f}",
+                    end="",
+                )
                 print(f" {store.stored_megabytes():10.1f}", flush=True)
     problems = sorted(server.failing_rules) + growth(days)
     if problems:

@@ -13,7 +13,18 @@ class FastClock:
 
     def __init__(self, work: Path, start: float, speed: int) -> None:
         library = work / "fast_clock.so"
-        subprocess.run(["clang", "-O2", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("fast_clock.c")], check=True)
+        subprocess.run(
+            [
+                "clang",
+                "-O2",
+                "-shared",
+                "-fPIC",
+                "-o",
+                library,
+                Path(__file__).with_name("fast_clock.c"),
+            ],
+            check=True,
+        )
         self.file = work / "clock"
         self.file.touch()
         self.environment = {"LD_PRELOAD": str(library), "FAST_CLOCK": str(self.file)}

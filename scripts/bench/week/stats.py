@@ -53,7 +53,9 @@ def logql_request(query: str, end: int) -> str:
     if "$__range" in query:
         return instant(query.replace("$__range", "7d"), end)
     times = {"start": end - 7 * DAY + HOUR, "end": end, "step": HOUR}
-    return "/loki/api/v1/query_range?" + urlencode({"query": query.replace("$__auto", "1h"), **times})
+    return "/loki/api/v1/query_range?" + urlencode(
+        {"query": query.replace("$__auto", "1h"), **times}
+    )
 
 
 def compare(store: Sigyn, search: str, end: int) -> None:
@@ -67,7 +69,9 @@ def compare(store: Sigyn, search: str, end: int) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
     parser.add_argument("--gigabytes", type=positive_size, default=1)
     parser.add_argument("--keep", type=Path)

@@ -1,4 +1,5 @@
 """An account in moto for packaging/aws/deploy, with the parts of CloudFormation and ECS that moto lacks."""
+
 import gzip
 import json
 import re
@@ -19,9 +20,11 @@ from server_process import LOOPBACK, ROOT, free_port
 
 TOOLS = Path(sys.executable).parent
 STAND_INS = Path(__file__).parent / "stand_ins"
-ALB_LINE = ('https {time} app/{balancer}/50dc6c495c0c9188 203.0.113.10:{port} - -1 -1 -1 503 - 512 2048 '
-            '"GET https://shop.example.com:443/ HTTP/1.1" '
-            '"curl" - - - "Root=1-66828a40-0123456789abcdef01234567" "-" "-" 1 {time} "forward" "-" "-" "-" "-" "-" "-"\n')
+ALB_LINE = (
+    "https {time} app/{balancer}/50dc6c495c0c9188 203.0.113.10:{port} - -1 -1 -1 503 - 512 2048 "
+    '"GET https://shop.example.com:443/ HTTP/1.1" '
+    '"curl" - - - "Root=1-66828a40-0123456789abcdef01234567" "-" "-" 1 {time} "forward" "-" "-" "-" "-" "-" "-"\n'
+)
 
 
 def guide_command(word):
@@ -41,12 +44,16 @@ def update_in_place(resources, template, parameters):
 def resolve(value, resources):
     """moto would leave AWS::NoValue in a list."""
     resolved = clean_json(value, resources)
-    return [item for item in resolved if item is not None] if isinstance(resolved, list) else resolved
+    return (
+        [item for item in resolved if item is not None] if isinstance(resolved, list) else resolved
+    )
 
 
 def described_parameters(stack):
     """moto would describe a list in Python's syntax."""
-    return [{"ParameterKey": key, "ParameterValue": value} for key, value in stack.parameters.items()]
+    return [
+        {"ParameterKey": key, "ParameterValue": value} for key, value in stack.parameters.items()
+    ]
 
 
 class AccountTest(ProcessTest):
@@ -56,18 +63,26 @@ class AccountTest(ProcessTest):
         self.addCleanup(BackendDict.reset)
         self.enterContext(mock.patch.object(ResourceMap, "update", update_in_place))
         self.enterContext(mock.patch("moto.cloudformation.parsing.clean_json", resolve))
-        self.enterContext(mock.patch.object(Stack, "parameter_list", property(described_parameters)))
+        self.enterContext(
+            mock.patch.object(Stack, "parameter_list", property(described_parameters))
+        )
         self.cloud = Cloud()
         self.addCleanup(self.cloud.server.shutdown)
         self.s3, self.ec2 = self.cloud.client("s3"), self.cloud.client("ec2")
-        self.s3.create_bucket(Bucket="acme-logs", CreateBucketConfiguration={"LocationConstraint": REGION})
+        self.s3.create_bucket(
+            Bucket="acme-logs", CreateBucketConfiguration={"LocationConstraint": REGION}
+        )
         self.subnets = self.ec2.describe_subnets()["Subnets"]
         gateway = self.ec2.create_internet_gateway()["InternetGateway"]["InternetGatewayId"]
-        self.add_default_route(self.ec2.describe_route_tables()["RouteTables"][0], GatewayId=gateway)
+        self.add_default_route(
+            self.ec2.describe_route_tables()["RouteTables"][0], GatewayId=gateway
+        )
 
         (self.directory / "bin").mkdir()
         # Version 1 of the CLI ignores AWS_ENDPOINT_URL for some services.
-        self.add_program("aws", f'exec {sys.executable} {STAND_INS}/aws.py --endpoint-url {self.cloud.url} "$@"')
+        self.add_program(
+            "aws", f'exec {sys.executable} {STAND_INS}/aws.py --endpoint-url {self.cloud.url} "$@"'
+        )
         self.add_program("docker", "exit 1")
         self.environment |= self.cloud.environment() | {"AWS_DEFAULT_REGION": REGION}
         self.environment["PATH"] = f"{self.directory}/bin:{self.environment['PATH']}"
@@ -80,7 +95,9 @@ class AccountTest(ProcessTest):
         Path(self.write(f"bin/{name}", f"#!/bin/sh\n{script}\n")).chmod(0o755)
 
     def add_default_route(self, table, **target):
-        self.ec2.create_route(RouteTableId=table["RouteTableId"], DestinationCidrBlock="0.0.0.0/0", **target)
+        self.ec2.create_route(
+            RouteTableId=table["RouteTableId"], DestinationCidrBlock="0.0.0.0/0", **target
+        )
 
     def add_private_subnets(self):
         public, *private = self.subnets
@@ -88,7 +105,9 @@ class AccountTest(ProcessTest):
         gateway = self.ec2.create_nat_gateway(SubnetId=public["SubnetId"])["NatGateway"]
         self.add_default_route(table, NatGatewayId=gateway["NatGatewayId"])
         for variable, subnet in zip(["SUBNET_A", "SUBNET_B"], private):
-            self.ec2.associate_route_table(RouteTableId=table["RouteTableId"], SubnetId=subnet["SubnetId"])
+            self.ec2.associate_route_table(
+                RouteTableId=table["RouteTableId"], SubnetId=subnet["SubnetId"]
+            )
             self.environment[variable] = subnet["SubnetId"]
 
     def deploy(self, arguments, launch=None, status=0):
@@ -97,21 +116,43 @@ class AccountTest(ProcessTest):
 
         def hold(_):
             if submitted and not is_settled:
-                self.stack = cloudformation_backends[ACCOUNT][REGION].get_stack(submitted[0]["StackName"])
+                self.stack = cloudformation_backends[ACCOUNT][REGION].get_stack(
+                    submitted[0]["StackName"]
+                )
                 self.stack.status = "CREATE_IN_PROGRESS"
 
         self.stack, is_settled = None, False
-        self.cloud.hooks |= {"CreateStack": submitted.append, "UpdateStack": submitted.append, "DescribeStacks": hold}
+        self.cloud.hooks |= {
+            "CreateStack": submitted.append,
+            "UpdateStack": submitted.append,
+            "DescribeStacks": hold,
+        }
         # The command's pause between two polls ends with `launch`.
         settled = self.directory / "settled"
         settled.unlink(missing_ok=True)
         self.add_program("sleep", f"until [ -e {settled} ]; do /bin/sleep 0.1; done")
         (self.directory / "deploy.log").unlink(missing_ok=True)
-        command = self.spawn("deploy", "bash", "-c", f"{ROOT}/packaging/aws/deploy --yes --package package {arguments}")
-        self.until(lambda: self.stack and self.stack.status == "CREATE_IN_PROGRESS" or command.process.poll() is not None)
+        command = self.spawn(
+            "deploy",
+            "bash",
+            "-c",
+            f"{ROOT}/packaging/aws/deploy --yes --package package {arguments}",
+        )
+        self.until(
+            lambda: (
+                self.stack
+                and self.stack.status == "CREATE_IN_PROGRESS"
+                or command.process.poll() is not None
+            )
+        )
         if self.stack:
-            described = self.cloud.client("cloudformation").describe_stack_resources(StackName=self.stack.name)
-            self.resources = {one.get("LogicalResourceId"): one.get("PhysicalResourceId") for one in described["StackResources"]}
+            described = self.cloud.client("cloudformation").describe_stack_resources(
+                StackName=self.stack.name
+            )
+            self.resources = {
+                one.get("LogicalResourceId"): one.get("PhysicalResourceId")
+                for one in described["StackResources"]
+            }
             operation = "UPDATE" if submitted[0]["Action"] == "UpdateStack" else "CREATE"
             outcome = "COMPLETE" if launch() else "ROLLBACK_COMPLETE"
             self.stack.status = f"{operation}_{outcome}".replace("CREATE_ROLLBACK", "ROLLBACK")
@@ -123,7 +164,9 @@ class AccountTest(ProcessTest):
         return output
 
     def properties(self, name):
-        return clean_json(self.stack.template_dict["Resources"][name]["Properties"], self.stack.resource_map)
+        return clean_json(
+            self.stack.template_dict["Resources"][name]["Properties"], self.stack.resource_map
+        )
 
     def buckets(self):
         return [bucket["Name"] for bucket in self.s3.list_buckets()["Buckets"]]
@@ -132,11 +175,17 @@ class AccountTest(ProcessTest):
         """Returns a function that returns all notifications of the stack's topic so far."""
         sqs, notifications = self.cloud.client("sqs"), []
         inbox = sqs.create_queue(QueueName="inbox")["QueueUrl"]
-        self.cloud.client("sns").subscribe(TopicArn=self.resources["Topic"], Protocol="sqs",
-                                           Endpoint=f"arn:aws:sqs:{REGION}:{ACCOUNT}:inbox")
+        self.cloud.client("sns").subscribe(
+            TopicArn=self.resources["Topic"],
+            Protocol="sqs",
+            Endpoint=f"arn:aws:sqs:{REGION}:{ACCOUNT}:inbox",
+        )
 
         def received():
-            notifications.extend(message["Body"] for message in sqs.receive_message(QueueUrl=inbox).get("Messages", []))
+            notifications.extend(
+                message["Body"]
+                for message in sqs.receive_message(QueueUrl=inbox).get("Messages", [])
+            )
             return "".join(notifications)
 
         return received
@@ -144,11 +193,19 @@ class AccountTest(ProcessTest):
     def deliver_alb_file(self, balancer="shop", age_seconds=600):
         """Returns its lines, all of which have the status 503."""
         start = time.time_ns() - age_seconds * 10**9
-        lines = [ALB_LINE.format(time=timestamp(start - number * 10**6)[:-4] + "Z", port=1024 + number, balancer=balancer)
-                 for number in range(99)]
+        lines = [
+            ALB_LINE.format(
+                time=timestamp(start - number * 10**6)[:-4] + "Z",
+                port=1024 + number,
+                balancer=balancer,
+            )
+            for number in range(99)
+        ]
         day = time.strftime("%Y/%m/%d", time.gmtime())
-        key = (f"AWSLogs/{ACCOUNT}/elasticloadbalancing/{REGION}/{day}/{ACCOUNT}_elasticloadbalancing_{REGION}_app.{balancer}."
-               f"50dc6c495c0c9188_{day.replace('/', '')}T0000Z_198.51.100.7_3fq2u8ab.log.gz")
+        key = (
+            f"AWSLogs/{ACCOUNT}/elasticloadbalancing/{REGION}/{day}/{ACCOUNT}_elasticloadbalancing_{REGION}_app.{balancer}."
+            f"50dc6c495c0c9188_{day.replace('/', '')}T0000Z_198.51.100.7_3fq2u8ab.log.gz"
+        )
         self.s3.put_object(Bucket="acme-logs", Key=key, Body=gzip.compress("".join(lines).encode()))
         return lines
 
@@ -165,18 +222,27 @@ class AccountTest(ProcessTest):
         if not programs.exists():
             self.shell(local(download["Command"][0]).replace("chown 310", "test -d"), **role)
         secrets = self.cloud.client("secretsmanager", self.resources["ExecutionRole"])
-        variables = {variable["Name"]: local(variable["Value"]) for variable in container["Environment"]}
+        variables = {
+            variable["Name"]: local(variable["Value"]) for variable in container["Environment"]
+        }
         for secret in container["Secrets"]:
-            variables[secret["Name"]] = secrets.get_secret_value(SecretId=secret["ValueFrom"])["SecretString"]
+            variables[secret["Name"]] = secrets.get_secret_value(SecretId=secret["ValueFrom"])[
+                "SecretString"
+            ]
         return container["Command"], variables | role
 
     def start_node(self, name):
         command, variables = self.container("Task", name)
         for variable in "SIGYN_SERVER_LISTEN", "SIGYN_CLUSTER_LISTEN":
             variables[variable] = f"{LOOPBACK}:{free_port()}"
-        node = self.spawn(name, *command, url=f"http://{variables['SIGYN_SERVER_LISTEN']}", **variables)
+        node = self.spawn(
+            name, *command, url=f"http://{variables['SIGYN_SERVER_LISTEN']}", **variables
+        )
         node.await_ready()
-        node.tokens = {name: {"Authorization": f"Bearer {variables[name.upper() + '_TOKEN']}"} for name in ("push", "read", "admin")}
+        node.tokens = {
+            name: {"Authorization": f"Bearer {variables[name.upper() + '_TOKEN']}"}
+            for name in ("push", "read", "admin")
+        }
         return node
 
     def launch_cluster(self):
@@ -189,7 +255,9 @@ class AccountTest(ProcessTest):
             result = self.run_program(*override["command"][:-1], self.first.url, **variables)
             self.log_from_task(result.stdout + result.stderr)
             containers = [{"name": override["name"], "exitCode": result.returncode}]
-            response = json.dumps({"tasks": [{"taskArn": "task", "lastStatus": "STOPPED", "containers": containers}]})
+            response = json.dumps(
+                {"tasks": [{"taskArn": "task", "lastStatus": "STOPPED", "containers": containers}]}
+            )
             self.cloud.hooks["DescribeTasks"] = lambda _: response
             return response
 
@@ -197,10 +265,19 @@ class AccountTest(ProcessTest):
         return True
 
     def log_from_task(self, text):
-        logs, stream = self.cloud.client("logs"), {"logGroupName": self.resources["NodeLogs"], "logStreamName": "task"}
+        logs, stream = (
+            self.cloud.client("logs"),
+            {"logGroupName": self.resources["NodeLogs"], "logStreamName": "task"},
+        )
         logs.create_log_stream(**stream)
-        logs.put_log_events(**stream, logEvents=[{"timestamp": time.time_ns() // 10**6, "message": text}])
+        logs.put_log_events(
+            **stream, logEvents=[{"timestamp": time.time_ns() // 10**6, "message": text}]
+        )
 
     def write_start_log(self, text):
         parameters = self.stack.parameters
-        return self.s3.put_object(Bucket=parameters["CodeBucket"], Key=f"{parameters['PackagePrefix']}/start.log", Body=text)
+        return self.s3.put_object(
+            Bucket=parameters["CodeBucket"],
+            Key=f"{parameters['PackagePrefix']}/start.log",
+            Body=text,
+        )

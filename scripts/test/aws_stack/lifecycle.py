@@ -1,4 +1,5 @@
 """The slow tests of the stacks: failures, upgrades and the instance's start-up. `make stack-test` runs them in a network namespace."""
+
 import hashlib
 import io
 import re
@@ -19,9 +20,23 @@ RULES = b"{name: own, rules: [{alert: Own, expr: 'sum(rate({app=\"none\"}[1m])) 
 
 class InstanceTest(AccountTest):
     def setUp(self):
-        self.assertEqual(subprocess.check_output(["ip", "route"]), b"", "the server listens on all addresses: use make stack-test")
+        self.assertEqual(
+            subprocess.check_output(["ip", "route"]),
+            b"",
+            "the server listens on all addresses: use make stack-test",
+        )
         super().setUp()
-        subprocess.run([f"{ROOT}/packaging/bundle", BINARIES, self.directory / "package", "sigyn", "logq", "logship"], check=True)
+        subprocess.run(
+            [
+                f"{ROOT}/packaging/bundle",
+                BINARIES,
+                self.directory / "package",
+                "sigyn",
+                "logq",
+                "logship",
+            ],
+            check=True,
+        )
         self.instance, self.orders, self.alb_lines = None, [], []
 
     def replace_instance(self):
@@ -31,38 +46,85 @@ class InstanceTest(AccountTest):
         return self.instance.signal == "SUCCESS"
 
     def token(self, name):
-        return self.cloud.client("secretsmanager").get_secret_value(SecretId=self.resources[f"{name}Token"])["SecretString"]
+        return self.cloud.client("secretsmanager").get_secret_value(
+            SecretId=self.resources[f"{name}Token"]
+        )["SecretString"]
 
     def call(self, method, path, body=None, url=URL):
-        return request(url, method, path, body, {"Authorization": f"Bearer {self.token('Admin')}"}).checked(path).decode()
+        return (
+            request(url, method, path, body, {"Authorization": f"Bearer {self.token('Admin')}"})
+            .checked(path)
+            .decode()
+        )
 
     def search(self, query, url=URL):
-        return self.run_program("logq", "query", query, "--since", "3h", "--limit", "1000", "--tls-skip-verify",
-                                LOKI_ADDR=url, LOKI_BEARER_TOKEN=self.token("Read")).stdout
+        return self.run_program(
+            "logq",
+            "query",
+            query,
+            "--since",
+            "3h",
+            "--limit",
+            "1000",
+            "--tls-skip-verify",
+            LOKI_ADDR=url,
+            LOKI_BEARER_TOKEN=self.token("Read"),
+        ).stdout
 
     def check_lines(self, url=URL):
-        self.until(lambda: sorted(self.search('{job="aws_alb"}', url).splitlines(keepends=True)), equals=sorted(self.alb_lines))
-        self.assertCountEqual(re.findall(r"ValueError: cannot charge order (\w+)", self.search('{app="shop"}', url)), self.orders)
+        self.until(
+            lambda: sorted(self.search('{job="aws_alb"}', url).splitlines(keepends=True)),
+            equals=sorted(self.alb_lines),
+        )
+        self.assertCountEqual(
+            re.findall(r"ValueError: cannot charge order (\w+)", self.search('{app="shop"}', url)),
+            self.orders,
+        )
 
     def have_incident(self, name, received, age_seconds=0):
         """New lines and all earlier ones are found once, and a page is sent."""
-        django = subprocess.check_output([f"{ROOT}/scripts/setup/venv", ".venv-provider", "requirements-provider.txt"], text=True)
-        self.run_program(f"{django.strip()}/python3", STAND_INS / "shop.py", URL, self.token("Push"), name, status=0)
+        django = subprocess.check_output(
+            [f"{ROOT}/scripts/setup/venv", ".venv-provider", "requirements-provider.txt"], text=True
+        )
+        self.run_program(
+            f"{django.strip()}/python3",
+            STAND_INS / "shop.py",
+            URL,
+            self.token("Push"),
+            name,
+            status=0,
+        )
         self.orders.append(name)
         self.alb_lines += self.deliver_alb_file(name, age_seconds)
         self.check_lines()
         self.until(lambda: re.search(rf"{name}\S* has no healthy target", received()))
 
     def test_a_new_instance_a_replaced_one_and_a_lost_volume(self):
-        logs, stream = self.cloud.client("logs"), {"logGroupName": "/aws/lambda/mail", "logStreamName": "one"}
+        logs, stream = (
+            self.cloud.client("logs"),
+            {"logGroupName": "/aws/lambda/mail", "logStreamName": "one"},
+        )
         logs.create_log_group(logGroupName=stream["logGroupName"])
         logs.create_log_stream(**stream)
-        trace = ["ERROR no mail", "Traceback (most recent call last):", '  File "mail.py", line 1, in send', "KeyError: 1"]
-        logs.put_log_events(**stream, logEvents=[{"timestamp": time.time_ns() // 10**6, "message": line} for line in trace])
-        self.assertIn("Test push: passed", self.deploy(guide_command("LogGroups"), self.replace_instance))
+        trace = [
+            "ERROR no mail",
+            "Traceback (most recent call last):",
+            '  File "mail.py", line 1, in send',
+            "KeyError: 1",
+        ]
+        logs.put_log_events(
+            **stream,
+            logEvents=[{"timestamp": time.time_ns() // 10**6, "message": line} for line in trace],
+        )
+        self.assertIn(
+            "Test push: passed", self.deploy(guide_command("LogGroups"), self.replace_instance)
+        )
         received, volume = self.subscribe(), self.instance.volume
         self.have_incident("first", received)
-        self.until(lambda: self.search('{log_group="/aws/lambda/mail"} |= "no mail"').splitlines(), equals=trace)
+        self.until(
+            lambda: self.search('{log_group="/aws/lambda/mail"} |= "no mail"').splitlines(),
+            equals=trace,
+        )
         self.assertIn("<html", self.call("GET", "/"))
         self.call("POST", "/loki/api/v1/rules/own", RULES)
 
@@ -89,8 +151,12 @@ class InstanceTest(AccountTest):
         reports, alarm = [], self.properties("DownAlarm")
         self.cloud.hooks["PutMetricData"] = reports.append
         self.instance.run("systemctl start sigyn-watchdog && kill -9 $(cat /run/sigyn.pid)")
-        self.instance.run("for minute in {1..10}; do systemctl start sigyn-watchdog; done; test ! -e /run/shutdown")
-        self.assertEqual([report["MetricData"][0].pop("Value") for report in reports], [1] + [0] * 10)
+        self.instance.run(
+            "for minute in {1..10}; do systemctl start sigyn-watchdog; done; test ! -e /run/shutdown"
+        )
+        self.assertEqual(
+            [report["MetricData"][0].pop("Value") for report in reports], [1] + [0] * 10
+        )
         metric = {key: alarm[key] for key in ("MetricName", "Dimensions")}
         self.assertEqual(reports[0], {"Namespace": alarm["Namespace"], "MetricData": [metric]})
         self.instance.run("systemctl start sigyn-watchdog; grep now /run/shutdown")
@@ -109,16 +175,33 @@ class InstanceTest(AccountTest):
         self.write("config", "limits: {max_query_serie: 4321}")
         self.assertIn("max_query_serie", self.deploy("--config config", fail_to_start, status=1))
         self.assertEqual(self.buckets(), ["acme-logs"])
-        self.assertEqual(self.ec2.describe_volumes(Filters=[{"Name": "tag-key", "Values": ["sigyn-bucket"]}])["Volumes"], [])
+        self.assertEqual(
+            self.ec2.describe_volumes(Filters=[{"Name": "tag-key", "Values": ["sigyn-bucket"]}])[
+                "Volumes"
+            ],
+            [],
+        )
 
         self.write("config", "limits: {max_query_series: 4321}")
         self.write("overrides", "overrides: {fake: {max_entries_limit_per_query: 1234}}")
-        self.write("credentials", f"credentials:\n  - {{token: own, token_sha256: {hashlib.sha256(b'own').hexdigest()}, rights: [admin]}}")
-        self.write("tls.pem", "".join(Path(path).read_text() for path in make_certificate(self.directory, "server")))
-        output = self.deploy(f"{guide_command('--certificate')} AlbLogBucket=acme-logs "
-                             "--config config --overrides overrides --credentials credentials", self.replace_instance)
+        self.write(
+            "credentials",
+            f"credentials:\n  - {{token: own, token_sha256: {hashlib.sha256(b'own').hexdigest()}, rights: [admin]}}",
+        )
+        self.write(
+            "tls.pem",
+            "".join(Path(path).read_text() for path in make_certificate(self.directory, "server")),
+        )
+        output = self.deploy(
+            f"{guide_command('--certificate')} AlbLogBucket=acme-logs "
+            "--config config --overrides overrides --credentials credentials",
+            self.replace_instance,
+        )
         self.assertIn("https://logs.example.com:3100", output)
-        self.assertEqual([address["InstanceId"] for address in self.ec2.describe_addresses()["Addresses"]], [self.instance.id])
+        self.assertEqual(
+            [address["InstanceId"] for address in self.ec2.describe_addresses()["Addresses"]],
+            [self.instance.id],
+        )
         secure_url = URL.replace("http", "https")
         self.alb_lines += self.deliver_alb_file()
         self.check_lines(secure_url)
@@ -159,7 +242,9 @@ class CommandTest(AccountTest):
     def test_a_node_follows_its_volume(self):
         first, *_, last = sorted(self.subnets, key=lambda subnet: subnet["AvailabilityZone"])
         tags = [{"ResourceType": "volume", "Tags": [{"Key": "sigyn-bucket", "Value": "acme-logs"}]}]
-        volume = self.ec2.create_volume(AvailabilityZone=last["AvailabilityZone"], Size=20, TagSpecifications=tags)
+        volume = self.ec2.create_volume(
+            AvailabilityZone=last["AvailabilityZone"], Size=20, TagSpecifications=tags
+        )
         arguments = "DataBucket=acme-logs RetentionPeriod=30d"
         self.deploy(arguments, lambda: self.write_start_log("Test push: passed"))
         self.assertEqual(self.stack.parameters["SubnetId"], last["SubnetId"])
@@ -167,13 +252,19 @@ class CommandTest(AccountTest):
         self.assertIn("invalid MoveToTable", self.deploy("MoveToTable=missing", status=1))
 
         [instance] = self.ec2.describe_instances()["Reservations"][0]["Instances"]
-        self.ec2.attach_volume(VolumeId=volume["VolumeId"], InstanceId=instance["InstanceId"], Device="/dev/sdf")
-        self.assertIn("delete the stack that uses it", self.deploy(f"--name second {arguments}", status=1))
+        self.ec2.attach_volume(
+            VolumeId=volume["VolumeId"], InstanceId=instance["InstanceId"], Device="/dev/sdf"
+        )
+        self.assertIn(
+            "delete the stack that uses it", self.deploy(f"--name second {arguments}", status=1)
+        )
 
     def test_https_behind_nat_with_an_earlier_secret(self):
         self.add_private_subnets()
         secrets = self.cloud.client("secretsmanager")
-        arn = secrets.create_secret(Name="sigyn-deploy/sigyn/earlier/Certificate", SecretString="PEM")["ARN"]
+        arn = secrets.create_secret(
+            Name="sigyn-deploy/sigyn/earlier/Certificate", SecretString="PEM"
+        )["ARN"]
         arguments = f"SubnetId=$SUBNET_A DomainName=logs.example.com CertificateSecretArn={arn}"
         self.deploy(arguments, lambda: False, status=1)
         self.assertNotIn("DeletedDate", secrets.describe_secret(SecretId=arn))
@@ -187,41 +278,66 @@ class CommandTest(AccountTest):
             return False
 
         self.add_private_subnets()
-        arguments, dynamodb = "--cluster SubnetIds=$SUBNET_A,$SUBNET_B", self.cloud.client("dynamodb")
-        self.assertIn("the cause\nRemoving", self.deploy(arguments, lambda: fail_after_writing("sigyn/owner.json"), status=1))
-        self.assertEqual((self.buckets(), dynamodb.list_tables()["TableNames"]), (["acme-logs"], []))
+        arguments, dynamodb = (
+            "--cluster SubnetIds=$SUBNET_A,$SUBNET_B",
+            self.cloud.client("dynamodb"),
+        )
+        self.assertIn(
+            "the cause\nRemoving",
+            self.deploy(arguments, lambda: fail_after_writing("sigyn/owner.json"), status=1),
+        )
+        self.assertEqual(
+            (self.buckets(), dynamodb.list_tables()["TableNames"]), (["acme-logs"], [])
+        )
         self.deploy(arguments, lambda: fail_after_writing("sigyn/wal/00000001/1.wal"), status=1)
         self.assertIn(self.resources["Bucket"], self.buckets())
         self.assertEqual(dynamodb.list_tables()["TableNames"], [self.resources["Table"]])
 
     def test_docker_the_tunnel_and_a_failed_upgrade(self):
-        self.add_program("docker", 'case $1 in info) echo aarch64 ;; cp) cp -r package "$3" ;; esac')
+        self.add_program(
+            "docker", 'case $1 in info) echo aarch64 ;; cp) cp -r package "$3" ;; esac'
+        )
         self.deploy("--package ''", lambda: self.write_start_log("Test push: passed"))
         before = dict(self.stack.parameters)
         self.assertEqual(before["InstanceType"], "t4g.small")
 
         self.add_program("session-manager-plugin", 'echo "$@"')
-        self.cloud.hooks["StartSession"] = lambda _: '{"SessionId": "1", "TokenValue": "1", "StreamUrl": ""}'
+        self.cloud.hooks["StartSession"] = lambda _: (
+            '{"SessionId": "1", "TokenValue": "1", "StreamUrl": ""}'
+        )
         self.assertIn('"Target": "i-', self.deploy("ui"))
         self.assertIn("is a one-node stack", self.deploy("--cluster", status=1))
         self.assertIn("cannot change DataBucket", self.deploy("DataBucket=acme-logs", status=1))
 
         self.deploy("--package ''", lambda: False, status=1)
         self.assertIn(self.resources["Bucket"], self.buckets())
-        releases = self.s3.list_objects_v2(Bucket=before["CodeBucket"], Prefix="sigyn/", Delimiter="/")["CommonPrefixes"]
+        releases = self.s3.list_objects_v2(
+            Bucket=before["CodeBucket"], Prefix="sigyn/", Delimiter="/"
+        )["CommonPrefixes"]
         self.assertEqual(releases, [{"Prefix": f"{before['PackagePrefix']}/"}])
 
     def test_released_parameters_run_an_own_image(self):
         ecr = self.cloud.client("ecr")
         ecr.create_repository(repositoryName="sigyn")
-        ecr.put_image(repositoryName="sigyn", imageTag="1", imageManifest='{"layers": []}',
-                      imageManifestMediaType="application/vnd.docker.distribution.manifest.v2+json")
+        ecr.put_image(
+            repositoryName="sigyn",
+            imageTag="1",
+            imageManifest='{"layers": []}',
+            imageManifestMediaType="application/vnd.docker.distribution.manifest.v2+json",
+        )
         self.add_private_subnets()
         self.shell("tar -czf package.tar.gz package")
-        self.deploy(f"{guide_command('--cluster')} --package package.tar.gz ImageTag=1 NodeCount=0", lambda: True)
+        self.deploy(
+            f"{guide_command('--cluster')} --package package.tar.gz ImageTag=1 NodeCount=0",
+            lambda: True,
+        )
         [container] = self.properties("Task")["ContainerDefinitions"]
         self.assertTrue(container["Image"].endswith("/sigyn:1"), container["Image"])
         code = self.properties("Function")["Code"]
-        archive = zipfile.ZipFile(io.BytesIO(self.s3.get_object(Bucket=code["S3Bucket"], Key=code["S3Key"])["Body"].read()))
+        archive = zipfile.ZipFile(
+            io.BytesIO(
+                self.s3.get_object(Bucket=code["S3Bucket"], Key=code["S3Key"])["Body"].read()
+            )
+        )
         self.assertEqual(archive.getinfo("bootstrap").external_attr >> 16 & 0o555, 0o555)
         self.assertIn("pass its ImageTag", self.deploy("", status=1))

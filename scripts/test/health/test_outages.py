@@ -2,6 +2,7 @@
 
 Somebody is told of each, and the alert's incident stays open. SIGYN_TEST_SEED varies when they begin, and which node they hit.
 """
+
 import os
 import random
 import subprocess
@@ -14,8 +15,11 @@ from node import BINARIES, Node, variables_of
 
 SEED = int(os.environ.get("SIGYN_TEST_SEED", "1"))
 RANGE_SECONDS = 8
-ERRORS = {"alert": "Errors", "expr": f'sum(count_over_time({{job="shop"}} |= "error" [{RANGE_SECONDS}s])) > 0',
-          "labels": {"severity": "page"}}
+ERRORS = {
+    "alert": "Errors",
+    "expr": f'sum(count_over_time({{job="shop"}} |= "error" [{RANGE_SECONDS}s])) > 0',
+    "labels": {"severity": "page"},
+}
 
 
 class OutageTest(HealthTest):
@@ -23,12 +27,20 @@ class OutageTest(HealthTest):
         super().setUp()
         self.random = random.Random(f"{SEED} {self.id()}")
         receivers = {
-            "pagerduty": [{"name": "pager", "url": self.chat.url + "pager", "routing_key": "key", "matchers": '{severity="page"}'}],
+            "pagerduty": [
+                {
+                    "name": "pager",
+                    "url": self.chat.url + "pager",
+                    "routing_key": "key",
+                    "matchers": '{severity="page"}',
+                }
+            ],
             "chats": [{"name": "team", "url": self.chat.url, "default": True}],
             "heartbeats": [{"name": "beat", "url": self.chat.url + "beat", "interval": "1s"}],
         }
         self.settings |= {
-            "ruler.receivers_file": self.write("receivers.yaml", receivers), "ruler.batch_send_deadline": "200ms",
+            "ruler.receivers_file": self.write("receivers.yaml", receivers),
+            "ruler.batch_send_deadline": "200ms",
             "storage.maintenance_interval": "200ms",
         }
         self.nodes = []
@@ -37,13 +49,17 @@ class OutageTest(HealthTest):
 
     def single_node(self, is_local):
         for key in list(self.settings):
-            if key.startswith(("catalog.", "cluster.")) or (is_local and key.startswith(("s3.", "storage.store"))):
+            if key.startswith(("catalog.", "cluster.")) or (
+                is_local and key.startswith(("s3.", "storage.store"))
+            ):
                 del self.settings[key]
 
     def fire(self, *nodes):
         """The application logs errors until `recover`, and never retries a push."""
         self.nodes = list(nodes)
-        nodes[0].send("POST", LOKI + "rules/test", {"name": "shop", "interval": "1s", "rules": [ERRORS]}).checked("the rule")
+        nodes[0].send(
+            "POST", LOKI + "rules/test", {"name": "shop", "interval": "1s", "rules": [ERRORS]}
+        ).checked("the rule")
 
         def log_errors(place):
             while not self.has_recovered.wait(0.3):
@@ -51,19 +67,38 @@ class OutageTest(HealthTest):
 
         for place in range(len(nodes)):
             threading.Thread(target=log_errors, args=(place,), daemon=True).start()
-        self.until(lambda: self.chat.bodies("pager") and self.chat.bodies("beat"), "the alert pages, and the heartbeat is sent")
+        self.until(
+            lambda: self.chat.bodies("pager") and self.chat.bodies("beat"),
+            "the alert pages, and the heartbeat is sent",
+        )
         self.key = self.chat.bodies("pager")[0]["dedup_key"]
         time.sleep(self.random.uniform(0, 2))
 
     def incidents(self):
         last = {event["dedup_key"]: event for event in self.chat.bodies("pager")}
-        return {key: event["payload"]["summary"] for key, event in last.items() if event["event_action"] == "trigger"}
+        return {
+            key: event["payload"]["summary"]
+            for key, event in last.items()
+            if event["event_action"] == "trigger"
+        }
 
     def await_told(self, name):
-        self.until(lambda: self.chat.count(name) or any(name in text for text in self.incidents().values()), f"{name} is sent")
+        self.until(
+            lambda: (
+                self.chat.count(name) or any(name in text for text in self.incidents().values())
+            ),
+            f"{name} is sent",
+        )
 
     def assert_never_closed(self):
-        self.assertEqual({event["event_action"] for event in self.chat.bodies("pager") if event["dedup_key"] == self.key}, {"trigger"})
+        self.assertEqual(
+            {
+                event["event_action"]
+                for event in self.chat.bodies("pager")
+                if event["dedup_key"] == self.key
+            },
+            {"trigger"},
+        )
 
     def assert_no_heartbeat(self):
         # The last health check that has passed is valid for a moment.
@@ -73,7 +108,9 @@ class OutageTest(HealthTest):
         self.assertEqual(len(self.chat.bodies("beat")), count)
 
     def firing(self, node):
-        return {alert["labels"]["alertname"]: alert for alert in node.get(SIGYN + "alerts")["alerts"]}
+        return {
+            alert["labels"]["alertname"]: alert for alert in node.get(SIGYN + "alerts")["alerts"]
+        }
 
     def recover(self):
         """Call it after the repair. The application's errors end too, and then every incident closes."""
@@ -81,7 +118,10 @@ class OutageTest(HealthTest):
         count = len(self.chat.bodies("beat"))
         self.until(lambda: len(self.chat.bodies("beat")) > count, "the heartbeat resumes")
         self.has_recovered.set()
-        self.until(lambda: self.nodes[0].push_line("all well", job="shop") and not self.incidents(), "all incidents close")
+        self.until(
+            lambda: self.nodes[0].push_line("all well", job="shop") and not self.incidents(),
+            "all incidents close",
+        )
 
 
 class DiskTests(OutageTest):
@@ -89,16 +129,30 @@ class DiskTests(OutageTest):
         """Returns the node, and the path of its 24 MiB file system as this process sees it."""
         mount = self.directory / "disk"
         mount.mkdir()
-        holder = subprocess.Popen(["unshare", "-rm", "sh", "-c", 'mount -t tmpfs -o size=24m none "$0" && echo && read _', mount],
-                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        holder = subprocess.Popen(
+            [
+                "unshare",
+                "-rm",
+                "sh",
+                "-c",
+                'mount -t tmpfs -o size=24m none "$0" && echo && read _',
+                mount,
+            ],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+        )
         self.enterContext(holder)
         self.assertEqual(holder.stdout.readline(), b"\n")
         node = Node(self.directory, "node")
         node.binary = self.directory / "sigyn-on-disk"
-        node.binary.write_text(f'#!/bin/sh\nexec nsenter -t {holder.pid} -U -m --preserve-credentials {BINARIES}/sigyn "$@"\n')
+        node.binary.write_text(
+            f'#!/bin/sh\nexec nsenter -t {holder.pid} -U -m --preserve-credentials {BINARIES}/sigyn "$@"\n'
+        )
         node.binary.chmod(0o755)
         node.config["storage"]["directory"] = str(mount / "data")
-        node.environment = self.environment | variables_of(self.settings | {"storage.disk_reserve": "4MiB"})
+        node.environment = self.environment | variables_of(
+            self.settings | {"storage.disk_reserve": "4MiB"}
+        )
         self.addCleanup(node.stop, kill=True)
         node.start()
         return node, f"/proc/{holder.pid}/root{mount}"
@@ -107,21 +161,35 @@ class DiskTests(OutageTest):
         self.single_node(is_local=True)
         node, disk = self.start_on_small_disk()
         self.fire(node)
-        subprocess.run(["dd", "if=/dev/zero", f"of={disk}/ballast", "bs=64k"], capture_output=True, check=False)
-        self.until(lambda: len(self.incidents()) == 2 and "sigyn_held" in self.firing(node)["Errors"]["annotations"])
+        subprocess.run(
+            ["dd", "if=/dev/zero", f"of={disk}/ballast", "bs=64k"], capture_output=True, check=False
+        )
+        self.until(
+            lambda: (
+                len(self.incidents()) == 2
+                and "sigyn_held" in self.firing(node)["Errors"]["annotations"]
+            )
+        )
         self.assertIn("the disk is full", self.firing(node)["Errors"]["annotations"]["sigyn_held"])
         self.assertEqual(self.firing(node)["SigynDiskFull"]["labels"]["severity"], "page")
         self.assert_no_heartbeat()
-        doctor = self.run_program(node.binary, "doctor", "--config", node.config_file, **node.environment)
+        doctor = self.run_program(
+            node.binary, "doctor", "--config", node.config_file, **node.environment
+        )
         self.assertIn("reported SigynDiskFull", doctor.stdout)
         node.stop(kill=self.random.random() < 0.5)
         node.start()
         self.assert_no_heartbeat()
-        self.assertEqual({event["event_action"] for event in self.chat.bodies("pager")}, {"trigger"})
+        self.assertEqual(
+            {event["event_action"] for event in self.chat.bodies("pager")}, {"trigger"}
+        )
         self.assertEqual(len(self.incidents()), 2, "the failures of one disk are one incident")
         os.remove(f"{disk}/ballast")
         self.recover()
-        self.until(lambda: node.lines('{__alert__="SigynDiskFull"} |= "resolved"'), "the self-alert has a history")
+        self.until(
+            lambda: node.lines('{__alert__="SigynDiskFull"} |= "resolved"'),
+            "the self-alert has a history",
+        )
 
     def test_downtime_longer_than_the_range(self):
         self.single_node(is_local=True)
@@ -156,13 +224,21 @@ class DiskTests(OutageTest):
         segment.write_bytes(intact[:-40] + bytes(40))
         node.start()
         self.fire(node)
-        self.assertEqual(node.send("GET", LOKI + "query_range", query='{job="old"}', since="4h").status, 500)
+        self.assertEqual(
+            node.send("GET", LOKI + "query_range", query='{job="old"}', since="4h").status, 500
+        )
         self.await_told("SigynDataDamaged")
         self.assertEqual(node.metric("sigyn_damaged_objects"), 1)
         node.stop()
         node.start()
-        self.until(lambda: node.metric("sigyn_damaged_objects"), "the next process knows it without a query", equals=1)
-        self.assertEqual({event["event_action"] for event in self.chat.bodies("pager")}, {"trigger"})
+        self.until(
+            lambda: node.metric("sigyn_damaged_objects"),
+            "the next process knows it without a query",
+            equals=1,
+        )
+        self.assertEqual(
+            {event["event_action"] for event in self.chat.bodies("pager")}, {"trigger"}
+        )
         node.stop()
         segment.write_bytes(intact)
         node.start()
@@ -173,19 +249,29 @@ class LimitTests(OutageTest):
     def test_a_used_quota(self):
         self.single_node(is_local=True)
         overrides = self.write("overrides.yaml", {"overrides": {}})
-        node = self.start("node", {"limits.per_tenant_override_config": overrides, "limits.per_tenant_override_period": "100ms"})
+        node = self.start(
+            "node",
+            {
+                "limits.per_tenant_override_config": overrides,
+                "limits.per_tenant_override_period": "100ms",
+            },
+        )
         self.fire(node)
         self.write("overrides.yaml", {"overrides": {"fake": {"daily_ingestion_quota": "1B"}}})
         self.await_told("SigynEntriesRejected")
         self.await_told("SigynIngestionStopped")
-        self.assertIn("daily_ingestion_quota", self.firing(node)["Errors"]["annotations"]["sigyn_held"])
+        self.assertIn(
+            "daily_ingestion_quota", self.firing(node)["Errors"]["annotations"]["sigyn_held"]
+        )
         self.write("overrides.yaml", {"overrides": {}})
         self.recover()
 
     def test_validation_that_rejects_everything(self):
         self.single_node(is_local=True)
         node = self.start("node", {"limits.enforced_labels": "team"})
-        self.until(lambda: node.push_line("a line") and self.chat.count("limits.enforced_labels"), equals=1)
+        self.until(
+            lambda: node.push_line("a line") and self.chat.count("limits.enforced_labels"), equals=1
+        )
         self.assertEqual(self.incidents(), {})
 
 
@@ -203,7 +289,14 @@ class BucketTests(OutageTest):
 
     def test_denied_deletes(self):
         self.single_node(is_local=False)
-        node = self.start("node", {"storage.day_settle_time": "1s", "s3.orphan_grace": "11s", "limits.query_timeout": "10s"})
+        node = self.start(
+            "node",
+            {
+                "storage.day_settle_time": "1s",
+                "s3.orphan_grace": "11s",
+                "limits.query_timeout": "10s",
+            },
+        )
         self.fire(node)
         self.aws.denied["node"] = {"DELETE"}
         for number in range(3):
@@ -247,12 +340,23 @@ class ReceiverTests(OutageTest):
         self.fire(node)
         self.chat.down = {"pager"}
         other = {"alert": "Other", "expr": "vector(1)", "labels": {"severity": "page"}}
-        node.send("POST", LOKI + "rules/test", {"name": "other", "interval": "1s", "rules": [other]}).checked("the rule")
+        node.send(
+            "POST", LOKI + "rules/test", {"name": "other", "interval": "1s", "rules": [other]}
+        ).checked("the rule")
         self.await_told("SigynReceiverFailing")
         self.chat.down = {"pager", ""}
-        node.send("POST", LOKI + "rules/test", {"name": "other", "interval": "1s", "rules": [other | {"labels": {}}]}).checked("the rule")
-        self.until(lambda: sum(alert["labels"]["alertname"] == "SigynReceiverFailing" for alert in node.get(SIGYN + "alerts")["alerts"]),
-                   equals=2)
+        node.send(
+            "POST",
+            LOKI + "rules/test",
+            {"name": "other", "interval": "1s", "rules": [other | {"labels": {}}]},
+        ).checked("the rule")
+        self.until(
+            lambda: sum(
+                alert["labels"]["alertname"] == "SigynReceiverFailing"
+                for alert in node.get(SIGYN + "alerts")["alerts"]
+            ),
+            equals=2,
+        )
         self.assert_no_heartbeat()
         self.chat.down = set()
         self.recover()

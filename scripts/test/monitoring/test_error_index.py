@@ -33,7 +33,10 @@ class ErrorIndexTest(SharingTest):
     def setUp(self):
         super().setUp()
         self.has_tenants = False
-        self.set_credentials(shop={"selectors": ['{service_name="shop", pod="0"}']}, recent={"max_query_lookback": "2h"})
+        self.set_credentials(
+            shop={"selectors": ['{service_name="shop", pod="0"}']},
+            recent={"max_query_lookback": "2h"},
+        )
         self.random = random.Random(SEED)
         self.now = time.time_ns()
         self.pushed = []
@@ -59,13 +62,21 @@ class ErrorIndexTest(SharingTest):
         User(node).push(entries + repeated).checked("the push")
 
     def results(self, user, headers=None):
-        found = [user.get(SIGYN + "errors", headers, start=self.now - age, end=self.now)["groups"] for age in (40 * MINUTE, 4 * DAY)]
+        found = [
+            user.get(SIGYN + "errors", headers, start=self.now - age, end=self.now)["groups"]
+            for age in (40 * MINUTE, 4 * DAY)
+        ]
         # A lookback moves the start of the long range, and with it the parts of the trend.
         found[1] = [group | {"trend": sum(group["trend"])} for group in found[1]]
         for query in COUNTS:
-            found.append(user.get(LOKI + "query", headers, query=query, time=self.now)["data"]["result"])
+            found.append(
+                user.get(LOKI + "query", headers, query=query, time=self.now)["data"]["result"]
+            )
         steps = {"start": self.now - 5 * HOUR, "end": self.now, "step": "1h"}
-        return [*found, user.get(LOKI + "query_range", headers, query=COUNTS[1], **steps)["data"]["result"]]
+        return [
+            *found,
+            user.get(LOKI + "query_range", headers, query=COUNTS[1], **steps)["data"]["result"],
+        ]
 
     def compare(self, nodes):
         for node in nodes:
@@ -83,11 +94,16 @@ class ErrorIndexTest(SharingTest):
         User(node).send("POST", LOKI + "delete", query=query, **times).checked("the delete request")
 
     def await_erasure(self, node):
-        self.until(lambda: {request["status"] for request in User(node).get(LOKI + "delete")}, equals={"processed"})
+        self.until(
+            lambda: {request["status"] for request in User(node).get(LOKI + "delete")},
+            equals={"processed"},
+        )
 
     def bytes_read(self, node, headers=None):
         query = f'sum(count_over_time({{service_name=~".+"}} | errors | fingerprint | error_title!="{time.time_ns()}" [4d]))'
-        return User(node).get(LOKI + "query", headers, query=query, time=self.now)["data"]["stats"]["summary"]["totalBytesProcessed"]
+        return User(node).get(LOKI + "query", headers, query=query, time=self.now)["data"]["stats"][
+            "summary"
+        ]["totalBytesProcessed"]
 
     def churn(self, nodes):
         for number in range(6):
@@ -98,15 +114,26 @@ class ErrorIndexTest(SharingTest):
             User(node).flush()
             if number == 3:
                 self.delete(node, '{pod="1"} |~ "order 1|sealed"')
-                self.until(lambda: [len(User(other).get(LOKI + "delete")) for other in nodes], equals=[1] * len(nodes))
+                self.until(
+                    lambda: [len(User(other).get(LOKI + "delete")) for other in nodes],
+                    equals=[1] * len(nodes),
+                )
                 self.compare(nodes)
                 # In a bucket, a request is processed an hour after its segments were rewritten.
-                self.until(lambda: sum(User(other).metric("sigyn_rewritten_segments_total") for other in nodes))
+                self.until(
+                    lambda: sum(
+                        User(other).metric("sigyn_rewritten_segments_total") for other in nodes
+                    )
+                )
         self.until(lambda: sum(User(node).metric("sigyn_merges_total") for node in nodes))
         self.compare(nodes)
 
     def settings(self):
-        return {"deletes__cancel_period": "0s", "storage__day_settle_time": "1s", "storage__maintenance_interval": "100ms"}
+        return {
+            "deletes__cancel_period": "0s",
+            "storage__day_settle_time": "1s",
+            "storage__maintenance_interval": "100ms",
+        }
 
     def test_one_node(self):
         self.churn([self.node(**self.settings())])

@@ -12,35 +12,73 @@ from sharing.users import TOKEN_PREFIX, SharingTest, User
 RULES = (Path(ROOT) / "config/rules/errors.yaml").read_text()
 RELEASED_RULES = (Path(__file__).parent / "errors/released-rule.yaml").read_text()
 NEW_ERRORS = 'new_errors({service_name=~".+"} [1h])'
-PARTS = ["cache", "queue", "index", "mailer", "bank", "ledger", "printer", "archive", "scanner", "router", "broker", "vault"]
+PARTS = [
+    "cache",
+    "queue",
+    "index",
+    "mailer",
+    "bank",
+    "ledger",
+    "printer",
+    "archive",
+    "scanner",
+    "router",
+    "broker",
+    "vault",
+]
 
 
 class ErrorTrackingTest(SharingTest):
     def start(self, **settings):
         self.has_tenants = False
-        self.set_credentials(reader={}, shop={"rights": ["read", "rules"], "selectors": ['{service_name="shop"}']})
+        self.set_credentials(
+            reader={}, shop={"rights": ["read", "rules"], "selectors": ['{service_name="shop"}']}
+        )
         self.client = User(self.node(**settings))
         self.now = time.time_ns()
 
     def push(self, service, lines, age, **labels):
         labels = {"service_name": service} | labels
-        self.client.push([(self.now - age + index, labels, line) for index, line in enumerate(lines)]).checked("the push")
+        self.client.push(
+            [(self.now - age + index, labels, line) for index, line in enumerate(lines)]
+        ).checked("the push")
 
     def new_errors(self, at=None, query=NEW_ERRORS):
-        result = self.client.get(LOKI + "query", query=query, time=at or time.time_ns())["data"]["result"]
-        return sorted((sample["metric"]["service_name"], sample["metric"]["error_title"]) for sample in result)
+        result = self.client.get(LOKI + "query", query=query, time=at or time.time_ns())["data"][
+            "result"
+        ]
+        return sorted(
+            (sample["metric"]["service_name"], sample["metric"]["error_title"]) for sample in result
+        )
 
     def listed(self, *names, **parameters):
-        return [tuple(group[name] for name in names) for group in self.client.get(SIGYN + "errors", **parameters)["groups"]]
+        return [
+            tuple(group[name] for name in names)
+            for group in self.client.get(SIGYN + "errors", **parameters)["groups"]
+        ]
 
     def logq(self, *arguments, status=0):
-        return self.run_program("logq", *arguments, "--addr", self.client.url, "--bearer-token", TOKEN_PREFIX + "admin", status=status)
+        return self.run_program(
+            "logq",
+            *arguments,
+            "--addr",
+            self.client.url,
+            "--bearer-token",
+            TOKEN_PREFIX + "admin",
+            status=status,
+        )
 
     def notify(self, rules):
         receiver = self.closing(Receiver())
-        self.start(ruler__receivers_file=self.write("receivers.yaml", {"chats": [{"url": receiver.url, "form": "json"}]}))
+        self.start(
+            ruler__receivers_file=self.write(
+                "receivers.yaml", {"chats": [{"url": receiver.url, "form": "json"}]}
+            )
+        )
         self.rules = self.write("errors.yaml", rules.replace("interval: 1m", "interval: 1s"))
-        return lambda: [alert["annotations"]["summary"] for alert in receiver.alerts() if "line" in alert]
+        return lambda: [
+            alert["annotations"]["summary"] for alert in receiver.alerts() if "line" in alert
+        ]
 
     def test_new_means_in_no_stored_line(self):
         self.start(retention__period="720h")
@@ -49,7 +87,11 @@ class ErrorTrackingTest(SharingTest):
         self.push("shop", ["ERROR the cache is cold"], 29 * DAY)
         self.push("shop", ["ERROR the cache is cold", "ERROR the disk is full"], MINUTE)
         self.push("cron", ["ERROR the backup is missing"], MINUTE)
-        expected = [("cron", "the backup is missing"), ("shop", "the disk is full"), ("weekly", "the export is empty")]
+        expected = [
+            ("cron", "the backup is missing"),
+            ("shop", "the disk is full"),
+            ("weekly", "the export is empty"),
+        ]
         self.assertEqual(self.new_errors(), expected)
         self.assertEqual(self.new_errors(self.now + HOUR), [])
 
@@ -68,9 +110,15 @@ class ErrorTrackingTest(SharingTest):
     def test_a_service_that_was_just_connected_notifies_only_of_a_change(self):
         self.start()
         for minute in range(30):
-            errors = [f"ERROR the {part} is slow" for index, part in enumerate(PARTS) if minute % (index + 1) == index]
+            errors = [
+                f"ERROR the {part} is slow"
+                for index, part in enumerate(PARTS)
+                if minute % (index + 1) == index
+            ]
             self.push("shop", ["INFO paid"] * 50 + errors, (30 - minute) * MINUTE)
-        self.assertEqual([self.new_errors(self.now - minutes * MINUTE) for minutes in range(29)], [[]] * 29)
+        self.assertEqual(
+            [self.new_errors(self.now - minutes * MINUTE) for minutes in range(29)], [[]] * 29
+        )
         self.push("shop", ["ERROR the database is down"] * 20, SECOND)
         self.assertEqual(self.new_errors(), [("shop", "the database is down")])
 
@@ -79,9 +127,16 @@ class ErrorTrackingTest(SharingTest):
         services = [f"service-{number}" for number in range(60)]
         for service in services:
             self.push(service, ["INFO started"], 2 * DAY)
-            self.push(service, ["ERROR the database is down"] * 5 + [f"ERROR the {part} is unavailable" for part in PARTS], SECOND)
+            self.push(
+                service,
+                ["ERROR the database is down"] * 5
+                + [f"ERROR the {part} is unavailable" for part in PARTS],
+                SECOND,
+            )
         found = self.new_errors()
-        self.assertCountEqual([service for service, title in found if title == "the database is down"], services)
+        self.assertCountEqual(
+            [service for service, title in found if title == "the database is down"], services
+        )
         self.assertEqual(len(found), 500)
 
     def test_a_resolved_error_notifies_once_when_it_returns(self):
@@ -116,29 +171,49 @@ class ErrorTrackingTest(SharingTest):
         self.client.push_line("ERROR the disk is full", 0, service_name="shop").checked("the push")
         found = self.new_errors()
         self.assertEqual((len(found), ("shop", "the disk is full") in found), (11, True))
-        self.assertIn("check the term", self.logq("errors", "--resolve", "error:0000000000000000@shop").stderr)
+        self.assertIn(
+            "check the term", self.logq("errors", "--resolve", "error:0000000000000000@shop").stderr
+        )
 
     def test_who_may_resolve(self):
         self.start()
 
         def status(name, group):
-            return User(self.client.server, name).send("POST", SIGYN + "errors/resolution", group=group).status
+            return (
+                User(self.client.server, name)
+                .send("POST", SIGYN + "errors/resolution", group=group)
+                .status
+            )
 
         term = "error:0123456789abcdef@"
-        attempts = [("reader", term + "shop"), ("shop", term + "bank"), ("shop", "error"), ("shop", term + "shop")]
+        attempts = [
+            ("reader", term + "shop"),
+            ("shop", term + "bank"),
+            ("shop", "error"),
+            ("shop", term + "shop"),
+        ]
         self.assertEqual([status(*attempt) for attempt in attempts], [403, 403, 400, 204])
 
     def test_each_tenant_has_its_own_errors_and_resolutions(self):
         server = self.node(audit__enabled="true", query__multi_tenant_queries_enabled="true")
         users = {tenant: User(server, tenant=tenant) for tenant in ("a", "b", "a|b", "c")}
         for tenant in "ab":
-            users[tenant].push_line("ERROR the cache is cold", service_name="shop").checked("the push")
+            users[tenant].push_line("ERROR the cache is cold", service_name="shop").checked(
+                "the push"
+            )
         term = users["a"].get(SIGYN + "errors")["groups"][0]["term"]
         users["a"].send("POST", SIGYN + "errors/resolution", group=term).checked("the resolution")
         groups = {tenant: user.get(SIGYN + "errors")["groups"] for tenant, user in users.items()}
-        self.assertEqual([[group["count"] for group in found] for found in groups.values()], [[1], [1], [2], []])
+        self.assertEqual(
+            [[group["count"] for group in found] for found in groups.values()], [[1], [1], [2], []]
+        )
         self.assertEqual([groups[tenant][0]["state"] for tenant in "ab"], ["resolved", "new"])
-        self.until(lambda: term in [record.get("object") for record in users["a"].audit('| event="resolution"')])
+        self.until(
+            lambda: (
+                term
+                in [record.get("object") for record in users["a"].audit('| event="resolution"')]
+            )
+        )
 
     def test_the_released_rule_still_notifies(self):
         summaries = self.notify(RELEASED_RULES)
@@ -150,11 +225,21 @@ class ErrorTrackingTest(SharingTest):
     def test_first_seen_and_first_version(self):
         self.start()
         self.push("api", ['{"level":"error","msg":"no stock"}'], 90 * DAY)
-        self.push("api", ['{"level":"error","msg":"no stock","http":{"version":"1.1"},"release":"2.0"}'], 40 * DAY, release="prod")
+        self.push(
+            "api",
+            ['{"level":"error","msg":"no stock","http":{"version":"1.1"},"release":"2.0"}'],
+            40 * DAY,
+            release="prod",
+        )
         self.push("api", ['{"level":"error","msg":"no stock","release":"1.0"}'] * 2, MINUTE)
         self.push("worker", ["ERROR no lock version=1"], MINUTE, service_version="7")
-        expected = [("worker", "new", 1, str(self.now - MINUTE), "7"), ("api", "known", 2, str(self.now - 90 * DAY), "2.0")]
-        self.assertEqual(self.listed("service", "state", "count", "firstSeen", "firstVersion"), expected)
+        expected = [
+            ("worker", "new", 1, str(self.now - MINUTE), "7"),
+            ("api", "known", 2, str(self.now - 90 * DAY), "2.0"),
+        ]
+        self.assertEqual(
+            self.listed("service", "state", "count", "firstSeen", "firstVersion"), expected
+        )
 
     def test_the_first_version_does_not_depend_on_the_search(self):
         self.start()
@@ -184,7 +269,9 @@ class ErrorTrackingTest(SharingTest):
         self.assertGreater(lines_read(), len(noise))
         self.assertLess(min(lines_read() for _ in range(3)), 100)
         self.push("noisy", [noise[-1], "ERROR the lock is held"], SECOND)
-        self.assertEqual(self.new_errors(), [("noisy", "the lock is held"), ("shop", "the disk is full")])
+        self.assertEqual(
+            self.new_errors(), [("noisy", "the lock is held"), ("shop", "the disk is full")]
+        )
         self.push("shop", ["ERROR the disk is full"], 100 * DAY)
         self.assertEqual(self.new_errors(), [("noisy", "the lock is held")])
         self.push("shop", routine[:1], SECOND)
@@ -194,14 +281,32 @@ class ErrorTrackingTest(SharingTest):
     def test_a_search_filters_groups_and_a_term_opens_one(self):
         self.start()
         for service in "shop", 'a "b" c':
-            self.push(service, [f"ERROR the {part} is slow user={user}" for part in PARTS for user in ("ann", "bo")], MINUTE)
+            self.push(
+                service,
+                [
+                    f"ERROR the {part} is slow user={user}"
+                    for part in PARTS
+                    for user in ("ann", "bo")
+                ],
+                MINUTE,
+            )
         pages = [self.listed("term", limit=10, offset=offset) for offset in (0, 10, 20, 30)]
         self.assertEqual([len(page) for page in pages], [10, 10, 4, 0])
         self.assertEqual(len({term for page in pages for term in page}), 24)
         found = self.listed("term", "count", "example", query="vault user=ann")
-        self.assertEqual([group[1:] for group in found], [(1, "ERROR the vault is slow user=ann")] * 2)
-        self.assertEqual(len(self.listed("term", query='{service_name="shop"} | logfmt | keep user')), len(PARTS))
+        self.assertEqual(
+            [group[1:] for group in found], [(1, "ERROR the vault is slow user=ann")] * 2
+        )
+        self.assertEqual(
+            len(self.listed("term", query='{service_name="shop"} | logfmt | keep user')), len(PARTS)
+        )
         for term, _, _ in found:
-            self.assertEqual(self.logq("query", term + " user=bo", "--output", "raw").stdout, "ERROR the vault is slow user=bo\n")
-        printed = [json.loads(line) for line in self.logq("errors", "vault", "--output", "jsonl").stdout.splitlines()]
+            self.assertEqual(
+                self.logq("query", term + " user=bo", "--output", "raw").stdout,
+                "ERROR the vault is slow user=bo\n",
+            )
+        printed = [
+            json.loads(line)
+            for line in self.logq("errors", "vault", "--output", "jsonl").stdout.splitlines()
+        ]
         self.assertEqual([group["term"] for group in printed], [group[0] for group in found])

@@ -11,21 +11,34 @@ SELECTOR = '{app="shop"}'
 
 class HiddenLinesTest(ProcessTest):
     def start(self, period):
-        return self.serve(settings={"limits.reject_old_samples": "false", "retention.period": period})
+        return self.serve(
+            settings={"limits.reject_old_samples": "false", "retention.period": period}
+        )
 
     def test_cached_results_keep_the_warning(self):
         node, now = self.start("30d"), time.time_ns() // MINUTE * MINUTE
         old = now - 4 * DAY
-        node.push([(at, {"app": "shop"}, "level=error payment failed") for at in (old, now - MINUTE)]).checked("the push")
+        node.push(
+            [(at, {"app": "shop"}, "level=error payment failed") for at in (old, now - MINUTE)]
+        ).checked("the push")
         node.flush()
         node.stop()
 
         node = self.start("24h")
         week = {"start": now - 7 * DAY, "end": now}
         requests = {
-            "short window": (LOKI + "query", {"query": f"sum(count_over_time({SELECTOR}[1h]))", "time": old + MINUTE}),
-            "long window": (LOKI + "query", {"query": f"sum(count_over_time({SELECTOR}[7d]))", "time": now}),
-            "range": (LOKI + "query_range", {"query": f"sum(count_over_time({SELECTOR}[2h]))", "step": "1h", **week}),
+            "short window": (
+                LOKI + "query",
+                {"query": f"sum(count_over_time({SELECTOR}[1h]))", "time": old + MINUTE},
+            ),
+            "long window": (
+                LOKI + "query",
+                {"query": f"sum(count_over_time({SELECTOR}[7d]))", "time": now},
+            ),
+            "range": (
+                LOKI + "query_range",
+                {"query": f"sum(count_over_time({SELECTOR}[2h]))", "step": "1h", **week},
+            ),
             "lines": (LOKI + "query_range", {"query": SELECTOR, **week}),
             "errors": ("/sigyn/api/v1/errors", {"query": SELECTOR, **week}),
         }

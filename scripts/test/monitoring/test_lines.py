@@ -13,8 +13,13 @@ COPIES = 20
 
 def read_table():
     text = (Path(__file__).parent / "lines.txt").read_text()
-    paragraphs = [[line for line in part.splitlines() if not line.startswith("#")] for part in text.split("\n\n")]
-    rows = [{line[:9].strip(): line[9:].translate(SYMBOLS) for line in lines} for lines in paragraphs]
+    paragraphs = [
+        [line for line in part.splitlines() if not line.startswith("#")]
+        for part in text.split("\n\n")
+    ]
+    rows = [
+        {line[:9].strip(): line[9:].translate(SYMBOLS) for line in lines} for lines in paragraphs
+    ]
     return [row for row in rows if row]
 
 
@@ -26,7 +31,11 @@ class LinesTest(SharingTest):
         self.client = User(self.node())
         self.rows = read_table()
         start = time.time_ns() - MINUTE
-        entries = [(start + copy, {"row": str(number)}, row["line"]) for number, row in enumerate(self.rows) for copy in range(COPIES)]
+        entries = [
+            (start + copy, {"row": str(number)}, row["line"])
+            for number, row in enumerate(self.rows)
+            for copy in range(COPIES)
+        ]
         self.client.push(entries).checked("the push")
 
     def labels(self, number, stages=""):
@@ -37,16 +46,26 @@ class LinesTest(SharingTest):
     def read(self, number):
         """What each reader makes of a row, in the spelling of the table."""
         own = self.labels(number)
-        fields = {name: value for name, value in self.labels(number, "| autoparse").items() if name not in own}
+        fields = {
+            name: value
+            for name, value in self.labels(number, "| autoparse").items()
+            if name not in own
+        }
         error = self.labels(number, "| errors | fingerprint")
         patterns = self.client.get(SIGYN + "patterns", query=f'{{row="{number}"}}')["data"]
         file = self.write("sample.log", self.rows[number]["line"] + "\n")
-        shipped = [json.loads(line) for line in self.run_program("logship", "once", "--dry-run", file, status=0).stdout.splitlines()]
+        shipped = [
+            json.loads(line)
+            for line in self.run_program(
+                "logship", "once", "--dry-run", file, status=0
+            ).stdout.splitlines()
+        ]
         return {
             "line": self.rows[number]["line"],
             "level": own["detected_level"],
             "logship": " ".join(entry["metadata"].get("detected_level", "-") for entry in shipped),
-            "fields": " ┆ ".join(f"{name}={value}" for name, value in sorted(fields.items())) or "-",
+            "fields": " ┆ ".join(f"{name}={value}" for name, value in sorted(fields.items()))
+            or "-",
             "pattern": patterns[0]["pattern"] if patterns else "-",
             "error": error["error_title"] if error else "-",
         }
@@ -64,11 +83,15 @@ class LinesTest(SharingTest):
     def test_a_search_for_errors_and_its_negation_divide_the_lines(self):
         def rows(search):
             query = self.client.get(SIGYN + "translate", query=search)["query"]
-            return {labels["row"] for _, labels, _ in self.client.entries(query + " | distinct row")}
+            return {
+                labels["row"] for _, labels, _ in self.client.entries(query + " | distinct row")
+            }
 
         errors = {str(number) for number, row in enumerate(self.rows) if row["error"] != "-"}
         self.assertEqual(rows("is:error"), errors)
-        self.assertEqual(rows("-is:error"), {str(number) for number in range(len(self.rows))} - errors)
+        self.assertEqual(
+            rows("-is:error"), {str(number) for number in range(len(self.rows))} - errors
+        )
         self.assertEqual(rows("is:error OR row=0"), errors | {"0"})
 
     def test_a_level_filter_reads_only_the_blocks_and_lines_of_that_level(self):
@@ -76,12 +99,27 @@ class LinesTest(SharingTest):
         self.client.send("POST", "/flush").checked("the flush")
         start = time.time_ns() - MINUTE
         for part in range(3):
-            lines = [f"level={'fatal' if (part, number) == (1, 7) else 'info'} order={number}" for number in range(500)]
-            self.client.push([(start + number, {"part": str(part)}, line) for number, line in enumerate(lines)]).checked("the push")
+            lines = [
+                f"level={'fatal' if (part, number) == (1, 7) else 'info'} order={number}"
+                for number in range(500)
+            ]
+            self.client.push(
+                [(start + number, {"part": str(part)}, line) for number, line in enumerate(lines)]
+            ).checked("the push")
             self.client.send("POST", "/flush").checked("the flush")
-        for stage in ('detected_level="fatal"', 'detected_level!~"(?i)info|debug"', 'logfmt | detected_level=~"fatal|error"', "errors"):
+        for stage in (
+            'detected_level="fatal"',
+            'detected_level!~"(?i)info|debug"',
+            'logfmt | detected_level=~"fatal|error"',
+            "errors",
+        ):
             with self.subTest(stage):
-                data = self.client.get(LOKI + "query_range", query='{part=~".+"} | ' + stage)["data"]
-                self.assertEqual([line for stream in data["result"] for _, line in stream["values"]], ["level=fatal order=7"])
+                data = self.client.get(LOKI + "query_range", query='{part=~".+"} | ' + stage)[
+                    "data"
+                ]
+                self.assertEqual(
+                    [line for stream in data["result"] for _, line in stream["values"]],
+                    ["level=fatal order=7"],
+                )
                 self.assertEqual(data["stats"]["sigyn"]["blocksRead"], 1)
                 self.assertLess(data["stats"]["sigyn"]["bytesRendered"], 100)

@@ -12,7 +12,13 @@ QUERY = 'sum(count_over_time({app="shop"} | line_format "{{ __line__ | upper | r
 
 class LongRuleTest(ProcessTest):
     def start(self, timeout):
-        return self.serve(settings={"limits.reject_old_samples": "false", "query.threads": "1", "limits.query_timeout": timeout})
+        return self.serve(
+            settings={
+                "limits.reject_old_samples": "false",
+                "query.threads": "1",
+                "limits.query_timeout": timeout,
+            }
+        )
 
     def test_it_keeps_its_progress(self):
         self.check_progress()
@@ -22,13 +28,25 @@ class LongRuleTest(ProcessTest):
 
     def check_progress(self, **options):
         node, now = self.start("5m"), time.time_ns()
-        node.push([(now - index * (6 * DAY // LINES), {"app": "shop"}, f"paid{index}") for index in range(LINES)]).checked("the push")
+        node.push(
+            [
+                (now - index * (6 * DAY // LINES), {"app": "shop"}, f"paid{index}")
+                for index in range(LINES)
+            ]
+        ).checked("the push")
         node.flush()
         seconds = node.get(LOKI + "query", query=QUERY)["data"]["stats"]["summary"]["execTime"]
         node.stop()
 
         node = self.start(f"{max(10, int(seconds * 1000 / 5))}ms")
-        group = {"name": "week", "interval": "1s", "rules": [{"alert": "Counted", "expr": f"{QUERY} == {LINES}"}]}
+        group = {
+            "name": "week",
+            "interval": "1s",
+            "rules": [{"alert": "Counted", "expr": f"{QUERY} == {LINES}"}],
+        }
         node.send("POST", LOKI + "rules/test", group | options).checked("the rule")
         self.until(node.alerts)
-        self.assertRegex((self.directory / "sigyn.log").read_text(), r"the rule is catching up: it has read \d+% of its range")
+        self.assertRegex(
+            (self.directory / "sigyn.log").read_text(),
+            r"the rule is catching up: it has read \d+% of its range",
+        )

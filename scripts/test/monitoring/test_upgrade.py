@@ -2,6 +2,7 @@
 
 To write the fixture, run this test with SIGYN_TEST_WRITE_FIXTURE set to the directory of the released programs.
 """
+
 import json
 import os
 import signal
@@ -21,8 +22,14 @@ DASHBOARD = {"name": "shop", "panels": [{"title": "errors", "query": "level=erro
 
 
 def group(pods):
-    series = " or ".join(f'label_replace(vector(1), "pod", "p{number}", "", "")' for number in range(pods))
-    return {"name": "shop", "interval": "1s", "rules": [{"alert": "Down", "expr": series or "vector(0) > 1"}]}
+    series = " or ".join(
+        f'label_replace(vector(1), "pod", "p{number}", "", "")' for number in range(pods)
+    )
+    return {
+        "name": "shop",
+        "interval": "1s",
+        "rules": [{"alert": "Down", "expr": series or "vector(0) > 1"}],
+    }
 
 
 class UpgradeTest(ProcessTest):
@@ -30,9 +37,14 @@ class UpgradeTest(ProcessTest):
         self.pager = self.closing(Receiver())
         receivers = {"pagerduty": [{"name": "pager", "url": self.pager.url, "routing_key": "key"}]}
         settings = {
-            "ruler.receivers_file": self.write("receivers.yaml", receivers), "ruler.chat_resend_delay": "36500d",
-            "ruler.catch_up_delay": "0s", "ruler.catch_up_max": "5s", "ruler.directory": self.directory / "rules",
-            "series.retention_period": "36500d", "storage.disk_reserve": "1MiB", "ruler.batch_send_deadline": "200ms",
+            "ruler.receivers_file": self.write("receivers.yaml", receivers),
+            "ruler.chat_resend_delay": "36500d",
+            "ruler.catch_up_delay": "0s",
+            "ruler.catch_up_max": "5s",
+            "ruler.directory": self.directory / "rules",
+            "series.retention_period": "36500d",
+            "storage.disk_reserve": "1MiB",
+            "ruler.batch_send_deadline": "200ms",
         }
         (self.directory / "rules").mkdir(exist_ok=True)
         self.write("rules/invalid.yaml", "groups: [")
@@ -43,7 +55,9 @@ class UpgradeTest(ProcessTest):
         return node
 
     def keys(self, action):
-        return sorted(event["dedup_key"] for event in self.pager.bodies() if event["event_action"] == action)
+        return sorted(
+            event["dedup_key"] for event in self.pager.bodies() if event["event_action"] == action
+        )
 
     def write_fixture(self, binaries):
         node = self.start(binaries)
@@ -71,8 +85,13 @@ class UpgradeTest(ProcessTest):
         self.assertEqual(self.pager.received, [])
         [dashboard] = node.get(SIGYN + "dashboards")["dashboards"]
         self.assertEqual(dashboard | DASHBOARD, dashboard)
-        self.assertEqual(node.lines('{__metric__="load"}', start=SAMPLED_AT, end=SAMPLED_AT + 1), ["value=2 "])
-        self.assertEqual(len(node.lines('{__alert__="Down"}', start=SAMPLED_AT, end=SAMPLED_AT + 365 * DAY)), PODS)
+        self.assertEqual(
+            node.lines('{__metric__="load"}', start=SAMPLED_AT, end=SAMPLED_AT + 1), ["value=2 "]
+        )
+        self.assertEqual(
+            len(node.lines('{__alert__="Down"}', start=SAMPLED_AT, end=SAMPLED_AT + 365 * DAY)),
+            PODS,
+        )
         node.send("POST", LOKI + "rules/test", group(0)).checked("the rule")
         self.write("rules/invalid.yaml", "groups: []")
         node.process.send_signal(signal.SIGHUP)

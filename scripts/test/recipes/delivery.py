@@ -1,4 +1,5 @@
 """The scenario for every recipe of the guide: log before, during and after an outage."""
+
 import hashlib
 import os
 import re
@@ -47,7 +48,9 @@ class DeliveryTest(ProcessTest):
 
         class Proxy(Handler):
             def do_POST(self) -> None:
-                response = request(test.server.url, "POST", self.path, self.body(), dict(self.headers))
+                response = request(
+                    test.server.url, "POST", self.path, self.body(), dict(self.headers)
+                )
                 if response.status == 0 or test.loses_responses:
                     test.failed_pushes += 1
                     self.close_connection = True
@@ -81,6 +84,7 @@ class DeliveryTest(ProcessTest):
 
         `trace` lists further texts that its stack trace must contain.
         """
+
         def errors() -> list[str]:
             return self.server.lines(self.selector + ' |= "declined" | detected_level="error"')
 

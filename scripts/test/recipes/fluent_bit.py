@@ -1,4 +1,5 @@
 """Every Fluent Bit recipe of the manual. It needs `fluent-bit` on the PATH."""
+
 import json
 import re
 import socket
@@ -15,8 +16,16 @@ from server_process import LOOPBACK
 AGENTS = "how-to/agents.md"
 # Docker splits longer lines.
 PART_BYTES = 16 * 1024
-SAMPLES = ['{"level":"error","msg":"a \\"quoted\\" C:\\\\path"}', "\tcafé \U0001F600", "x" * 40_000,
-           "frame a", "frame b", "frame a", "frame a", "frame b"]
+SAMPLES = [
+    '{"level":"error","msg":"a \\"quoted\\" C:\\\\path"}',
+    "\tcafé \U0001f600",
+    "x" * 40_000,
+    "frame a",
+    "frame b",
+    "frame a",
+    "frame a",
+    "frame b",
+]
 PARSER = """
 parsers:
   - {name: seconds, format: regex, regex: '^(?<time>\\S+) (?<log>.*)', time_key: time,
@@ -26,6 +35,7 @@ parsers:
 
 def forward_message(nanoseconds: int, record: dict[str, str]) -> bytes:
     """Encodes a record in MessagePack, as Docker's fluentd driver does for FireLens."""
+
     def string(text: str) -> bytes:
         return struct.pack(">BI", 0xDB, len(text.encode())) + text.encode()
 
@@ -36,17 +46,28 @@ def forward_message(nanoseconds: int, record: dict[str, str]) -> bytes:
 
 
 def parts_of(line: str) -> list[str]:
-    return [line[start:start + PART_BYTES] for start in range(0, len(line), PART_BYTES)]
+    return [line[start : start + PART_BYTES] for start in range(0, len(line), PART_BYTES)]
 
 
 def firelens_messages(line: str) -> bytes:
     now, parts, messages = time.time_ns(), parts_of(line), b""
     for number, part in enumerate(parts, 1):
-        record = {"log": part, "source": "stdout", "container_id": "1", "container_name": "shop",
-                  "ecs_cluster": "prod", "ecs_task_arn": "task/1", "ecs_task_definition": "shop:1"}
+        record = {
+            "log": part,
+            "source": "stdout",
+            "container_id": "1",
+            "container_name": "shop",
+            "ecs_cluster": "prod",
+            "ecs_task_arn": "task/1",
+            "ecs_task_definition": "shop:1",
+        }
         if len(parts) > 1:
-            record |= {"partial_message": "true", "partial_id": str(now),
-                       "partial_ordinal": str(number), "partial_last": json.dumps(number == len(parts))}
+            record |= {
+                "partial_message": "true",
+                "partial_id": str(now),
+                "partial_ordinal": str(number),
+                "partial_last": json.dumps(number == len(parts)),
+            }
         messages += forward_message(now, record)
     return messages
 

@@ -1,4 +1,5 @@
 """The guide's recipes for other runtimes than Django, which take too long to install in CI."""
+
 import json
 import re
 import time
@@ -149,11 +150,22 @@ class LambdaTests(DeliveryTest):
             result = self.run_program(python_programs() / "python", source, phase, status=0)
             now = time.time_ns() // 10**6
             for line in filter(None, result.stderr.splitlines()):
-                events.append({"eventId": str(len(events)), "logStreamName": "stream",
-                               "timestamp": now, "ingestionTime": now, "message": line})
+                events.append(
+                    {
+                        "eventId": str(len(events)),
+                        "logStreamName": "stream",
+                        "timestamp": now,
+                        "ingestionTime": now,
+                        "message": line,
+                    }
+                )
 
         aws = self.closing(Listener(LOOPBACK, CloudWatchLogs))
-        self.environment |= {"AWS_ENDPOINT_URL": f"http://{aws.address}", "AWS_REGION": "eu-west-1",
-                             "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "secret"}
+        self.environment |= {
+            "AWS_ENDPOINT_URL": f"http://{aws.address}",
+            "AWS_REGION": "eu-west-1",
+            "AWS_ACCESS_KEY_ID": "test",
+            "AWS_SECRET_ACCESS_KEY": "secret",
+        }
         self.start_logship(block(GUIDE, "yaml", "cloudwatch"))
         self.check_delivery(invoke, "payment failed", "in charge")

@@ -1,4 +1,5 @@
 """Django under Gunicorn, with the settings of the guide."""
+
 import os
 import re
 import signal
@@ -43,9 +44,16 @@ class DjangoTests(DeliveryTest):
         address = f"{LOOPBACK}:{free_port()}"
         # With --preload, the handler must survive a fork.
         self.django = self.spawn(
-            "django", python_programs() / "gunicorn", "--preload", "--timeout=0", "--bind", address,
+            "django",
+            python_programs() / "gunicorn",
+            "--preload",
+            "--timeout=0",
+            "--bind",
+            address,
             "django.core.wsgi:get_wsgi_application()",
-            url=f"http://{address}", DJANGO_SETTINGS_MODULE="settings")
+            url=f"http://{address}",
+            DJANGO_SETTINGS_MODULE="settings",
+        )
         self.addCleanup(os.killpg, self.django.pid, signal.SIGKILL)
         self.django.await_ready()
 

@@ -47,7 +47,9 @@ def shop(web):
 
 
 def fired(dialog, times, text):
-    dialog.locator(".backtest", has_text=f"Would have fired {times} time").locator("table", has_text=text).wait_for()
+    dialog.locator(".backtest", has_text=f"Would have fired {times} time").locator(
+        "table", has_text=text
+    ).wait_for()
 
 
 @test
@@ -83,7 +85,9 @@ def question_error_rate(web):
 @test
 def question_any_measure(web):
     """any measure of stats becomes an alert by its groups, and service is the same as in a search"""
-    view = web.view(address(shop(web), "service=checkout | stats count(), p95(duration_ms) by path"))
+    view = web.view(
+        address(shop(web), "service=checkout | stats count(), p95(duration_ms) by path")
+    )
     page, dialog = view.page, view.page.get_by_role("dialog")
     assert table(view) == [["/cart", "50", "600 ms"], ["/pay", "50", "1.5 s"]]
     page.click("#alert")
@@ -95,7 +99,10 @@ def question_any_measure(web):
     click(dialog, "Close")
     view.ask("service=checkout | stats count() by path, bucket(duration_ms, 10) | compare 1w")
     page.click("#alert")
-    assert dialog.locator("textarea").input_value() == "service=checkout | stats p95(duration_ms) by path"
+    assert (
+        dialog.locator("textarea").input_value()
+        == "service=checkout | stats p95(duration_ms) by path"
+    )
     dialog.get_by_label("Threshold (ms)").fill("1000")
     fired(dialog, 1, "path=/pay")
     click(dialog, "Close")
@@ -134,14 +141,36 @@ def question_any_measure(web):
     }"""
     for text, condition, expected in [
         ("status>=500 AND a=b", "status>=500", "a=b | stats count() if (C), R"),
-        ("status:[500 TO 599] OR is:error -level=debug", "status:[500 TO 599] OR is:error", "-level=debug | stats count() if (C), R"),
-        ("is:error | stats (max(a) if (b=1) - min(a)) / 2", "is:error", "| stats (max(a) if (C b=1) - min(a) if (C)) / 2, R"),
-        ('"a level=error" | stats count(a || ")") as n n * .5', "is:error", '"a level=error" | stats count(a || ")") as n, n * .5, R'),
-        ("| stats by (bin(a, 5), b) count() offset 1w", "is:error", "| stats count() offset 1w, R by bin(a, 5), b"),
-        ("| stats count() | compare 1d | head | compare 1w | head 3", "is:error", "| stats count(), R | compare 1d | compare 1w | head 3"),
+        (
+            "status:[500 TO 599] OR is:error -level=debug",
+            "status:[500 TO 599] OR is:error",
+            "-level=debug | stats count() if (C), R",
+        ),
+        (
+            "is:error | stats (max(a) if (b=1) - min(a)) / 2",
+            "is:error",
+            "| stats (max(a) if (C b=1) - min(a) if (C)) / 2, R",
+        ),
+        (
+            '"a level=error" | stats count(a || ")") as n n * .5',
+            "is:error",
+            '"a level=error" | stats count(a || ")") as n, n * .5, R',
+        ),
+        (
+            "| stats by (bin(a, 5), b) count() offset 1w",
+            "is:error",
+            "| stats count() offset 1w, R by bin(a, 5), b",
+        ),
+        (
+            "| stats count() | compare 1d | head | compare 1w | head 3",
+            "is:error",
+            "| stats count(), R | compare 1d | compare 1w | head 3",
+        ),
     ]:
         result = page.evaluate(add_rate, text)
-        assert result == expected.replace("R", "count(C) / count() as error_rate").replace("C", condition), result
+        assert result == expected.replace("R", "count(C) / count() as error_rate").replace(
+            "C", condition
+        ), result
 
 
 @test
@@ -175,7 +204,10 @@ def question_distribution(web):
 def question_slowest_statements(web):
     """a value selected in a PostgreSQL log becomes a field, and gives the slowest statements in three actions"""
     server = web.server("postgres")
-    lines = [f"[{n}] LOG:  duration: {n * 7 % 30}10.5 ms  statement: SELECT * FROM t{n}" for n in range(1, 30)]
+    lines = [
+        f"[{n}] LOG:  duration: {n * 7 % 30}10.5 ms  statement: SELECT * FROM t{n}"
+        for n in range(1, 30)
+    ]
     push(server, ["[1] LOG:  checkpoint starting", *lines])
     term = 'extract:"duration: <duration_ms> ms"'
     for width, height in SIZES:
@@ -204,7 +236,9 @@ def question_slowest_statements(web):
     page.get_by_text("Maximum 911 ms").wait_for()
     web.picture(view, "extract-alert")
 
-    suggest = "async (selected) => (await import('/ui/fields/extract.js')).suggest(selected).pattern"
+    suggest = (
+        "async (selected) => (await import('/ui/fields/extract.js')).suggest(selected).pattern"
+    )
     for before, value, after, pattern in [
         ("job 12 took ", "12", "ms in all", "took <took_ms>ms"),
         ('"GET /a HTTP/1.1" 200 ', "512", ' "-"', 'HTTP/<_>" <_> <value> '),
@@ -212,7 +246,12 @@ def question_slowest_statements(web):
         ("user ", "Ann Lee", " left", "user <user> left"),
         ("", "10.0.0.1", " connected", "<value> "),
     ]:
-        assert page.evaluate(suggest, {"line": before + value + after, "value": value, "before": before}) == pattern
+        assert (
+            page.evaluate(
+                suggest, {"line": before + value + after, "value": value, "before": before}
+            )
+            == pattern
+        )
 
 
 @test
@@ -225,7 +264,9 @@ def question_one_chart(web):
     assert page.locator("#chart svg").count() == 1 and page.locator("#alert").is_visible()
     tools = view.texts(".chart-tools button")
     view.ask('max_over_time({app="checkout"} | json | unwrap duration_ms [5m]) by ()')
-    assert view.texts(".chart-tools button") == tools[:-1] and view.texts("#chart td")[-1] == "1.5 s"
+    assert (
+        view.texts(".chart-tools button") == tools[:-1] and view.texts("#chart td")[-1] == "1.5 s"
+    )
     text = '| stats count(path=~"/pay|a, by (b)") / count() as paid, avg(duration_ms) if (level=error) by service, time({})'
     text += " | filter paid > 2% | compare 1w"
     view.ask(text.format(""))
@@ -239,7 +280,9 @@ def question_one_chart(web):
 def question_export(web):
     """a panel is one large number or a histogram, and the export for Grafana says what it leaves out"""
     panels = {
-        "Errors": {"query": "service=checkout | stats count(is:error) / count() as rate, dc(path) | compare 1w"},
+        "Errors": {
+            "query": "service=checkout | stats count(is:error) / count() as rate, dc(path) | compare 1w"
+        },
         "Latency": {"query": "| stats count() by bucket(duration_ms)"},
     }
     view = web.view(f"{shop(web).url}/#dashboard={store(shop(web), panels)}")
@@ -252,7 +295,10 @@ def question_export(web):
     with page.expect_download() as download:
         click(page, "Export for Grafana")
     page.get_by_text("Left out of the export: Latency").wait_for()
-    subprocess.run([sys.executable, f"{ROOT}/scripts/test/clients/dashboard-schema.py", download.value.path()], check=True)
+    subprocess.run(
+        [sys.executable, f"{ROOT}/scripts/test/clients/dashboard-schema.py", download.value.path()],
+        check=True,
+    )
     numbers, latency = json.loads(download.value.path().read_text())["panels"]
     assert (numbers["type"], latency["type"]) == ("stat", "text")
     rate, distinct = (target["expr"].replace("$__range", "1h") for target in numbers["targets"][:2])
@@ -265,7 +311,10 @@ def question_many_requests(web):
     """all lines of requests are found under each service's name for the ID, at any number of IDs"""
     server = web.server("many-requests")
     for name in ("request_id", "reqID", "requestId"):
-        lines = [json.dumps({name: f"{n * 0x9E3779B97F4A7C15 % 2**64:016x}", "n": n}) for n in range(2200)]
+        lines = [
+            json.dumps({name: f"{n * 0x9E3779B97F4A7C15 % 2**64:016x}", "n": n})
+            for n in range(2200)
+        ]
         push(server, lines, {"service": name})
     view = web.view(server.url)
     view.rows()
@@ -279,14 +328,35 @@ def question_many_requests(web):
 def question_names(web):
     """a field has one name in rows, open lines, Fields and completion; help and completion know stats"""
     server = web.server("names")
-    line = {"msg": "done", "http": {"route": "/a"}, "flags": ["beta"], "dir": "a*b", "customer": "5xx"}
+    line = {
+        "msg": "done",
+        "http": {"route": "/a"},
+        "flags": ["beta"],
+        "dir": "a*b",
+        "customer": "5xx",
+    }
     push(server, ["dir=axb customer=500", json.dumps(line)])
     view = opened(web, "", server)
     page = view.page
     assert "http_route=/a" in view.texts("#lines .line")[0]
-    assert set(view.texts("#fields .name")) == {"level", "service", "msg", "http_route", "dir", "customer"}
+    assert set(view.texts("#fields .name")) == {
+        "level",
+        "service",
+        "msg",
+        "http_route",
+        "dir",
+        "customer",
+    }
     page.locator("#lines .line").first.click()
-    assert view.texts(".details dt") == ["msg", "http_route", "flags", "dir", "customer", "level", "service"]
+    assert view.texts(".details dt") == [
+        "msg",
+        "http_route",
+        "flags",
+        "dir",
+        "customer",
+        "level",
+        "service",
+    ]
     click(page, "Include this flags")
     shows(view, 'flags=="beta"')
     counted(view, 1)
@@ -328,7 +398,10 @@ def question_navigation(web):
             assert page.locator("#pages").bounding_box()["y"] == top
             assert page.locator("#range").evaluate("text => text.scrollWidth <= text.clientWidth")
             if name == "Alerts":
-                assert row(page, "Rules", "Commented").locator("code").inner_text() == "# why\nvector(0)"
+                assert (
+                    row(page, "Rules", "Commented").locator("code").inner_text()
+                    == "# why\nvector(0)"
+                )
             web.picture(view, f"page-{name}-{width}")
         assert view.texts("#boards button") == ["Logs", "Service health"]
 
@@ -338,11 +411,23 @@ def question_reduce(web):
     """Reduce names the dashboards and rules that a drop would blind, and starts with a sample"""
     server = web.server("readers")
     push(server, list(requests(time.time_ns() - MINUTE, 200, 0)))
-    store(server, {"p95": {"query": '"request done" | stats p95(duration_ms)'}, "Other": {"query": "service=other"}})
+    store(
+        server,
+        {
+            "p95": {"query": '"request done" | stats p95(duration_ms)'},
+            "Other": {"query": "service=other"},
+        },
+    )
     load(
         server,
-        {"alert": "Share", "expr": 'sum(rate({service="other"}[5m])) / sum(rate({service="test"}[5m])) > 9'},
-        {"alert": "Slow", "expr": 'sum(rate({service="test"} | json | duration_ms > 9000 [5m])) > 0'},
+        {
+            "alert": "Share",
+            "expr": 'sum(rate({service="other"}[5m])) / sum(rate({service="test"}[5m])) > 9',
+        },
+        {
+            "alert": "Slow",
+            "expr": 'sum(rate({service="test"} | json | duration_ms > 9000 [5m])) > 0',
+        },
     )
     view = web.view(server.url + "/#page=usage")
     view.page.get_by_role("button", name="Reduce").first.click()

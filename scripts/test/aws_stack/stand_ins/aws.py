@@ -1,4 +1,5 @@
 """The real AWS CLI without garbage collection, which takes much of a short call's CPU time."""
+
 import gc
 import importlib
 import os

@@ -1,4 +1,5 @@
 """A Django application that serves one failing request, and logs it over HTTP:  shop.py URL TOKEN ORDER"""
+
 import json
 import logging
 import sys
@@ -15,9 +16,15 @@ URL, TOKEN, ORDER = sys.argv[1:]
 
 class PushHandler(logging.Handler):
     def emit(self, record):
-        body = {"streams": [{"stream": {"app": "shop"}, "values": [[str(time.time_ns()), self.format(record)]]}]}
+        body = {
+            "streams": [
+                {"stream": {"app": "shop"}, "values": [[str(time.time_ns()), self.format(record)]]}
+            ]
+        }
         headers = {"Authorization": f"Bearer {TOKEN}", "Content-Type": "application/json"}
-        urllib.request.urlopen(urllib.request.Request(f"{URL}/loki/api/v1/push", json.dumps(body).encode(), headers))
+        urllib.request.urlopen(
+            urllib.request.Request(f"{URL}/loki/api/v1/push", json.dumps(body).encode(), headers)
+        )
 
 
 def checkout(_):

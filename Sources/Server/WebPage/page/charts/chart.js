@@ -1,25 +1,34 @@
 // The result of a metric query: a line for each of the largest series, and a table of all.
-import {el} from "../common/dom.js";
-import {cell, save} from "../lines/export.js";
-import {chartTools, drawnMax, figure, showChart, stepMenu} from "./figure.js";
-import {stepFor} from "./histogram.js";
-import {gridOf, instantOf, loadSeries, topSeries} from "./plot.js";
-import {linesOf, withIntervals} from "../logql/query.js";
-import {iso, view} from "../common/state.js";
-import {number} from "../common/text.js";
-import {lasting} from "../common/time.js";
-import {parseDuration} from "../common/timeinput.js";
-import {unitOfQuery} from "./units.js";
+import { el } from "../common/dom.js";
+import { cell, save } from "../lines/export.js";
+import { chartTools, drawnMax, figure, showChart, stepMenu } from "./figure.js";
+import { stepFor } from "./histogram.js";
+import { gridOf, instantOf, loadSeries, topSeries } from "./plot.js";
+import { linesOf, withIntervals } from "../logql/query.js";
+import { iso, view } from "../common/state.js";
+import { number } from "../common/text.js";
+import { lasting } from "../common/time.js";
+import { parseDuration } from "../common/timeinput.js";
+import { unitOfQuery } from "./units.js";
 
-const colors = 10, pointsMax = 10_500, height = 280;
+const colors = 10,
+    pointsMax = 10_500,
+    height = 280;
 
 /** @param {Record<string, string>} labels */
-const nameOf = (labels) => Object.entries(labels).map(([name, value]) => (Object.keys(labels).length === 1 ? value || `no ${name}` : `${name}=${value}`)).join("  ") || "all";
+const nameOf = (labels) =>
+    Object.entries(labels)
+        .map(([name, value]) =>
+            Object.keys(labels).length === 1 ? value || `no ${name}` : `${name}=${value}`,
+        )
+        .join("  ") || "all";
 
 /** @param {import("./plot.js").Series[]} rows */
 function exportCSV(rows) {
-    const lines = rows.flatMap(({name, points}) => [...points].map(([time, value]) => `${iso(instantOf(time))},${cell(name)},${value}\n`));
-    save(["time,series,value\n", lines.join("")], {extension: "csv", type: "text/csv"});
+    const lines = rows.flatMap(({ name, points }) =>
+        [...points].map(([time, value]) => `${iso(instantOf(time))},${cell(name)},${value}\n`),
+    );
+    save(["time,series,value\n", lines.join("")], { extension: "csv", type: "text/csv" });
 }
 
 /**
@@ -27,40 +36,75 @@ function exportCSV(rows) {
  * @param {AbortSignal} signal
  * @param {import("./figure.js").Hooks} hooks
  */
-export async function runMetric({query, from, to}, signal, hooks) {
-    const seconds = Number(to - from) / 1e9, window = Number(parseDuration(linesOf(query)?.range ?? "") ?? Infinity) / 1e9;
+export async function runMetric({ query, from, to }, signal, hooks) {
+    const seconds = Number(to - from) / 1e9,
+        window = Number(parseDuration(linesOf(query)?.range ?? "") ?? Infinity) / 1e9;
     // A step longer than the query's own range would skip lines.
-    const wanted = Number(parseDuration(view.step) ?? 0) / 1e9 || Math.min(stepFor(from, to, 240), window);
+    const wanted =
+        Number(parseDuration(view.step) ?? 0) / 1e9 || Math.min(stepFor(from, to, 240), window);
     const step = seconds / wanted <= pointsMax ? wanted : stepFor(from, to, pointsMax);
-    const grid = gridOf(from, to, step), response = await loadSeries(withIntervals(query, step, seconds), grid, signal);
+    const grid = gridOf(from, to, step),
+        response = await loadSeries(withIntervals(query, step, seconds), grid, signal);
     const rows = topSeries(query, response.series)
-        .map(({labels, points}) => ({name: nameOf(labels), color: "", labels, points, max: Math.max(...points.values())}))
+        .map(({ labels, points }) => ({
+            name: nameOf(labels),
+            color: "",
+            labels,
+            points,
+            max: Math.max(...points.values()),
+        }))
         .sort((a, b) => b.max - a.max);
-    rows.slice(0, drawnMax).forEach((row, index) => { row.color = `c${index % colors}${index >= colors ? " dashed" : ""}`; });
+    rows.slice(0, drawnMax).forEach((row, index) => {
+        row.color = `c${index % colors}${index >= colors ? " dashed" : ""}`;
+    });
     const leftOut = response.series.length - rows.length;
 
     /** @type {(labels: Record<string, string>, range?: {from: bigint, to: bigint}) => void} */
     function showLines(labels, range) {
         const lines = linesOf(query, labels);
         if (!lines) return;
-        const back = parseDuration(lines.offset) ?? 0n, length = parseDuration(lines.range);
-        hooks.show(lines.query, range ? {from: (length ? range.to - length : range.from) - back, to: range.to - back} : {});
+        const back = parseDuration(lines.offset) ?? 0n,
+            length = parseDuration(lines.range);
+        hooks.show(
+            lines.query,
+            range
+                ? { from: (length ? range.to - length : range.from) - back, to: range.to - back }
+                : {},
+        );
     }
 
     const tools = chartTools(hooks, {
-        step: stepMenu(view.step, step, (step) => hooks.go({step})),
+        step: stepMenu(view.step, step, (step) => hooks.go({ step })),
         lines: linesOf(query) && (() => showLines({})),
         csv: () => exportCSV(rows),
     });
     showChart((width) => [
         tools,
         ...figure(rows, unitOfQuery(query), {
-            grid, width, height, zone: view.zone,
-            zoom: (from, to) => hooks.go({from, to}),
-            pick: ({labels}, from, to) => showLines(labels, {from, to}),
+            grid,
+            width,
+            height,
+            zone: view.zone,
+            zoom: (from, to) => hooks.go({ from, to }),
+            pick: ({ labels }, from, to) => showLines(labels, { from, to }),
         }),
-        leftOut ? el("p", {}, `Not shown: ${number(leftOut)} more series that the query chose at fewer steps.`) : "",
+        leftOut
+            ? el(
+                  "p",
+                  {},
+                  `Not shown: ${number(leftOut)} more series that the query chose at fewer steps.`,
+              )
+            : "",
     ]);
-    const gaps = step > window ? [`The step of ${lasting(instantOf(step))} is longer than the query's range, so lines are skipped. Use [$__auto] as the range.`] : [];
-    return {count: rows.length, warnings: [...response.warnings, ...gaps], summary: response.stats?.summary ?? {}};
+    const gaps =
+        step > window
+            ? [
+                  `The step of ${lasting(instantOf(step))} is longer than the query's range, so lines are skipped. Use [$__auto] as the range.`,
+              ]
+            : [];
+    return {
+        count: rows.length,
+        warnings: [...response.warnings, ...gaps],
+        summary: response.stats?.summary ?? {},
+    };
 }

@@ -1,10 +1,10 @@
 // The chart view that metric queries and `stats` share: its tools, and a plot with its series.
-import {byId, el} from "../common/dom.js";
-import {plot} from "./plot.js";
-import {moved} from "../common/state.js";
-import {appendText, number, short} from "../common/text.js";
-import {duration} from "../common/time.js";
-import {formats, withUnit} from "./units.js";
+import { byId, el } from "../common/dom.js";
+import { plot } from "./plot.js";
+import { moved } from "../common/state.js";
+import { appendText, number, short } from "../common/text.js";
+import { duration } from "../common/time.js";
+import { formats, withUnit } from "./units.js";
 
 /**
  * @typedef {import("./plot.js").Series & {overall?: number | null}} Row
@@ -14,12 +14,13 @@ import {formats, withUnit} from "./units.js";
  */
 
 export const drawnMax = 20;
-const rowsMax = 500, padding = 28;
+const rowsMax = 500,
+    padding = 28;
 const steps = ["", "1s", "10s", "1m", "5m", "15m", "1h", "6h", "1d"];
 
 /** @type {(text: string, onclick: (event: Event) => unknown, more?: object) => HTMLElement} */
 export const button = (text, onclick, more) =>
-    el("button", {type: "button", class: "small quiet", onclick, ...more}, text);
+    el("button", { type: "button", class: "small quiet", onclick, ...more }, text);
 
 /** @type {ResizeObserver | undefined} */
 let observer;
@@ -43,8 +44,9 @@ export function showChart(content) {
 export function stepMenu(chosen, seconds, choose) {
     const auto = chosen ? "auto" : `auto (${duration(seconds)})`;
     const options = [...new Set([...steps, chosen])].map((value) =>
-        el("option", {value, selected: value === chosen}, value || auto));
-    const menu = el("select", {onchange: () => choose(menu.value)}, options);
+        el("option", { value, selected: value === chosen }, value || auto),
+    );
+    const menu = el("select", { onchange: () => choose(menu.value) }, options);
     return el("label", {}, "Step", menu);
 }
 
@@ -52,15 +54,22 @@ export function stepMenu(chosen, seconds, choose) {
  * @param {Hooks} hooks
  * @param {{step: HTMLElement | null, lines: (() => void) | null, csv: () => void}} tools
  */
-export const chartTools = ({go, link}, {step, lines, csv}) => el("div", {class: "chart-tools"},
-    step, button("Zoom out", () => go(moved("wider"))), lines && button("Show lines", lines),
-    button("Export CSV", csv), button("Copy link", link));
+export const chartTools = ({ go, link }, { step, lines, csv }) =>
+    el(
+        "div",
+        { class: "chart-tools" },
+        step,
+        button("Zoom out", () => go(moved("wider"))),
+        lines && button("Show lines", lines),
+        button("Export CSV", csv),
+        button("Copy link", link),
+    );
 
 /** @param {Row} row */
-function statistics({points, overall}) {
+function statistics({ points, overall }) {
     const values = [...points.values()];
     return {
-        ...(overall !== undefined && {overall}),
+        ...(overall !== undefined && { overall }),
         last: values.at(-1),
         mean: values.reduce((sum, value) => sum + value, 0) / values.length,
         min: Math.min(...values),
@@ -76,25 +85,51 @@ function statistics({points, overall}) {
  */
 export function figure(rows, unit, options) {
     /** @param {Row[]} drawn */
-    const draw = (drawn) => plot(drawn.slice(0, drawnMax), {...options, format: formats[unit] ?? short});
+    const draw = (drawn) =>
+        plot(drawn.slice(0, drawnMax), { ...options, format: formats[unit] ?? short });
     const picture = el("div", {}, draw(rows));
     if (!rows.length) return [picture];
-    const body = el("tbody", {}, rows.slice(0, rowsMax).map((row) => {
-        const name = el("span", {});
-        appendText(name, row.name);
-        const onclick = () => {
-            const pressed = body.querySelector("[aria-pressed=true]");
-            pressed?.setAttribute("aria-pressed", false);
-            toggle.setAttribute("aria-pressed", pressed !== toggle);
-            picture.replaceChildren(draw(pressed === toggle ? rows : [row]));
-        };
-        const toggle = el("button", {type: "button", "aria-pressed": false, title: "Show only this series", onclick},
-            el("i", {class: row.color}), name);
-        const cells = Object.values(statistics(row)).map((value) => el("td", {}, withUnit(value, unit)));
-        return el("tr", {}, el("th", {scope: "row"}, toggle), cells);
-    }));
-    const heads = ["series", ...Object.keys(statistics(rows[0]))].map((title) => el("th", {scope: "col"}, title));
+    const body = el(
+        "tbody",
+        {},
+        rows.slice(0, rowsMax).map((row) => {
+            const name = el("span", {});
+            appendText(name, row.name);
+            const onclick = () => {
+                const pressed = body.querySelector("[aria-pressed=true]");
+                pressed?.setAttribute("aria-pressed", false);
+                toggle.setAttribute("aria-pressed", pressed !== toggle);
+                picture.replaceChildren(draw(pressed === toggle ? rows : [row]));
+            };
+            const toggle = el(
+                "button",
+                { type: "button", "aria-pressed": false, title: "Show only this series", onclick },
+                el("i", { class: row.color }),
+                name,
+            );
+            const cells = Object.values(statistics(row)).map((value) =>
+                el("td", {}, withUnit(value, unit)),
+            );
+            return el("tr", {}, el("th", { scope: "row" }, toggle), cells);
+        }),
+    );
+    const heads = ["series", ...Object.keys(statistics(rows[0]))].map((title) =>
+        el("th", { scope: "col" }, title),
+    );
     const listed = rows.length > rowsMax ? `, and ${rowsMax} are listed` : "";
-    const caption = el("caption", {}, `The ${drawnMax} largest of ${number(rows.length)} series are drawn${listed}.`);
-    return [picture, el("table", {}, el("thead", {}, el("tr", {}, heads)), body, rows.length > drawnMax && caption)];
+    const caption = el(
+        "caption",
+        {},
+        `The ${drawnMax} largest of ${number(rows.length)} series are drawn${listed}.`,
+    );
+    return [
+        picture,
+        el(
+            "table",
+            {},
+            el("thead", {}, el("tr", {}, heads)),
+            body,
+            rows.length > drawnMax && caption,
+        ),
+    ];
 }

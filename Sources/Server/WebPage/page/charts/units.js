@@ -1,9 +1,16 @@
 // Units of numbers, under the names that Grafana has for them.
-import {tokens} from "../logql/query.js";
-import {bytes, number, percent, short} from "../common/text.js";
+import { tokens } from "../logql/query.js";
+import { bytes, number, percent, short } from "../common/text.js";
 
 /** @type {[number, string][]} */
-const timeUnits = [[3600, "h"], [60, "min"], [1, "s"], [1e-3, "ms"], [1e-6, "µs"], [1e-9, "ns"]];
+const timeUnits = [
+    [3600, "h"],
+    [60, "min"],
+    [1, "s"],
+    [1e-3, "ms"],
+    [1e-6, "µs"],
+    [1e-9, "ns"],
+];
 const suffixes = {
     ms: /_(ms|msec|millis|milliseconds)$/,
     µs: /_(us|usec|micros|microseconds)$/,
@@ -46,10 +53,16 @@ export function unitInName(name) {
 
 /** @type {(query: string) => string} the unit of a metric query; empty unless it is certain */
 export function unitOfQuery(query) {
-    const code = tokens(query).filter(({kind}) => kind === "word" || kind === "sign").map(({text}) => text).join(" ");
-    const changesUnit = /[*/%^]|\{.*\{|\b(count|bool|rate|rate_counter|stdvar\w*|absent_over_time)\b/.test(code);
+    const code = tokens(query)
+        .filter(({ kind }) => kind === "word" || kind === "sign")
+        .map(({ text }) => text)
+        .join(" ");
+    const changesUnit =
+        /[*/%^]|\{.*\{|\b(count|bool|rate|rate_counter|stdvar\w*|absent_over_time)\b/.test(code);
     if (changesUnit) return "";
     if (code.includes("bytes_rate (")) return "Bps";
     if (code.includes("bytes_over_time (")) return "bytes";
-    return code.includes("unwrap duration (") ? "s" : unitInName(/unwrap (\w+)/.exec(code)?.[1] ?? "");
+    return code.includes("unwrap duration (")
+        ? "s"
+        : unitInName(/unwrap (\w+)/.exec(code)?.[1] ?? "");
 }

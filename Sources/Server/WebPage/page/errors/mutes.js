@@ -1,6 +1,6 @@
 // Mutes of errors, which are silences of their service and fingerprint.
-import {incidental, send, series} from "../common/api.js";
-import {quote} from "../logql/query.js";
+import { incidental, send, series } from "../common/api.js";
+import { quote } from "../logql/query.js";
 
 /**
  * @typedef {{service: string, fingerprint: string, title: string}} Group
@@ -13,33 +13,69 @@ const path = "sigyn/api/v1/silences";
 /** @type {(signal: AbortSignal) => Promise<Mute[]>} */
 export async function loadMutes(signal) {
     /** @type {{silences: Silence[]}} */
-    const {silences} = await (await send(path, {signal})).json();
-    return silences.filter(({status}) => status.state === "active").map((silence) => {
-        const value = (/** @type {string} */ label) => silence.matchers.find(({name, isEqual, isRegex}) => name === label && isEqual && !isRegex)?.value;
-        return {...silence, service: value("service_name"), fingerprint: value("error_fingerprint")};
-    });
+    const { silences } = await (await send(path, { signal })).json();
+    return silences
+        .filter(({ status }) => status.state === "active")
+        .map((silence) => {
+            const value = (/** @type {string} */ label) =>
+                silence.matchers.find(
+                    ({ name, isEqual, isRegex }) => name === label && isEqual && !isRegex,
+                )?.value;
+            return {
+                ...silence,
+                service: value("service_name"),
+                fingerprint: value("error_fingerprint"),
+            };
+        });
 }
 
 /** @type {(group: Group, createdBy: string) => Promise<string>} */
-export async function mute({service, fingerprint, title}, createdBy) {
-    const matchers = [{name: "service_name", value: service}, {name: "error_fingerprint", value: fingerprint}];
-    const body = JSON.stringify({matchers, duration: "365d", comment: `Muted error: ${title}`, createdBy});
-    return (await (await send(path, {method: "POST", body, type: "application/json"})).json()).silenceID;
+export async function mute({ service, fingerprint, title }, createdBy) {
+    const matchers = [
+        { name: "service_name", value: service },
+        { name: "error_fingerprint", value: fingerprint },
+    ];
+    const body = JSON.stringify({
+        matchers,
+        duration: "365d",
+        comment: `Muted error: ${title}`,
+        createdBy,
+    });
+    return (await (await send(path, { method: "POST", body, type: "application/json" })).json())
+        .silenceID;
 }
 
 /** @param {string[]} ids */
-export const unmute = (ids) => Promise.all(ids.map((id) => send(`${path}/${id}`, {method: "DELETE"})));
+export const unmute = (ids) =>
+    Promise.all(ids.map((id) => send(`${path}/${id}`, { method: "DELETE" })));
 
 /**
  * A warning for each mute from before a correction of the groups that matches no error any more.
  * @type {(mutes: Mute[], signal: AbortSignal) => Promise<string[]>}
  */
 export async function staleMutes(mutes, signal) {
-    const earlier = mutes.filter(({hasEarlierGrouping, service, fingerprint}) => hasEarlierGrouping && service && /^\w+$/.test(fingerprint ?? ""));
+    const earlier = mutes.filter(
+        ({ hasEarlierGrouping, service, fingerprint }) =>
+            hasEarlierGrouping && service && /^\w+$/.test(fingerprint ?? ""),
+    );
     if (!earlier.length) return [];
-    const lines = `{service_name=~".+"} | errors | fingerprint | error_fingerprint=~${quote(earlier.map(({fingerprint}) => fingerprint).join("|"))}`;
-    const found = await series("query", {query: `sum by (service_name, error_fingerprint) (count_over_time(${lines} [7d]))`}, signal, incidental);
+    const lines = `{service_name=~".+"} | errors | fingerprint | error_fingerprint=~${quote(earlier.map(({ fingerprint }) => fingerprint).join("|"))}`;
+    const found = await series(
+        "query",
+        { query: `sum by (service_name, error_fingerprint) (count_over_time(${lines} [7d]))` },
+        signal,
+        incidental,
+    );
     return earlier
-        .filter(({service, fingerprint}) => !found.series.some((/** @type {{labels: Record<string, string>}} */ {labels}) => labels.service_name === service && labels.error_fingerprint === fingerprint))
-        .map(({service, comment}) => `A mute for ${service} matches no error of the past week, and an upgrade may have regrouped its error. Mute that again, and expire “${comment}” under Alerts.`);
+        .filter(
+            ({ service, fingerprint }) =>
+                !found.series.some(
+                    (/** @type {{labels: Record<string, string>}} */ { labels }) =>
+                        labels.service_name === service && labels.error_fingerprint === fingerprint,
+                ),
+        )
+        .map(
+            ({ service, comment }) =>
+                `A mute for ${service} matches no error of the past week, and an upgrade may have regrouped its error. Mute that again, and expire “${comment}” under Alerts.`,
+        );
 }

@@ -1,13 +1,13 @@
 // The Errors tab: the groups of errors among the lines of the search.
-import {send} from "../common/api.js";
-import {byId, el, notice, toast} from "../common/dom.js";
-import {address, view} from "../common/state.js";
-import {loadStyles} from "../common/styles.js";
-import {appendLine, appendPattern, number, plural} from "../common/text.js";
-import {spoken} from "../common/time.js";
-import {sparkline} from "../fields/patterns.js";
-import {withMatcher, withStage} from "../logql/query.js";
-import {loadMutes, mute, staleMutes, unmute} from "./mutes.js";
+import { send } from "../common/api.js";
+import { byId, el, notice, toast } from "../common/dom.js";
+import { address, view } from "../common/state.js";
+import { loadStyles } from "../common/styles.js";
+import { appendLine, appendPattern, number, plural } from "../common/text.js";
+import { spoken } from "../common/time.js";
+import { sparkline } from "../fields/patterns.js";
+import { withMatcher, withStage } from "../logql/query.js";
+import { loadMutes, mute, staleMutes, unmute } from "./mutes.js";
 
 /**
  * @typedef {{service: string, fingerprint: string, title: string, state: string, count: number, trend: number[], firstSeen: string,
@@ -18,33 +18,50 @@ import {loadMutes, mute, staleMutes, unmute} from "./mutes.js";
 
 const styles = loadStyles("errors/errors.css");
 const path = "sigyn/api/v1/errors";
-const heads = [["Error", ""], ["Count", "count"], ["Trend", "trend"], ["First seen", "first"], ["Last seen", "last"], ["Actions", "away"]];
+const heads = [
+    ["Error", ""],
+    ["Count", "count"],
+    ["Trend", "trend"],
+    ["First seen", "first"],
+    ["Last seen", "last"],
+    ["Actions", "away"],
+];
 
 /** @type {(search: Search, group: Group) => string} */
-function linesOf({text, plain, query}, {term, service, fingerprint}) {
+function linesOf({ text, plain, query }, { term, service, fingerprint }) {
     if (plain) return text.includes(term) ? text : `${term} ${text}`.trim();
-    return withStage(withMatcher(query, "service_name", "=", service), `| errors | fingerprint | error_fingerprint="${fingerprint}"`);
+    return withStage(
+        withMatcher(query, "service_name", "=", service),
+        `| errors | fingerprint | error_fingerprint="${fingerprint}"`,
+    );
 }
 
 /**
  * A button that switches a state of a group.
  * @type {(options: {labels: [string, string], title: string, isOn: boolean, session: Session}, change: (isOn: boolean) => Promise<string>) => HTMLElement}
  */
-function switchButton({labels, title, isOn, session}, change) {
-    const mayChange = !session.name || session.permissions?.some((word) => word === "rules" || word === "admin");
+function switchButton({ labels, title, isOn, session }, change) {
+    const mayChange =
+        !session.name || session.permissions?.some((word) => word === "rules" || word === "admin");
     let isBusy = false;
-    const button = el("button", {type: "button", class: "small", disabled: !mayChange, title, onclick: async () => {
-        if (isBusy) return;
-        isBusy = true;
-        try {
-            toast(await change(!isOn));
-            isOn = !isOn;
-        } catch (error) {
-            notice(/** @type {Error} */ (error).message);
-        }
-        isBusy = false;
-        show();
-    }});
+    const button = el("button", {
+        type: "button",
+        class: "small",
+        disabled: !mayChange,
+        title,
+        onclick: async () => {
+            if (isBusy) return;
+            isBusy = true;
+            try {
+                toast(await change(!isOn));
+                isOn = !isOn;
+            } catch (error) {
+                notice(/** @type {Error} */ (error).message);
+            }
+            isBusy = false;
+            show();
+        },
+    });
     const show = () => {
         button.textContent = labels[Number(isOn)];
         button.classList.toggle("on", isOn);
@@ -55,49 +72,119 @@ function switchButton({labels, title, isOn, session}, change) {
 
 /** @type {(group: Group, search: Search, mutes: import("./mutes.js").Mute[], session: Session) => HTMLElement} */
 function row(group, search, mutes, session) {
-    const title = el("code", {}), example = el("code", {}), badge = el("span", {});
+    const title = el("code", {}),
+        example = el("code", {}),
+        badge = el("span", {});
     appendPattern(title, group.title);
     appendLine(example, group.example, true);
-    const showState = (/** @type {string} */ state) => Object.assign(badge, {className: `state ${state}`, textContent: state, hidden: state === "known"});
+    const showState = (/** @type {string} */ state) =>
+        Object.assign(badge, {
+            className: `state ${state}`,
+            textContent: state,
+            hidden: state === "known",
+        });
     showState(group.state);
 
-    const resolveButton = switchButton({labels: ["Resolve", "Reopen"], title: "A resolved error notifies once if it comes back", isOn: group.state === "resolved", session}, async (isOn) => {
-        await send(`${path}/resolution?${new URLSearchParams({group: group.term})}`, {method: isOn ? "POST" : "DELETE"});
-        showState(isOn ? "resolved" : group.state === "new" ? "new" : "known");
-        return isOn ? "Resolved" : "Reopened";
-    });
-    let ids = mutes.filter(({service, fingerprint}) => service === group.service && fingerprint === group.fingerprint).map(({id}) => id);
-    const muteButton = switchButton({labels: ["Mute", "Unmute"], title: "A muted error sends no notifications for a year", isOn: ids.length > 0, session}, async (isOn) => {
-        if (isOn) ids = [await mute(group, session.name ?? "")]; else await unmute(ids);
-        return isOn ? "Muted for a year" : "Unmuted";
-    });
+    const resolveButton = switchButton(
+        {
+            labels: ["Resolve", "Reopen"],
+            title: "A resolved error notifies once if it comes back",
+            isOn: group.state === "resolved",
+            session,
+        },
+        async (isOn) => {
+            await send(`${path}/resolution?${new URLSearchParams({ group: group.term })}`, {
+                method: isOn ? "POST" : "DELETE",
+            });
+            showState(isOn ? "resolved" : group.state === "new" ? "new" : "known");
+            return isOn ? "Resolved" : "Reopened";
+        },
+    );
+    let ids = mutes
+        .filter(
+            ({ service, fingerprint }) =>
+                service === group.service && fingerprint === group.fingerprint,
+        )
+        .map(({ id }) => id);
+    const muteButton = switchButton(
+        {
+            labels: ["Mute", "Unmute"],
+            title: "A muted error sends no notifications for a year",
+            isOn: ids.length > 0,
+            session,
+        },
+        async (isOn) => {
+            if (isOn) ids = [await mute(group, session.name ?? "")];
+            else await unmute(ids);
+            return isOn ? "Muted for a year" : "Unmuted";
+        },
+    );
 
-    const link = el("a", {href: address({tab: "lines", trace: "", query: linesOf(search, group)}), title: "Show these lines"}, title);
-    return el("tr", {},
-        el("th", {scope: "row"}, badge, el("span", {class: "service"}, group.service), link, el("details", {}, el("summary", {"aria-label": "Example"}, example))),
-        el("td", {class: "count"}, number(group.count)), el("td", {class: "trend"}, sparkline(group.trend)),
-        el("td", {class: "first"}, spoken(BigInt(group.firstSeen), view.zone), group.firstVersion && el("small", {title: group.firstVersion}, `in ${group.firstVersion}`)),
-        el("td", {class: "last"}, spoken(BigInt(group.lastSeen), view.zone)), el("td", {class: "actions"}, resolveButton, " ", muteButton));
+    const link = el(
+        "a",
+        {
+            href: address({ tab: "lines", trace: "", query: linesOf(search, group) }),
+            title: "Show these lines",
+        },
+        title,
+    );
+    return el(
+        "tr",
+        {},
+        el(
+            "th",
+            { scope: "row" },
+            badge,
+            el("span", { class: "service" }, group.service),
+            link,
+            el("details", {}, el("summary", { "aria-label": "Example" }, example)),
+        ),
+        el("td", { class: "count" }, number(group.count)),
+        el("td", { class: "trend" }, sparkline(group.trend)),
+        el(
+            "td",
+            { class: "first" },
+            spoken(BigInt(group.firstSeen), view.zone),
+            group.firstVersion &&
+                el("small", { title: group.firstVersion }, `in ${group.firstVersion}`),
+        ),
+        el("td", { class: "last" }, spoken(BigInt(group.lastSeen), view.zone)),
+        el("td", { class: "actions" }, resolveButton, " ", muteButton),
+    );
 }
 
 /** @type {(question: import("../logql/search.js").Question, search: Search, session: Session, signal: AbortSignal) => Promise<void>} */
-export async function showErrors({query, from, to}, search, session, signal) {
-    const body = el("tbody", {}), summary = el("span", {}), problems = el("div", {role: "status"});
+export async function showErrors({ query, from, to }, search, session, signal) {
+    const body = el("tbody", {}),
+        summary = el("span", {}),
+        problems = el("div", { role: "status" });
     /** @type {Set<string>} late lines can move a group to another page */
     const shown = new Set();
     const warnings = new Set();
     const warn = (/** @type {string[]} */ texts) => {
         for (const text of texts) warnings.add(text);
-        problems.replaceChildren(...[...warnings].map((text) => el("p", {class: "wrong"}, text)));
+        problems.replaceChildren(...[...warnings].map((text) => el("p", { class: "wrong" }, text)));
         return [];
     };
-    const mutes = loadMutes(signal).catch((error) => warn([`Cannot read which errors are muted: ${error.message}`]));
-    const more = el("button", {type: "button", class: "small", onclick: () => extend().catch((error) => signal.aborted || notice(error.message))}, "Show more");
+    const mutes = loadMutes(signal).catch((error) =>
+        warn([`Cannot read which errors are muted: ${error.message}`]),
+    );
+    const more = el(
+        "button",
+        {
+            type: "button",
+            class: "small",
+            onclick: () => extend().catch((error) => signal.aborted || notice(error.message)),
+        },
+        "Show more",
+    );
 
     async function extend() {
         const offset = shown.size;
         /** @type {{groups: Group[], total: number, warnings: string[]}} */
-        const page = await (await send(path, {form: {query, start: from, end: to, offset}, signal})).json();
+        const page = await (
+            await send(path, { form: { query, start: from, end: to, offset }, signal })
+        ).json();
         const known = await mutes;
         for (const group of page.groups) {
             if (!shown.has(group.term)) body.append(row(group, search, known, session));
@@ -110,8 +197,31 @@ export async function showErrors({query, from, to}, search, session, signal) {
 
     await Promise.all([extend(), styles]);
     if (signal.aborted) return;
-    const head = el("tr", {}, heads.map(([text, name]) => el("th", {scope: "col", class: name === "away" ? "actions" : name}, el("span", {class: name === "away" && name}, text))));
-    byId("errors").replaceChildren(problems, shown.size ? el("table", {}, el("thead", {}, head), body) : "",
-        el("p", {}, summary, shown.size > 0 && "An error is new if no stored line before this range has it. ", more));
-    warn(await staleMutes(await mutes, signal).catch((error) => [`Cannot read whether earlier mutes still match: ${error.message}`]));
+    const head = el(
+        "tr",
+        {},
+        heads.map(([text, name]) =>
+            el(
+                "th",
+                { scope: "col", class: name === "away" ? "actions" : name },
+                el("span", { class: name === "away" && name }, text),
+            ),
+        ),
+    );
+    byId("errors").replaceChildren(
+        problems,
+        shown.size ? el("table", {}, el("thead", {}, head), body) : "",
+        el(
+            "p",
+            {},
+            summary,
+            shown.size > 0 && "An error is new if no stored line before this range has it. ",
+            more,
+        ),
+    );
+    warn(
+        await staleMutes(await mutes, signal).catch((error) => [
+            `Cannot read whether earlier mutes still match: ${error.message}`,
+        ]),
+    );
 }

@@ -1,10 +1,10 @@
 // What an open numeric field shows: its percentiles and histogram in the whole range.
-import {histogram} from "../stats/buckets.js";
-import {linesOfRow, withStats} from "../stats/clause.js";
-import {el} from "../common/dom.js";
-import {loadStats} from "../stats/result.js";
-import {plural} from "../common/text.js";
-import {withUnit} from "../charts/units.js";
+import { histogram } from "../stats/buckets.js";
+import { linesOfRow, withStats } from "../stats/clause.js";
+import { el } from "../common/dom.js";
+import { loadStats } from "../stats/result.js";
+import { plural } from "../common/text.js";
+import { withUnit } from "../charts/units.js";
 
 const functions = ["min", "median", "p95", "max"];
 const width = 220;
@@ -17,15 +17,27 @@ const width = 220;
  */
 export async function distribution(search, name, range, show) {
     const text = withStats(search, `count() by bucket(${name})`);
-    const [buckets, {rows, measures, warnings}] = await Promise.all([
+    const [buckets, { rows, measures, warnings }] = await Promise.all([
         loadStats(text, range),
         loadStats(withStats(search, functions.map((each) => `${each}(${name})`).join(", ")), range),
     ]);
-    const count = buckets.rows.reduce((sum, row) => sum + (row.bucket ? Number(row.values[0]) : 0), 0);
+    const count = buckets.rows.reduce(
+        (sum, row) => sum + (row.bucket ? Number(row.values[0]) : 0),
+        0,
+    );
     const figures = functions.map((title, index) =>
-        el("div", {}, el("dt", {}, title), el("dd", {}, withUnit(rows[0]?.values[index], measures[index].unit))));
-    return el("div", {class: "distribution"},
+        el(
+            "div",
+            {},
+            el("dt", {}, title),
+            el("dd", {}, withUnit(rows[0]?.values[index], measures[index].unit)),
+        ),
+    );
+    return el(
+        "div",
+        { class: "distribution" },
         el("dl", {}, figures),
         histogram(buckets, width, (row) => show(linesOfRow(text, buckets, row))),
-        el("p", {}, [`${plural(count, "value")} in the whole range`, ...warnings].join("; ")));
+        el("p", {}, [`${plural(count, "value")} in the whole range`, ...warnings].join("; ")),
+    );
 }

@@ -1,26 +1,29 @@
 // The dialog that makes a field of a value in plain text, by adding an `extract:` term.
-import {styles} from "../alerts/api.js";
-import {Check} from "../alerts/checks.js";
-import {appended} from "../stats/clause.js";
-import {dialog, el} from "../common/dom.js";
-import {largestTitle, wrapLines} from "./fields.js";
-import {phrase, translate} from "../logql/plain.js";
-import {selectorOf} from "../logql/query.js";
-import {read} from "../logql/search.js";
-import {shownRange, view} from "../common/state.js";
-import {unitInName} from "../charts/units.js";
+import { styles } from "../alerts/api.js";
+import { Check } from "../alerts/checks.js";
+import { appended } from "../stats/clause.js";
+import { dialog, el } from "../common/dom.js";
+import { largestTitle, wrapLines } from "./fields.js";
+import { phrase, translate } from "../logql/plain.js";
+import { selectorOf } from "../logql/query.js";
+import { read } from "../logql/search.js";
+import { shownRange, view } from "../common/state.js";
+import { unitInName } from "../charts/units.js";
 
 /** @typedef {{line: string, value: string, before: string}} Selected `before` is what the row shows before the value */
 
-const contextMax = 200, examplesMax = 5, exampleLengthMax = 60;
+const contextMax = 200,
+    examplesMax = 5,
+    exampleLengthMax = 60;
 const piece = /<\w+>|[\p{L}\w]+(?:[.:-]\d\w*)*|./gsu;
 /** Pieces that differ from line to line, or that a pattern cannot spell. */
 const variable = /\d|<\w|[^\t\P{Cc}]/u;
 
 /** @param {Selected} selected the occurrence that has most of the row's text before it */
-function offsetOf({line, value, before}) {
+function offsetOf({ line, value, before }) {
     for (let length = contextMax; length > 0; length--) {
-        const context = before.slice(-length), at = line.indexOf(context + value);
+        const context = before.slice(-length),
+            at = line.indexOf(context + value);
         if (at >= 0) return at + context.length;
     }
     return line.indexOf(value);
@@ -43,68 +46,94 @@ function prefixOf(line, offset) {
 
 /** @type {(selected: Selected) => {name: string, pattern: string}} */
 export function suggest(selected) {
-    const {line, value} = selected, offset = offsetOf(selected);
-    const prefix = prefixOf(line, offset), rest = line.slice(offset + value.length).split(/[\r\n]/)[0];
+    const { line, value } = selected,
+        offset = offsetOf(selected);
+    const prefix = prefixOf(line, offset),
+        rest = line.slice(offset + value.length).split(/[\r\n]/)[0];
     const [unitText = "", unitWord = ""] = /^ ?([a-z]+)\b/.exec(rest) ?? [];
     const unit = /\d$/.test(value) && unitInName(unitWord) ? unitWord : "";
     // The first occurrence of the suffix ends the value.
     let suffix = "";
-    for (const text of unit ? [unitText] : rest.slice(0, contextMax).match(piece) ?? []) {
+    for (const text of unit ? [unitText] : (rest.slice(0, contextMax).match(piece) ?? [])) {
         suffix += text;
         if (line.indexOf(suffix, offset) === offset + value.length) break;
     }
     const word = /([A-Za-z]\w{2,})\W*$/.exec(prefix)?.[1].toLowerCase() ?? "value";
     const name = unit ? `${word}_${unit}` : word;
-    return {name, pattern: `${prefix}<${name}>${suffix}`};
+    return { name, pattern: `${prefix}<${name}>${suffix}` };
 }
 
 /** @type {(pattern: string) => Promise<import("../logql/plain.js").Translation>} */
 async function searchWith(pattern) {
-    const term = `extract:${phrase(pattern)}`, range = shownRange();
-    const {plain, text, terms} = await translate(view.text, range);
+    const term = `extract:${phrase(pattern)}`,
+        range = shownRange();
+    const { plain, text, terms } = await translate(view.text, range);
     if (!plain) {
-        const {query} = await translate(term, range);
+        const { query } = await translate(term, range);
         return translate(appended(text, query.slice(selectorOf(query).length).trim()), range);
     }
-    const end = terms.find(({kind}) => kind === "stages")?.start ?? text.length;
+    const end = terms.find(({ kind }) => kind === "stages")?.start ?? text.length;
     return translate(`${text.slice(0, end).trim()} ${term} ${text.slice(end)}`.trim(), range);
 }
 
 /** @type {(selected: Selected, show: (text: string, changes: object) => void) => Promise<void>} */
 export async function openExtract(selected, show) {
     await styles;
-    const first = suggest(selected), examples = new Check();
-    const typing = {required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false"};
-    const pattern = el("input", {...typing, value: first.pattern});
+    const first = suggest(selected),
+        examples = new Check();
+    const typing = {
+        required: true,
+        autocomplete: "off",
+        autocapitalize: "off",
+        spellcheck: "false",
+    };
+    const pattern = el("input", { ...typing, value: first.pattern });
     let capture = first.name;
-    const name = el("input", {...typing, value: capture, pattern: "[A-Za-z]\\w*", oninput: () => {
-        if (!name.validity.valid) return;
-        pattern.value = pattern.value.replace(`<${capture}>`, `<${name.value}>`);
-        capture = name.value;
-    }});
-    const preview = () => examples.run("the pattern", async (signal) => {
-        const {query} = await searchWith(pattern.value);
-        const entries = await read({query, ...shownRange(), limit: examplesMax}, signal);
-        const values = entries.flatMap(({parsed}) => parsed[capture]?.slice(0, exampleLengthMax) ?? []);
-        if (values.length) return {text: `Newest values: ${values.join(", ")}`, isWarning: false};
-        return {text: `No line gets the field ${capture}: change the pattern or the name.`, isWarning: true};
+    const name = el("input", {
+        ...typing,
+        value: capture,
+        pattern: "[A-Za-z]\\w*",
+        oninput: () => {
+            if (!name.validity.valid) return;
+            pattern.value = pattern.value.replace(`<${capture}>`, `<${name.value}>`);
+            capture = name.value;
+        },
     });
-    const sort = /^-?\d/.test(selected.value) && el("button", {}, `${largestTitle(first.name)} first`);
+    const preview = () =>
+        examples.run("the pattern", async (signal) => {
+            const { query } = await searchWith(pattern.value);
+            const entries = await read({ query, ...shownRange(), limit: examplesMax }, signal);
+            const values = entries.flatMap(
+                ({ parsed }) => parsed[capture]?.slice(0, exampleLengthMax) ?? [],
+            );
+            if (values.length)
+                return { text: `Newest values: ${values.join(", ")}`, isWarning: false };
+            return {
+                text: `No line gets the field ${capture}: change the pattern or the name.`,
+                isWarning: true,
+            };
+        });
+    const sort =
+        /^-?\d/.test(selected.value) && el("button", {}, `${largestTitle(first.name)} first`);
     /** @param {SubmitEvent} event */
     const onsubmit = (event) => {
         event.preventDefault();
         const order = event.submitter === sort ? `by:${capture}` : view.order;
-        searchWith(pattern.value).then(({text}) => {
+        searchWith(pattern.value).then(({ text }) => {
             box.close();
             if (event.submitter === sort) wrapLines();
-            show(text, {order, columns: [...new Set([...view.columns ?? [], capture])]});
+            show(text, { order, columns: [...new Set([...(view.columns ?? []), capture])] });
         }, preview);
     };
-    const form = el("form", {class: "alert-form", onsubmit, oninput: preview},
-        el("div", {class: "inputs"}, el("label", {}, "Name", name)),
-        el("div", {class: "inputs"}, el("label", {}, "Pattern", pattern)),
-        el("p", {}, "The search keeps the lines that fit. <_> skips any text."), examples.box,
-        el("div", {class: "confirm"}, el("button", {class: "strong"}, "Add field"), sort));
+    const form = el(
+        "form",
+        { class: "alert-form", onsubmit, oninput: preview },
+        el("div", { class: "inputs" }, el("label", {}, "Name", name)),
+        el("div", { class: "inputs" }, el("label", {}, "Pattern", pattern)),
+        el("p", {}, "The search keeps the lines that fit. <_> skips any text."),
+        examples.box,
+        el("div", { class: "confirm" }, el("button", { class: "strong" }, "Add field"), sort),
+    );
     const box = dialog("Extract field", [form], () => examples.stop());
     name.focus();
     name.select();

@@ -1,14 +1,14 @@
 // Loads the result of `stats`, and shows it as large numbers, a table, a histogram or charts.
-import {send} from "../common/api.js";
-import {el} from "../common/dom.js";
-import {gridOf, plot} from "../charts/plot.js";
-import {boundsOf, histogram, isHistogram} from "./buckets.js";
-import {linesOfRow, masked, parseClause} from "./clause.js";
-import {figure} from "../charts/figure.js";
-import {loadStyles} from "../common/styles.js";
-import {appendText, number, short} from "../common/text.js";
-import {parseDuration} from "../common/timeinput.js";
-import {formats, unitInName, withUnit} from "../charts/units.js";
+import { send } from "../common/api.js";
+import { el } from "../common/dom.js";
+import { gridOf, plot } from "../charts/plot.js";
+import { boundsOf, histogram, isHistogram } from "./buckets.js";
+import { linesOfRow, masked, parseClause } from "./clause.js";
+import { figure } from "../charts/figure.js";
+import { loadStyles } from "../common/styles.js";
+import { appendText, number, short } from "../common/text.js";
+import { parseDuration } from "../common/timeinput.js";
+import { formats, unitInName, withUnit } from "../charts/units.js";
 
 await loadStyles("stats/stats.css");
 
@@ -26,130 +26,247 @@ await loadStyles("stats/stats.css");
 /** As many series as there are colors. */
 const seriesMax = 10;
 /** @type {Record<string, string>} */
-const serverUnits = {seconds: "s", bytes: "bytes", ratio: "percentunit"};
+const serverUnits = { seconds: "s", bytes: "bytes", ratio: "percentunit" };
 
 /** @param {string} measure as typed; returns the unit in the name of its field or column */
 function namedUnit(measure) {
     const [, alias = ""] = /\sas\s+(\S+)$/i.exec(masked(measure)) ?? [];
-    const [, field = ""] = /^(?:sum|avg|mean|min|max|median|p[\d.]+)\s*\(\s*([^\s)]+)/i.exec(measure) ?? [];
+    const [, field = ""] =
+        /^(?:sum|avg|mean|min|max|median|p[\d.]+)\s*\(\s*([^\s)]+)/i.exec(measure) ?? [];
     const isScaled = /[*/]/.test(masked(measure));
     return (!isScaled && unitInName(field)) || unitInName(alias);
 }
 
 /** @type {(text: string, request: {from: bigint, to: bigint, alert?: boolean}, signal?: AbortSignal) => Promise<Stats>} */
-export async function loadStats(text, {from, to, alert}, signal) {
+export async function loadStats(text, { from, to, alert }, signal) {
     /** @type {Stats} */
-    const stats = await (await send("sigyn/api/v1/stats", {form: {query: text, start: from, end: to, alert}, signal})).json();
+    const stats = await (
+        await send("sigyn/api/v1/stats", {
+            form: { query: text, start: from, end: to, alert },
+            signal,
+        })
+    ).json();
     const typed = parseClause(text).measures;
     for (const [index, measure] of stats.measures.entries()) {
-        measure.unit = serverUnits[measure.unit] ?? namedUnit(typed[measure.earlier ?? index] ?? "");
+        measure.unit =
+            serverUnits[measure.unit] ?? namedUnit(typed[measure.earlier ?? index] ?? "");
     }
     return stats;
 }
 
 /** @type {(stats: Stats) => number[][]} the index of each measure, followed by that of its earlier value */
-const pairs = ({measures}) => measures
-    .map((_, present) => [...measures.keys()].filter((index) => (measures[index].earlier ?? index) === present))
-    .filter((pair) => pair.length);
+const pairs = ({ measures }) =>
+    measures
+        .map((_, present) =>
+            [...measures.keys()].filter((index) => (measures[index].earlier ?? index) === present),
+        )
+        .filter((pair) => pair.length);
 
 /** @type {(stats: Stats, row: Row) => string[]} */
-const groupTexts = ({by}, row) => row.by.map((value, index) => (by[index].bucket ? boundsOf(row).join(" – ") : value));
+const groupTexts = ({ by }, row) =>
+    row.by.map((value, index) => (by[index].bucket ? boundsOf(row).join(" – ") : value));
 
 /** @param {string} value */
 function valueText(value) {
-    const span = el("span", {class: !value && "none"});
+    const span = el("span", { class: !value && "none" });
     appendText(span, value.slice(0, 500) || "(none)");
     return span;
 }
 
 /** @type {(stats: Stats, context: Context) => HTMLElement} */
-function table(stats, {text, show, sort}) {
-    const {by, measures, rows} = stats;
-    const barColumn = Math.max(0, measures.findIndex(({name}) => name === stats.sort.name));
-    const largest = Math.max(...rows.map(({values}) => values[barColumn] ?? 0)) || 1;
+function table(stats, { text, show, sort }) {
+    const { by, measures, rows } = stats;
+    const barColumn = Math.max(
+        0,
+        measures.findIndex(({ name }) => name === stats.sort.name),
+    );
+    const largest = Math.max(...rows.map(({ values }) => values[barColumn] ?? 0)) || 1;
     /** @type {(column: {name: string, earlier?: number}, isMeasure: boolean) => HTMLElement} */
-    const heading = ({name, earlier}, isMeasure) => {
+    const heading = ({ name, earlier }, isMeasure) => {
         const isSorted = name === stats.sort.name;
         const onclick = () => sort?.(name, isSorted ? !stats.sort.descending : isMeasure);
-        return el("th", {scope: "col", class: isMeasure ? "measure" : "group", "aria-sort": isSorted ? (stats.sort.descending ? "descending" : "ascending") : null},
-            sort && earlier == null ? el("button", {type: "button", title: `Sort by ${name}`, onclick}, name) : name);
+        return el(
+            "th",
+            {
+                scope: "col",
+                class: isMeasure ? "measure" : "group",
+                "aria-sort": isSorted ? (stats.sort.descending ? "descending" : "ascending") : null,
+            },
+            sort && earlier == null
+                ? el("button", { type: "button", title: `Sort by ${name}`, onclick }, name)
+                : name,
+        );
     };
     /** @param {Row} row */
     const line = (row) => {
         const bar = el("i", {});
         bar.style.width = `${Math.max(0, (row.values[barColumn] ?? 0) / largest) * 100}%`;
-        const texts = row.values.map((value, index) => el("span", {}, withUnit(value, measures[index].unit)));
+        const texts = row.values.map((value, index) =>
+            el("span", {}, withUnit(value, measures[index].unit)),
+        );
         const [first, ...others] = [...groupTexts(stats, row).map(valueText), ...texts];
         // The button serves the keyboard; its click reaches the row.
-        const cells = [el("button", {type: "button", title: "Show the lines"}, first), ...others];
-        const onclick = () => { if (getSelection()?.isCollapsed) show(linesOfRow(text, stats, row), {tab: "lines"}); };
-        return el("tr", {onclick}, cells.map((cell, index) =>
-            el("td", {class: index < by.length ? "group" : "measure"}, by.length > 0 && index - by.length === barColumn && bar, cell)));
+        const cells = [el("button", { type: "button", title: "Show the lines" }, first), ...others];
+        const onclick = () => {
+            if (getSelection()?.isCollapsed) show(linesOfRow(text, stats, row), { tab: "lines" });
+        };
+        return el(
+            "tr",
+            { onclick },
+            cells.map((cell, index) =>
+                el(
+                    "td",
+                    { class: index < by.length ? "group" : "measure" },
+                    by.length > 0 && index - by.length === barColumn && bar,
+                    cell,
+                ),
+            ),
+        );
     };
-    return el("table", {class: "stats-table"}, el("thead", {}, el("tr", {}, by.map((column) => heading(column, false)), measures.map((column) => heading(column, true)))),
-        el("tbody", {}, rows.map(line)));
+    return el(
+        "table",
+        { class: "stats-table" },
+        el(
+            "thead",
+            {},
+            el(
+                "tr",
+                {},
+                by.map((column) => heading(column, false)),
+                measures.map((column) => heading(column, true)),
+            ),
+        ),
+        el("tbody", {}, rows.map(line)),
+    );
 }
 
 /** @type {(stats: Stats, context: Context) => HTMLElement} */
-function largeNumbers(stats, {text, show}) {
-    const {lines, compares} = parseClause(text), onclick = () => show(lines, {tab: "lines"});
-    const values = stats.rows[0].values.map((value, index) => withUnit(value, stats.measures[index].unit));
-    return el("div", {class: "stats-numbers"}, pairs(stats).map(([present, ...earlier]) =>
-        el("button", {type: "button", title: "Show the lines", onclick},
-            el("span", {}, stats.measures[present].name), el("b", {}, values[present]),
-            earlier.map((index, place) => el("span", {}, `${compares[place]} ago: ${values[index]}`)))));
+function largeNumbers(stats, { text, show }) {
+    const { lines, compares } = parseClause(text),
+        onclick = () => show(lines, { tab: "lines" });
+    const values = stats.rows[0].values.map((value, index) =>
+        withUnit(value, stats.measures[index].unit),
+    );
+    return el(
+        "div",
+        { class: "stats-numbers" },
+        pairs(stats).map(([present, ...earlier]) =>
+            el(
+                "button",
+                { type: "button", title: "Show the lines", onclick },
+                el("span", {}, stats.measures[present].name),
+                el("b", {}, values[present]),
+                earlier.map((index, place) =>
+                    el("span", {}, `${compares[place]} ago: ${values[index]}`),
+                ),
+            ),
+        ),
+    );
 }
 
 /** @type {(stats: Stats, context: Context, columns: number[]) => HTMLElement} the columns have one unit */
-function chart(stats, {text, from, to, zone, width, isPanel, go, show}, columns) {
-    const {unit, additive} = stats.measures[columns[0]], step = stats.step ?? 1;
+function chart(stats, { text, from, to, zone, width, isPanel, go, show }, columns) {
+    const { unit, additive } = stats.measures[columns[0]],
+        step = stats.step ?? 1;
     const title = columns.map((index) => stats.measures[index].name).join(", ");
-    const drawn = stats.rows.slice(0, seriesMax).flatMap((row, place) => columns.map((index) => {
-        const {name, earlier} = stats.measures[index], isEarlier = earlier != null;
-        const group = groupTexts(stats, row).map((value) => value || "(none)").join(", ");
-        const ago = (isEarlier && name.split(" ").at(-2)) || "";
-        return {
-            row, labels: {}, overall: row.values[index], back: parseDuration(ago) ?? 0n,
-            name: group ? `${group}${ago && `, ${ago} ago`}` : name,
-            color: `c${group ? place : (earlier ?? index) % seriesMax}${isEarlier ? " dashed" : ""}`,
-            // A plot has each value at the end of its step.
-            points: new Map((row.points ?? []).filter((point) => point[index + 1] !== null).map((point) => [Number(point[0]) + step, Number(point[index + 1])])),
-        };
-    }));
+    const drawn = stats.rows.slice(0, seriesMax).flatMap((row, place) =>
+        columns.map((index) => {
+            const { name, earlier } = stats.measures[index],
+                isEarlier = earlier != null;
+            const group = groupTexts(stats, row)
+                .map((value) => value || "(none)")
+                .join(", ");
+            const ago = (isEarlier && name.split(" ").at(-2)) || "";
+            return {
+                row,
+                labels: {},
+                overall: row.values[index],
+                back: parseDuration(ago) ?? 0n,
+                name: group ? `${group}${ago && `, ${ago} ago`}` : name,
+                color: `c${group ? place : (earlier ?? index) % seriesMax}${isEarlier ? " dashed" : ""}`,
+                // A plot has each value at the end of its step.
+                points: new Map(
+                    (row.points ?? [])
+                        .filter((point) => point[index + 1] !== null)
+                        .map((point) => [Number(point[0]) + step, Number(point[index + 1])]),
+                ),
+            };
+        }),
+    );
     /** @type {(series: typeof drawn[0], start: bigint, end: bigint) => void} */
-    const showLines = ({row, back}, start, end) => show(linesOfRow(text, stats, row), {tab: "lines", from: start - back, to: end - back});
+    const showLines = ({ row, back }, start, end) =>
+        show(linesOfRow(text, stats, row), { tab: "lines", from: start - back, to: end - back });
     const hasBars = additive && columns.length === 1;
     /** @type {import("../charts/plot.js").Options} */
     const options = {
-        title, zone, width, hasBars, isStacked: hasBars, grid: gridOf(from, to, step), height: isPanel ? 180 : 280,
+        title,
+        zone,
+        width,
+        hasBars,
+        isStacked: hasBars,
+        grid: gridOf(from, to, step),
+        height: isPanel ? 180 : 280,
         format: formats[unit] ?? short,
-        zoom: (from, to) => go({from, to}),
-        pick: (series, start, end) => showLines(/** @type {typeof drawn[0]} */ (series), start > from ? start : from, end < to ? end : to),
+        zoom: (from, to) => go({ from, to }),
+        pick: (series, start, end) =>
+            showLines(
+                /** @type {typeof drawn[0]} */ (series),
+                start > from ? start : from,
+                end < to ? end : to,
+            ),
     };
     const keys = drawn.map((series) =>
-        el("button", {type: "button", class: `key ${series.color}`, title: "Show the lines", onclick: () => showLines(series, from, to)},
-            el("i", {}), valueText(series.name), el("b", {}, withUnit(series.overall, unit))));
-    const content = isPanel ? [plot(drawn, options), el("div", {class: "legend"}, keys)] : figure(drawn, unit, options);
-    return el("figure", {class: "stats-chart"}, el("figcaption", {}, title), content);
+        el(
+            "button",
+            {
+                type: "button",
+                class: `key ${series.color}`,
+                title: "Show the lines",
+                onclick: () => showLines(series, from, to),
+            },
+            el("i", {}),
+            valueText(series.name),
+            el("b", {}, withUnit(series.overall, unit)),
+        ),
+    );
+    const content = isPanel
+        ? [plot(drawn, options), el("div", { class: "legend" }, keys)]
+        : figure(drawn, unit, options);
+    return el("figure", { class: "stats-chart" }, el("figcaption", {}, title), content);
 }
 
 /** @type {(stats: Stats, context: Context) => HTMLElement[]} */
 function content(stats, context) {
-    const {by, measures, step} = stats;
+    const { by, measures, step } = stats;
     if (step) {
-        const sharesAxis = !by.length && measures.every(({unit, additive}) => !additive && unit === measures[0].unit);
-        return (sharesAxis ? [pairs(stats).flat()] : pairs(stats)).map((columns) => chart(stats, context, columns));
+        const sharesAxis =
+            !by.length &&
+            measures.every(({ unit, additive }) => !additive && unit === measures[0].unit);
+        return (sharesAxis ? [pairs(stats).flat()] : pairs(stats)).map((columns) =>
+            chart(stats, context, columns),
+        );
     }
     if (!by.length) return [largeNumbers(stats, context)];
     if (!isHistogram(stats)) return [table(stats, context)];
-    const bars = histogram(stats, context.width, (row) => context.show(linesOfRow(context.text, stats, row), {tab: "lines"}));
+    const bars = histogram(stats, context.width, (row) =>
+        context.show(linesOfRow(context.text, stats, row), { tab: "lines" }),
+    );
     return context.isPanel && pairs(stats).length === 1 ? [bars] : [bars, table(stats, context)];
 }
 
 /** @type {(stats: Stats, context: Context) => HTMLElement[]} */
 export function renderStats(stats, context) {
-    if (!stats.rows.length) return [el("p", {class: "stats-note"}, "No data")];
+    if (!stats.rows.length) return [el("p", { class: "stats-note" }, "No data")];
     const shown = stats.step ? Math.min(seriesMax, stats.rows.length) : stats.rows.length;
-    const note = shown < stats.groups ? [el("p", {class: "stats-note"}, `${number(shown)} of ${number(stats.groups)} groups`)] : [];
+    const note =
+        shown < stats.groups
+            ? [
+                  el(
+                      "p",
+                      { class: "stats-note" },
+                      `${number(shown)} of ${number(stats.groups)} groups`,
+                  ),
+              ]
+            : [];
     return [...content(stats, context), ...note];
 }

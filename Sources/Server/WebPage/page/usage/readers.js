@@ -1,11 +1,13 @@
 // The dashboards and rules that read the lines which an ingest rule would drop.
-import {incidental, send} from "../common/api.js";
-import {splitStats} from "../stats/clause.js";
-import {linesOf, selectorOf, tokens, withoutSort} from "../logql/query.js";
+import { incidental, send } from "../common/api.js";
+import { splitStats } from "../stats/clause.js";
+import { linesOf, selectorOf, tokens, withoutSort } from "../logql/query.js";
 
 /** @param {string} expr the log query of each of its selectors */
-const logQueries = (expr) => tokens(expr).filter(({text}) => text === "{")
-    .flatMap(({start}) => linesOf(expr.slice(start))?.query ?? []);
+const logQueries = (expr) =>
+    tokens(expr)
+        .filter(({ text }) => text === "{")
+        .flatMap(({ start }) => linesOf(expr.slice(start))?.query ?? []);
 
 /** @type {(first: string, second: string) => string} the query for the lines that both select */
 function intersection(first, second) {
@@ -16,17 +18,24 @@ function intersection(first, second) {
 
 /** @type {(tenant: string, dropped: string, signal: AbortSignal) => Promise<{text: string, isWarning: boolean}>} */
 export async function readers(tenant, dropped, signal) {
-    const more = {...incidental, "X-Scope-OrgID": tenant};
+    const more = { ...incidental, "X-Scope-OrgID": tenant };
     /** @type {(path: string, form?: object) => Promise<any>} */
-    const load = async (path, form) => (await send(path, {form, signal, more})).json();
+    const load = async (path, form) => (await send(path, { form, signal, more })).json();
     /** @type {Map<string, boolean>} */
     const overlaps = new Map();
     /** @param {string[]} queries */
     async function anyOverlaps(queries) {
         for (const query of queries) {
             if (!overlaps.has(query)) {
-                const form = {query: intersection(dropped, withoutSort(query)), since: "24h", limit: 1};
-                overlaps.set(query, (await load("loki/api/v1/query_range", form)).data.result.length > 0);
+                const form = {
+                    query: intersection(dropped, withoutSort(query)),
+                    since: "24h",
+                    limit: 1,
+                };
+                overlaps.set(
+                    query,
+                    (await load("loki/api/v1/query_range", form)).data.result.length > 0,
+                );
             }
             if (overlaps.get(query)) return true;
         }
@@ -34,17 +43,25 @@ export async function readers(tenant, dropped, signal) {
     }
 
     /** @type {[{dashboards: import("../dashboards/stored.js").Board[], warnings: string[]}, {rules: import("../alerts/api.js").Rule[]}]} */
-    const [{dashboards, warnings}, {rules}] = await Promise.all([load("sigyn/api/v1/dashboards"), load("sigyn/api/v1/alerts")]);
+    const [{ dashboards, warnings }, { rules }] = await Promise.all([
+        load("sigyn/api/v1/dashboards"),
+        load("sigyn/api/v1/alerts"),
+    ]);
     const all = [
-        ...rules.map(({name, expr}) => [`rule ${name}`, expr]),
-        ...dashboards.flatMap(({name, panels}) => panels.map(({title, query}) => [`dashboard ${name} (${title})`, query])),
+        ...rules.map(({ name, expr }) => [`rule ${name}`, expr]),
+        ...dashboards.flatMap(({ name, panels }) =>
+            panels.map(({ title, query }) => [`dashboard ${name} (${title})`, query]),
+        ),
     ];
-    const certain = [], possible = [];
+    const certain = [],
+        possible = [];
     for (const [name, text] of all) {
         try {
-            const {query} = await load("sigyn/api/v1/translate", {query: splitStats(text)?.lines ?? text});
+            const { query } = await load("sigyn/api/v1/translate", {
+                query: splitStats(text)?.lines ?? text,
+            });
             const queries = logQueries(query);
-            if (!await anyOverlaps(queries.map(selectorOf))) continue;
+            if (!(await anyOverlaps(queries.map(selectorOf)))) continue;
             if (await anyOverlaps(queries)) certain.push(name);
             else possible.push(name);
         } catch (error) {
@@ -54,8 +71,14 @@ export async function readers(tenant, dropped, signal) {
     }
     const text = [
         certain.length && `A drop would blind, and a sample would skew: ${certain.join(", ")}.`,
-        possible.length && `These read the same streams, but matched none of these lines in 24 hours: ${possible.join(", ")}.`,
+        possible.length &&
+            `These read the same streams, but matched none of these lines in 24 hours: ${possible.join(", ")}.`,
         ...warnings,
-    ].filter(Boolean).join("\n");
-    return {text: text || "None of your dashboards and rules reads these lines.", isWarning: Boolean(text)};
+    ]
+        .filter(Boolean)
+        .join("\n");
+    return {
+        text: text || "None of your dashboards and rules reads these lines.",
+        isWarning: Boolean(text),
+    };
 }

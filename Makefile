@@ -47,7 +47,7 @@ PYTHON       = scripts/setup/python
 ACCIDENTS := scripts/setup/python -m accidents
 
 .DEFAULT_GOAL := help
-.PHONY: help run test build quick lint server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
+.PHONY: help run test build quick lint format server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
 .PHONY: test-recipes test-fluent-bit conformance cluster-conformance samples faults crash cluster-crash accidents accidents-safeguards upgrade-test
 .PHONY: soak cluster-soak streams tenants sanitize fuzz bench latency steady install package package-test logship lambda references man dashboards clean
 
@@ -88,6 +88,9 @@ quick:            ## run matching tests in a debug build [ONLY=regex]
 lint:             ## run linters and type checkers, except on the files in scripts/lint/exempt.txt [FILES=]
 	@$(TIMED) lint scripts/setup/python scripts/lint/lint.py $(FILES)
 	@$(if $(FILES),,$(TIMED) "tests of the linters" scripts/setup/python scripts/lint/test_lint.py)
+
+format:           ## format the files that are new since 0.5.0 at 100 columns [FILES=]
+	@scripts/setup/python scripts/lint/lint.py --format $(FILES)
 
 server:
 	@scripts/setup/system-packages build

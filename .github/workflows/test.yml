@@ -37,7 +37,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-          # The linters compare their list of exempt files with an earlier commit.
+          # The linters tell old files from new ones by earlier commits.
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
       - run: make lint

@@ -18,9 +18,10 @@ public struct ErrorTerm: Sendable {
     }
 
     init?(_ atom: TermScanner.Atom) {
-        guard let (key, operation) = atom.comparison, key == "error", operation == nil, atom.values.count == 1,
-            let match = atom.values[0].wholeMatch(of: /(?s)([0-9a-f]{16})@(.*)/.matchingSemantics(.unicodeScalar))
-        else { return nil }
+        guard let (key, operation) = atom.comparison, key == "error" else { return nil }
+        guard operation == nil, atom.values.count == 1 else { return nil }
+        let pattern = /(?s)([0-9a-f]{16})@(.*)/.matchingSemantics(.unicodeScalar)
+        guard let match = atom.values[0].wholeMatch(of: pattern) else { return nil }
         self.init(fingerprint: String(match.1), service: String(match.2))
     }
 

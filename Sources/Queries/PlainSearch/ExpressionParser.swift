@@ -75,7 +75,9 @@ struct ExpressionParser {
         return operands
     }
 
-    private mutating func takeInfix(_ kind: Operator, after left: Operand) throws(SyntaxError) -> Bool {
+    private mutating func takeInfix(
+        _ kind: Operator, after left: Operand
+    ) throws(SyntaxError) -> Bool {
         var ahead = scanner
         ahead.skipSpaces()
         if ahead.take(operator: kind.rawValue) {
@@ -119,7 +121,9 @@ struct ExpressionParser {
     }
 
     /// The key and sign of the condition that comes next, behind any negation and parenthesis.
-    private func comparison(at ahead: TermScanner) -> (key: String, operation: Condition.Operator?)? {
+    private func comparison(
+        at ahead: TermScanner
+    ) -> (key: String, operation: Condition.Operator?)? {
         var ahead = ahead
         _ = ahead.take(operator: "NOT") || ahead.take(operator: "not") || ahead.takeMinus()
         while ahead.take("(") { ahead.skipSpaces() }

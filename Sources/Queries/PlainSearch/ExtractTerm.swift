@@ -12,7 +12,8 @@ struct ExtractTerm: Sendable {
 
     /// Nil for other terms, and without a named capture.
     init?(_ atom: TermScanner.Atom) throws(SyntaxError) {
-        guard let (key, operation) = atom.comparison, key == "extract", operation == nil, atom.isQuoted else { return nil }
+        guard let (key, operation) = atom.comparison, key == "extract" else { return nil }
+        guard operation == nil, atom.isQuoted else { return nil }
         text = atom.values[0]
         let pattern = PatternText(parsing: Array(text.utf8))
         parts = pattern.parts

@@ -17,8 +17,11 @@ enum ForeignTerm {
 
     /// Nil unless the atom looks like an operator, or has one in its value.
     ///
-    /// - Parameter isCombined: with a negation or other operators, which can hide that it matches nothing.
-    static func warning(for atom: TermScanner.Atom, isCombined: Bool, precedesGroup: Bool) -> String? {
+    /// - Parameter isCombined: with a negation or other operators, which can hide that it matches
+    ///   nothing.
+    static func warning(
+        for atom: TermScanner.Atom, isCombined: Bool, precedesGroup: Bool
+    ) -> String? {
         if atom.text.hasPrefix("extract:") { return #"`extract:` needs quotes and a name, as in extract:"duration: <took> ms""# }
         if atom.isQuoted { return nil }
         let keyword = keywords[precedesGroup && atom.text == "in" ? "IN" : atom.text]
@@ -45,7 +48,8 @@ enum ForeignTerm {
     }
 
     private static func isOperatorInList(_ value: String) -> Bool {
-        let isNegated = (value.first == "-" || value.first == "!") && value.dropFirst().first?.isLetter == true
+        let hasSign = value.first == "-" || value.first == "!"
+        let isNegated = hasSign && value.dropFirst().first?.isLetter == true
         return isNegated || value == "and" || value == "not" || value == "&&"
     }
 

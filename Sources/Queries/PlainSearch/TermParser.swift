@@ -92,7 +92,8 @@ struct TermParser {
     private mutating func stages(isFirst: Bool) throws(SyntaxError) -> PlainSearch.Content? {
         guard scanner.current == "|" || scanner.current == "!" else { return nil }
         let rest = String(Self.trimmed(scanner.text(scanner.position..<scanner.scalars.count)))
-        guard isFirst ? PlainSearch.startsWithStage(rest) : rest.hasPrefix("|") || rest.hasPrefix("!>") else { return nil }
+        let hasStageSign = rest.hasPrefix("|") || rest.hasPrefix("!>")
+        guard isFirst ? PlainSearch.startsWithStage(rest) : hasStageSign else { return nil }
         var pipeline = rest
         do throws(SyntaxError) { _ = try PlainSearch.stages(rest) } catch {
             guard let filters = Self.filters(before: rest) else {
@@ -110,7 +111,8 @@ struct TermParser {
         return .stages(pipeline)
     }
 
-    /// Returns the filters that the text starts with, if the last ends in a string and a term follows, as in `|> "<_> slow" took>1s`.
+    /// Returns the filters that the text starts with, if the last ends in a string and a term
+    /// follows, as in `|> "<_> slow" took>1s`.
     private static func filters(before text: String) -> String? {
         for end in text.ranges(of: /["`]\s++/).suffix(pipelineEndsMax).reversed() {
             guard text[end.upperBound...].prefixMatch(of: /[|!]|(?i:or)\b/) == nil else { continue }

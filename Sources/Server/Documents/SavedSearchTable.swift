@@ -30,8 +30,11 @@ public struct SavedSearchTable: Sendable {
 
     /// Adds a search, or replaces the one of its name. Blocks until that is durable.
     ///
-    /// - Throws: ``APIError`` 409 if the body's `replaces` is not the `updated` of the one that exists, or empty for none.
-    public func set(_ body: [UInt8], author: String, in view: SavedSearchView) throws(APIError) -> SavedSearch {
+    /// - Throws: ``APIError`` 409 if the body's `replaces` is not the `updated` of the one that
+    ///   exists, or empty for none.
+    public func set(
+        _ body: [UInt8], author: String, in view: SavedSearchView
+    ) throws(APIError) -> SavedSearch {
         let kind = view.kind
         guard body.count <= kind.bytesMax else { throw APIError(400, "a \(kind.noun) may have at most \(kind.bytesMax) bytes\n") }
         let json: JSONValue

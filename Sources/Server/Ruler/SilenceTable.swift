@@ -29,7 +29,8 @@ public struct SilenceTable: Sendable {
         return table.values(of: tenant).filter { $0.endsAt >= oldest }.sorted { ($0.endsAt, $0.id) > ($1.endsAt, $1.id) }
     }
 
-    /// Adds a silence, or edits the one whose `id` the JSON has. Blocks until that is durable, and returns it with the ID that it has now.
+    /// Adds a silence, or edits the one whose `id` the JSON has. Blocks until that is durable, and
+    /// returns it with the ID that it has now.
     public func set(_ json: [UInt8], in view: RuleView) throws(APIError) -> Silence {
         let tenant = view.tenant
         guard json.count <= Self.bytesMax else { throw APIError(400, "a silence may have at most \(Self.bytesMax) bytes\n") }
@@ -41,7 +42,8 @@ public struct SilenceTable: Sendable {
         guard view.shows(request.silence) else { throw RuleView.silenceOutside }
         var changed = [request.silence]
         if let id = request.editedID { changed = request.editing(try find(id, in: view), at: now) }
-        guard all(of: tenant).count(where: { $0.id != request.editedID && $0.state(at: now) != .expired }) < Self.countMax else {
+        let others = all(of: tenant).count { $0.id != request.editedID && $0.state(at: now) != .expired }
+        guard others < Self.countMax else {
             throw APIError(400, "a tenant may have at most \(Self.countMax) silences: expire some\n")
         }
         try put(changed, tenant: tenant)

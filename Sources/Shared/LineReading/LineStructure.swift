@@ -1,9 +1,10 @@
 import LogModel
 
-/// Locates the parts of a log line for all code that interprets one (docs/decisions/0070-one-reader-of-lines.md).
+/// Locates the parts of a log line for all code that interprets one
+/// (docs/decisions/0070-one-reader-of-lines.md).
 ///
-/// Each part is found on demand, as ranges of the line. The header is ``LinePrefix``, ``KnownHeader`` and ``LevelWords``, and an exception
-/// is a ``StackTrace``.
+/// Each part is found on demand, as ranges of the line. The header is ``LinePrefix``,
+/// ``KnownHeader`` and ``LevelWords``, and an exception is a ``StackTrace``.
 public struct LineStructure {
     public enum Format { case json, logfmt, text }
 
@@ -107,10 +108,13 @@ public struct LineStructure {
     /// pino writes a header of `req.headers` as a string, and Caddy as the first element of an array.
     private func isForwardedHeader(_ token: JSONTokens.Token) -> Bool {
         let isFirstElement = token.depth == 4 && token.value.lowerBound - token.key.upperBound <= #"": [""#.utf8.count
-        return (token.isMember ? token.depth == 3 : isFirstElement) && Request.role(ofKey: line[token.key]) == .forwarded
+        let isHeaderValue = token.isMember ? token.depth == 3 : isFirstElement
+        return isHeaderValue && Request.role(ofKey: line[token.key]) == .forwarded
     }
 
-    private func member(of object: Range<Int>, where isWanted: (JSONMembers.Member) -> Bool) -> JSONScan.Value? {
+    private func member(
+        of object: Range<Int>, where isWanted: (JSONMembers.Member) -> Bool
+    ) -> JSONScan.Value? {
         var members = JSONMembers(line, object.lowerBound, object.upperBound)
         while let member = members.next() {
             if isWanted(member) { return member.value }

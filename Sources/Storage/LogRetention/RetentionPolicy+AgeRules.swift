@@ -14,7 +14,9 @@ extension RetentionPolicy {
     }
 
     /// Returns this policy without the age rules that a policy of the view lacks.
-    public func withoutAgeRules(waitingIn view: RetentionView) throws(RegexError) -> RetentionPolicy {
+    public func withoutAgeRules(
+        waitingIn view: RetentionView
+    ) throws(RegexError) -> RetentionPolicy {
         if tenantsWithAgeRules(missingFrom: view.policies).isEmpty { return self }
         var rules = tenants
         for tenant in Self.ageRuleOwners(in: [self] + view.policies) {

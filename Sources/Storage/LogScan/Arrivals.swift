@@ -1,8 +1,10 @@
 import LogModel
 
-/// For each period of entry times, the mark of the last commit that has changed it. A mark is a position in the sequence of commits.
+/// For each period of entry times, the mark of the last commit that has changed it. A mark is a
+/// position in the sequence of commits.
 ///
-/// The number of periods is bounded. Joining two makes the older one look newer, so a cached result may lose more time than has changed.
+/// The number of periods is bounded. Joining two makes the older one look newer, so a cached result
+/// may lose more time than has changed.
 /// The periods are joined so that this loss is proportional to the result's age.
 public struct Arrivals: Sendable {
     private static let periodsMax = 256
@@ -22,9 +24,13 @@ public struct Arrivals: Sendable {
     /// Ascending and disjoint.
     private var periods: [Period] = []
 
-    public init(since mark: UInt64) { (start, self.mark) = (mark, mark) }
+    public init(since mark: UInt64) {
+        start = mark
+        self.mark = mark
+    }
 
-    /// Records the timestamps of a push, so that a late one does not change the time between it and the others.
+    /// Records the timestamps of a push, so that a late one does not change the time between it and
+    /// the others.
     public mutating func add(times: [Timestamp], mark: UInt64) {
         guard let first = times.min(), let last = times.max() else { return }
         let spread = UInt64(bitPattern: last &- first)
@@ -41,7 +47,9 @@ public struct Arrivals: Sendable {
     public mutating func add(_ time: TimeRange, mark: UInt64) {
         self.mark = mark
         if time.isEmpty { return }
-        let covered = periods.partition { $0.time.end <= time.start }..<periods.partition { $0.time.start < time.end }
+        let firstCovered = periods.partition { $0.time.end <= time.start }
+        let firstLater = periods.partition { $0.time.start < time.end }
+        let covered = firstCovered..<firstLater
         var replacement = [Period(time: time, mark: mark)]
         if var before = periods[covered].first, var after = periods[covered].last {
             before.time.end = time.start

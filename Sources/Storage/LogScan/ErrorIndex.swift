@@ -39,11 +39,16 @@ public struct ErrorIndex: Sendable, Equatable {
     public init() {}
 
     public var memoryBytes: Int {
-        entries.reduce(groups.reduce(96 * versions.count) { $0 + 128 + $1.title.utf8.count }) { $0 + 96 + 8 * $1.times.count }
+        let groupBytes: Int = groups.reduce(0) { $0 + 128 + $1.title.utf8.count }
+        let entryBytes: Int = entries.reduce(0) { $0 + 96 + 8 * $1.times.count }
+        return 96 * versions.count + groupBytes + entryBytes
     }
 
-    /// - Parameter choose: returns the new number of a stream and the time that is kept of it; nil drops the stream.
-    public func selecting(_ choose: (_ stream: Int) -> (stream: Int, time: TimeRange)?) -> ErrorIndex {
+    /// - Parameter choose: returns the new number of a stream and the time that is kept of it; nil
+    ///   drops the stream.
+    public func selecting(
+        _ choose: (_ stream: Int) -> (stream: Int, time: TimeRange)?
+    ) -> ErrorIndex {
         var selected = self
         selected.entries = entries.compactMap { entry in
             guard let (stream, time) = choose(entry.stream) else { return nil }

@@ -4,10 +4,12 @@ import LogModel
 public struct SnapshotHistory: Sendable {
     /// The state of the data that a result was made of.
     public struct Version: Sendable {
-        /// One for each source. Every entry that the snapshot lacks arrives after it. In a cluster it is taken before the peers are asked,
-        /// since another query may fetch newer entries meanwhile.
+        /// One for each source. Every entry that the snapshot lacks arrives after it. In a cluster
+        /// it is taken before the peers are asked, since another query may fetch newer entries
+        /// meanwhile.
         fileprivate var marks: [UInt64]
-        /// The times before which some streams are hidden: the reader's lookback, and the start of each retention period.
+        /// The times before which some streams are hidden: the reader's lookback, and the start of
+        /// each retention period.
         public fileprivate(set) var expiries: [Timestamp]
     }
 

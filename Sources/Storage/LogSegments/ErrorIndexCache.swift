@@ -4,7 +4,8 @@ import LogScan
 import ObjectStores
 import Synchronization
 
-/// Reads the error indexes of segments for queries. Where one is missing, corrupt or unavailable, a query reads the segment.
+/// Reads the error indexes of segments for queries. Where one is missing, corrupt or unavailable, a
+/// query reads the segment.
 public final class ErrorIndexCache: Sendable {
     private static let readsAhead = 32
 
@@ -25,9 +26,9 @@ public final class ErrorIndexCache: Sendable {
     public func takeFailures() -> Set<UInt64> { failed.withLock { exchange(&$0, with: []) } }
 
     /// Calls `body` for each of the segments that has an index.
-    public func forEach(of segments: [LiveSegment], _ body: (_ number: Int, ErrorIndex) throws(StorageError) -> Void)
-        throws(StorageError)
-    {
+    public func forEach(
+        of segments: [LiveSegment], _ body: (_ number: Int, ErrorIndex) throws(StorageError) -> Void
+    ) throws(StorageError) {
         let numbers = segments.indices.filter { ErrorIndexObject.isWorthwhile(segments[$0].record, isLocal: !segments[$0].isRemote) }
         for start in stride(from: 0, to: numbers.count, by: Self.readsAhead) {
             let loads = numbers[start...].prefix(Self.readsAhead).map { (number: $0, load: beginLoading(segments[$0])) }

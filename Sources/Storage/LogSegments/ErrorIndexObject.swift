@@ -9,18 +9,21 @@ public enum ErrorIndexObject {
     private static let suffix = ".eix"
     private static let magic = Array("SIGYNEIX".utf8)
     private static let version: UInt32 = 1
-    /// Raised by a release that changes which lines are errors, their groups, titles or versions. All indexes are then built again.
+    /// Raised by a release that changes which lines are errors, their groups, titles or versions.
+    /// All indexes are then built again.
     private static let edition = 1
     private static let rowsMin = 256
 
-    /// A small segment is read as quickly as its index. In a bucket, a flush of many small tenants must not cost a request for each.
+    /// A small segment is read as quickly as its index. In a bucket, a flush of many small tenants
+    /// must not cost a request for each.
     public static func isWorthwhile(_ record: SegmentRecord, isLocal: Bool) -> Bool {
         record.rows >= rowsMin && (isLocal || record.place == nil || record.level > 0)
     }
 
     public static func name(_ record: SegmentRecord) -> String {
         let identity = identity(record)
-        return "\(prefix)\(record.id)-\(String(ByteHash.hash(identity, identity.count), radix: 16))\(suffix)"
+        let hash = String(ByteHash.hash(identity, identity.count), radix: 16)
+        return "\(prefix)\(record.id)-\(hash)\(suffix)"
     }
 
     /// Returns the name that an object has once it is written; nil if it is no error index.
@@ -60,12 +63,15 @@ public enum ErrorIndexObject {
         return out + body
     }
 
-    public static func decode(_ bytes: [UInt8], of record: SegmentRecord) throws(FormatError) -> ErrorIndex? {
+    public static func decode(
+        _ bytes: [UInt8], of record: SegmentRecord
+    ) throws(FormatError) -> ErrorIndex? {
         guard bytes.starts(with: magic) else { throw FormatError(.badMagic, at: 0) }
         return try bytes.withBytes { (buffer) throws(FormatError) in
             var reader = ByteReader(buffer)
             try reader.skip(magic.count)
-            let (version, stored) = (try reader.uint32(), try reader.uint32())
+            let version = try reader.uint32()
+            let stored = try reader.uint32()
             guard version == Self.version else { throw FormatError(.unknownVersion(Int(version)), at: magic.count) }
             let computed = CRC32C.checksum(UnsafeRawBufferPointer(rebasing: buffer[reader.offset...]))
             guard stored == computed else { throw FormatError(.badChecksum(stored: stored, computed: computed), at: 12) }
@@ -77,14 +83,18 @@ public enum ErrorIndexObject {
         }
     }
 
-    private static func index(_ reader: inout ByteReader, of record: SegmentRecord) throws(FormatError) -> ErrorIndex {
+    private static func index(
+        _ reader: inout ByteReader, of record: SegmentRecord
+    ) throws(FormatError) -> ErrorIndex {
         var index = ErrorIndex()
         for _ in 0..<(try reader.elementCount()) {
             index.groups.append(ErrorIndex.Group(fingerprint: try reader.string(), title: try reader.string()))
         }
         for _ in 0..<(try reader.elementCount()) { index.versions.append(try reader.string()) }
         for _ in 0..<(try reader.elementCount()) {
-            let (stream, group, version) = (try reader.wholeNumber(), try reader.wholeNumber(), try reader.wholeNumber())
+            let stream = try reader.wholeNumber()
+            let group = try reader.wholeNumber()
+            let version = try reader.wholeNumber()
             let count = try reader.elementCount()
             guard stream < record.streams, group < index.groups.count, version < index.versions.count, count > 0 else {
                 throw FormatError(.invalid("an entry of the error index"), at: reader.offset)

@@ -3,8 +3,11 @@ import LogScan
 import LogSegments
 
 extension StoreScan {
-    /// Replaces the rows of a stream in a segment by its indexed errors, unless some of them are copies of an earlier segment's.
-    mutating func takeErrorIndexes(where accepts: (Labels, TimeRange) -> Bool) throws(StorageError) {
+    /// Replaces the rows of a stream in a segment by its indexed errors, unless some of them are
+    /// copies of an earlier segment's.
+    mutating func takeErrorIndexes(
+        where accepts: (Labels, TimeRange) -> Bool
+    ) throws(StorageError) {
         try duplicates.findAll()
         try cache.errors.forEach(of: Array(plan.segments.prefix(plan.storedCount))) { (source, index) throws(StorageError) in
             if indexMemory.bytes > request.directoryBytesMax { throw .sliceTooLarge }

@@ -2,7 +2,8 @@ import LineReading
 import LokiAPI
 
 extension TraceLine {
-    /// Returns the line's role, and corrects the header's level for it. A line with a timestamp or fields is `other`.
+    /// Returns the line's role, and corrects the header's level for it. A line with a timestamp or
+    /// fields is `other`.
     static func classify(_ line: UnsafeRawBufferPointer, _ header: inout LineHeader) -> TraceLine {
         guard header.time == nil, header.syntax == .text else { return .other }
         let kind = TraceLine(line)

@@ -49,8 +49,11 @@ struct ErrorsCommand: ParsableCommand {
             page = try ErrorGroups(query, in: range, offset: rows.count, limit: count, zone: figures.zone, client: client)
             rows += page.table.rows
         } while !page.table.rows.isEmpty && rows.count < min(limit, page.total)
-        server.warn(
-            page.warnings + (rows.count < page.total ? ["only \(rows.count) of \(page.total) groups are shown: raise --limit"] : []))
+        var warnings = page.warnings
+        if rows.count < page.total {
+            warnings.append("only \(rows.count) of \(page.total) groups are shown: raise --limit")
+        }
+        server.warn(warnings)
         let columns = page.table.names.count - (figures.isExact ? 0 : 1)
         try table.print(Array(page.table.names.prefix(columns)), rows.map { $0.prefix(columns).map { figures.text(.text($0)) } })
     }

@@ -11,7 +11,9 @@ struct ErrorGroups {
     let total: Int
     let warnings: [String]
 
-    init(_ query: String, in range: TimeRange, offset: Int, limit: Int, zone: TimeOutput, client: LokiClient) throws(CommandFailure) {
+    init(
+        _ query: String, in range: TimeRange, offset: Int, limit: Int, zone: TimeOutput, client: LokiClient
+    ) throws(CommandFailure) {
         var form = FormValues()
         form.append("query", query)
         form.append("start", RFC3339.shortestText(range.start))

@@ -3,14 +3,17 @@ import LogModel
 
 /// The version of the application that has written a line.
 public enum ApplicationVersion {
-    /// The labels and metadata that name it; the first takes precedence. The last yields to the line, since Helm uses it for a name.
+    /// The labels and metadata that name it; the first takes precedence. The last yields to the
+    /// line, since Helm uses it for a name.
     public static let labels = ["service_version", "version", "release"]
     public static let bytesMax = 64
 
     private static let keys = labels.map(Vocabulary.init)
 
     /// Calls `body` with the version that the line states, also in Docker's wrapper.
-    public static func withValue<Result>(in line: UnsafeRawBufferPointer, _ body: (LineText) -> Result) -> Result? {
+    public static func withValue<Result>(
+        in line: UnsafeRawBufferPointer, _ body: (LineText) -> Result
+    ) -> Result? {
         guard line.end(of: "ersion") != nil || line.end(of: "elease") != nil else { return nil }
         let structure = LineStructure(line)
         if let value = find(in: structure) { return body(line[value]) }

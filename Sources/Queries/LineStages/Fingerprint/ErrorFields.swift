@@ -1,7 +1,8 @@
 import LineReading
 import LogModel
 
-/// The fields of a JSON or logfmt line that describe an error. All others, such as IDs and user names, are ignored.
+/// The fields of a JSON or logfmt line that describe an error. All others, such as IDs and user
+/// names, are ignored.
 struct ErrorFields {
     private(set) var message: [UInt8] = []
     /// The first line of each error field, one per line.
@@ -96,7 +97,10 @@ struct ErrorFields {
         let isDetail = Self.errorKeys.contains(key) || isErrorMember && Self.errorMemberKeys.contains(key)
         let rank = isDetail || depth > Self.messageDepthMax ? nil : LineMessage.Key(key)?.rawValue
         let mayBeTrace = Self.traceKeys.contains(key) || escaped.cut(at: "\\n") != nil
-        if group.isEmpty && (Self.groupKeys.contains(key) || isErrorMember && key.equals("group")) { group.append(contentsOf: escaped) }
+        if group.isEmpty {
+            let namesGroup = Self.groupKeys.contains(key) || isErrorMember && key.equals("group")
+            if namesGroup { group.append(contentsOf: escaped) }
+        }
         guard isDetail || rank != nil || mayBeTrace else {
             if message.isEmpty && depth <= Self.messageDepthMax { addPhrase(escaped, key: key) }
             return

@@ -1,9 +1,11 @@
 import LineReading
 import LogModel
 
-/// `| fingerprint`: identifies the error in a line by its exception's type and frames, or else by its message's pattern.
+/// `| fingerprint`: identifies the error in a line by its exception's type and frames, or else by
+/// its message's pattern.
 ///
-/// Silences and links contain fingerprints, so a group that was right must keep its value (docs/reference/fingerprints.md).
+/// Silences and links contain fingerprints, so a group that was right must keep its value
+/// (docs/reference/fingerprints.md).
 /// The buffers are reused from line to line.
 public struct ErrorFingerprint: Sendable {
     /// The structured metadata that describes an error beside the line, as OpenTelemetry names it.

@@ -1,7 +1,8 @@
 import LineReading
 import LogModel
 
-/// Combines a line's stack trace and message into the text that is hashed, and into a title that depends on nothing else.
+/// Combines a line's stack trace and message into the text that is hashed, and into a title that
+/// depends on nothing else.
 struct ErrorGroup {
     private(set) var key: [UInt8] = []
     private(set) var title: [UInt8] = []

@@ -1,6 +1,7 @@
 import LineReading
 
-/// Spells the frames that a JSON logger writes as objects (structlog, Log4j, Monolog) as their runtime prints them.
+/// Spells the frames that a JSON logger writes as objects (structlog, Log4j, Monolog) as their
+/// runtime prints them.
 struct StructuredTrace {
     private(set) var text: [UInt8] = []
 
@@ -67,7 +68,9 @@ struct StructuredTrace {
         isPython = false
     }
 
-    private mutating func append(_ parts: [(before: StaticString, value: Range<Int>)], _ line: UnsafeRawBufferPointer) {
+    private mutating func append(
+        _ parts: [(before: StaticString, value: Range<Int>)], _ line: UnsafeRawBufferPointer
+    ) {
         for (before, value) in parts {
             before.withUTF8Buffer { text.append(contentsOf: $0) }
             LogfmtScanner.decode(line, value, into: &text)

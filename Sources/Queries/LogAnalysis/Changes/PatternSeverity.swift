@@ -2,7 +2,8 @@ import ChangeStatistics
 import LineReading
 import LogModel
 
-/// Judges lines by their level, and by their text: exceptions and panics are often printed without a level.
+/// Judges lines by their level, and by their text: exceptions and panics are often printed without
+/// a level.
 enum PatternSeverity {
     private static let crash = try? Regex2(ErrorWords.crash)
     private static let error = try? Regex2(ErrorWords.any)
@@ -21,6 +22,8 @@ enum PatternSeverity {
         if let level, level >= .error { return level }
         if crash?.matches(pattern) == true { return level == nil ? .error : .warning }
         let words = pattern.split { !($0 | 0x20).isLowercase }
-        return error?.matches(pattern) == true || words.contains { troubleWords.contains($0.buffer) } ? .warning : level ?? .normal
+        if error?.matches(pattern) == true { return .warning }
+        if words.contains(where: { troubleWords.contains($0.buffer) }) { return .warning }
+        return level ?? .normal
     }
 }

@@ -24,7 +24,9 @@ enum AccessMask {
     /// Appends the mask. Returns false if the line has another format.
     ///
     /// - Parameter message: the text of its message field.
-    static func append(_ line: UnsafeRawBufferPointer, message: Range<Int>?, to mask: inout [UInt8]) -> Bool {
+    static func append(
+        _ line: UnsafeRawBufferPointer, message: Range<Int>?, to mask: inout [UInt8]
+    ) -> Bool {
         if let message, !Request.isGeneric(message: line[message]) { return append(inString: message, of: line, to: &mask) }
         let structure = LineStructure(line)
         guard let request = structure.request else { return false }
@@ -35,7 +37,9 @@ enum AccessMask {
     }
 
     /// Reads a request in a JSON string, where quotes and white space are escaped.
-    private static func append(inString string: Range<Int>, of line: UnsafeRawBufferPointer, to mask: inout [UInt8]) -> Bool {
+    private static func append(
+        inString string: Range<Int>, of line: UnsafeRawBufferPointer, to mask: inout [UInt8]
+    ) -> Bool {
         guard line[string].contains(slash) else { return false }
         var text = Array(line[string].prefix(stringBytesMax))
         for (escape, byte) in escapes where text.contains(escape[0]) { text.replace(escape, with: [byte]) }
@@ -47,7 +51,9 @@ enum AccessMask {
         return true
     }
 
-    private static func append(_ request: Request, _ line: UnsafeRawBufferPointer, to mask: inout [UInt8]) -> Bool {
+    private static func append(
+        _ request: Request, _ line: UnsafeRawBufferPointer, to mask: inout [UInt8]
+    ) -> Bool {
         guard let parts = parts(of: request, line) else { return false }
         mask.append(marker)
         var end = 0
@@ -96,7 +102,8 @@ enum AccessMask {
             let isHost = number == 2 && url.first != slash
             let isText = segment.allSatisfy { $0 > space && $0 < 0x7F && $0 != UInt8(ascii: "<") }
             let isID = isHost ? segment.first.map(Bytes.isDigit) == true : Request.isID(segment)
-            if isID || !isText || isCut && number == segments.count - 1 { appendVariable(to: &mask) } else { mask += segment }
+            let isPartial = isCut && number == segments.count - 1
+            if isID || !isText || isPartial { appendVariable(to: &mask) } else { mask += segment }
         }
         if path.count < url.count { appendVariable(to: &mask) }
     }

@@ -36,7 +36,9 @@ indirect enum Formula {
         }
     }
 
-    private static func apply(_ operation: BinaryOperation.Operator, _ a: Double, _ b: Double) -> Double {
+    private static func apply(
+        _ operation: BinaryOperation.Operator, _ a: Double, _ b: Double
+    ) -> Double {
         switch operation {
         case .and: min(a, b)
         case .or: max(a, b)

@@ -31,7 +31,9 @@ struct JoinedScans {
     private(set) var spacedFields: Set<String> = []
 
     /// - Parameter last: the stages after the condition of each scan.
-    init(_ request: StatsRequest, ending last: [Stage], _ context: QueryContext) async throws(QueryError) {
+    init(
+        _ request: StatsRequest, ending last: [Stage], _ context: QueryContext
+    ) async throws(QueryError) {
         self.context = context
         clause = request.clause
         list = ScanList(clause)
@@ -56,7 +58,8 @@ struct JoinedScans {
     private var exactSamplesPerField: Int {
         let memory = context.budget.memoryLimit
         let fitting = memory > 0 ? memory / (4 * QuantileSamples.sampleBytes) : .max
-        return min(Self.exactSamplesMax, fitting) / max(1, list.items.flatMap(\.scan.fields).count { $0.detail == .samples })
+        let sampledFields = list.items.flatMap(\.scan.fields).count { $0.detail == .samples }
+        return min(Self.exactSamplesMax, fitting) / max(1, sampledFields)
     }
 
     private mutating func findUnits() {
@@ -137,7 +140,8 @@ struct JoinedScans {
     /// The stages of the conditions that have removed all lines.
     var unmetConditions: [Stage] {
         guard lineCount > 0 else { return [] }
-        return zip(list.items, totals).filter { $0.offset == 0 && $1[0].lines == 0 }.flatMap(\.0.condition)
+        let unmet = zip(list.items, totals).filter { $0.offset == 0 && $1[0].lines == 0 }
+        return unmet.flatMap(\.0.condition)
     }
 
     func warnOfMissingValues() {
@@ -151,7 +155,8 @@ struct JoinedScans {
             warnOfIgnored(bucketTally, of: buckets.field, unit: bucketUnit, remedy: remedy)
         }
         for source in clause.aggregates.map(source) {
-            let (aggregate, total) = (source.aggregate, totals[source.scan][source.field])
+            let aggregate = source.aggregate
+            let total = totals[source.scan][source.field]
             if total.lines == 0 && aggregate.condition.isEmpty {
                 context.warn("no line matched \(DurationText.prometheus(aggregate.offset)) earlier")
             }
@@ -161,7 +166,9 @@ struct JoinedScans {
         }
     }
 
-    private func warnOfIgnored(_ tally: ValueTally, of field: String, unit: StatsUnit, remedy: String = "") {
+    private func warnOfIgnored(
+        _ tally: ValueTally, of field: String, unit: StatsUnit, remedy: String = ""
+    ) {
         let ignored = tally.values &- tally.count(of: unit)
         guard ignored > 0 else { return }
         context.warn("ignored \(ignored) of \(tally.values) values of `\(field)`: expected \(unit.noun)\(remedy)")

@@ -62,7 +62,10 @@ final class StatsRows {
     private static func fits(_ expression: StatsExpression, _ unit: StatsUnit) -> Bool {
         guard case .number(let number, let own) = expression else { return false }
         if unit == .number { return own == .bytes }
-        return number == 0 || own == .number && (unit == .bytes || unit == .ratio && number.magnitude <= 1)
+        if number == 0 { return true }
+        guard own == .number else { return false }
+        let isShare = unit == .ratio && number.magnitude <= 1
+        return unit == .bytes || isShare
     }
 
     // MARK: Rows

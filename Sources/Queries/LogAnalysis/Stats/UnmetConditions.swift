@@ -27,7 +27,9 @@ struct UnmetConditions {
         }
     }
 
-    private func tally(of field: String, after stage: Stage) async throws(QueryError) -> ValueTally {
+    private func tally(
+        of field: String, after stage: Stage
+    ) async throws(QueryError) -> ValueTally {
         var scan = StatsScan(groups: [], buckets: nil)
         scan.fields = [StatsScan.Field(field, .sums)]
         var log = request.query

@@ -32,9 +32,9 @@ extension Tombstone {
         }
     }
 
-    private func covered(_ batch: LogBatch, _ streams: StreamList, _ pipeline: inout RowPipeline)
-        throws(QueryError) -> [UInt32]
-    {
+    private func covered(
+        _ batch: LogBatch, _ streams: StreamList, _ pipeline: inout RowPipeline
+    ) throws(QueryError) -> [UInt32] {
         if batch.runs.isEmpty { return [] }
         var sink = CoveredRows(takesFailedRows: takesFailedRows)
         try Regex2.allowingSlowMatches { () throws(QueryError) in

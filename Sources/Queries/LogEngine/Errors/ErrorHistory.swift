@@ -8,7 +8,8 @@ struct ErrorsSince: Hashable {
     let start: Timestamp
 }
 
-/// Looks back over all stored lines of a selector, a day at a time. The result cache keeps each day until its lines change.
+/// Looks back over all stored lines of a selector, a day at a time. The result cache keeps each day
+/// until its lines change.
 struct ErrorHistory {
     typealias Firsts = [ErrorsSince: Timestamp]
 
@@ -19,8 +20,11 @@ struct ErrorHistory {
 
     /// Returns the spans of those of the groups that have occurred.
     ///
-    /// - Parameter needsOnlyLast: the search ends once each group is found, so only ``ErrorSpan/last`` is right.
-    func spans(of keys: Set<ErrorKey>, in time: TimeRange, needsOnlyLast: Bool = false) async throws(QueryError) -> ErrorTable.Spans {
+    /// - Parameter needsOnlyLast: the search ends once each group is found, so only
+    ///   ``ErrorSpan/last`` is right.
+    func spans(
+        of keys: Set<ErrorKey>, in time: TimeRange, needsOnlyLast: Bool = false
+    ) async throws(QueryError) -> ErrorTable.Spans {
         var scanOfAll: ErrorScan?
         return try await search(for: keys, in: time, kind: "errors", stopsEarly: needsOnlyLast) { (period, only) async throws(QueryError) in
             if let only {
@@ -52,7 +56,9 @@ struct ErrorHistory {
     }
 
     /// Returns those of the services that have any line before a time.
-    func services(among names: Set<String>, before end: Timestamp) async throws(QueryError) -> Set<String> {
+    func services(
+        among names: Set<String>, before end: Timestamp
+    ) async throws(QueryError) -> Set<String> {
         let keys = Set(names.map { ErrorKey(service: $0, fingerprint: "") })
         let time = TimeRange(start: .min, end: end)
         let found = try await search(for: keys, in: time, kind: "services", stopsEarly: true) { (period, _) async throws(QueryError) in
@@ -67,8 +73,11 @@ struct ErrorHistory {
         return Set(found.keys.map(\.service))
     }
 
-    /// Returns the first of each of the occurrences that pass the plan's stages. The result cache keeps the period that it ends.
-    func firstTimes(of wanted: Set<ErrorsSince>, passing plan: RangePlan, before end: Timestamp) async throws(QueryError) -> Firsts {
+    /// Returns the first of each of the occurrences that pass the plan's stages. The result cache
+    /// keeps the period that it ends.
+    func firstTimes(
+        of wanted: Set<ErrorsSince>, passing plan: RangePlan, before end: Timestamp
+    ) async throws(QueryError) -> Firsts {
         let stages = plan.aggregation.log.stages
         let cache = Cache(plan.isCacheable ? "first \(LogQuery(matchers: matchers, stages: stages))" : nil, context)
         var firsts = Firsts()
@@ -141,7 +150,8 @@ struct ErrorHistory {
         return found.spans
     }
 
-    /// Days, and hours in the days that change: the present one, and those in which a retention period ends.
+    /// Days, and hours in the days that change: the present one, and those in which a retention
+    /// period ends.
     private func periods(of time: TimeRange, changing: [Timestamp]) -> [TimeRange] {
         let extents = context.snapshot.extents(in: time)
         let days = Set(extents.flatMap { [UTCDay.number($0.first), UTCDay.number($0.last)] })

@@ -47,12 +47,15 @@ public struct ErrorListing: Sendable {
         let history = ErrorHistory(matchers: [], context: context)
         let spans = try await history.spans(of: Set(found.keys), in: TimeRange(start: request.oldest, end: .max))
         let resolutions = context.resolutions()
-        let all = found.values.map { counted in
+        let all = found.values.map { counted -> Group in
             var group = counted
             group.span.merge(spans[group.key] ?? ErrorSpan())
             group.resolved = resolutions[group.key]
-            group.state =
-                group.resolved.map { group.span.last > $0 ? .returned : .resolved } ?? (group.span.first >= time.start ? .new : .known)
+            if let resolved = group.resolved {
+                group.state = group.span.last > resolved ? .returned : .resolved
+            } else {
+                group.state = group.span.first >= time.start ? .new : .known
+            }
             return group
         }
         let sorted = State.allCases.flatMap { state in
@@ -65,9 +68,9 @@ public struct ErrorListing: Sendable {
         for number in groups.indices { groups[number].example = try await Self.example(of: groups[number], request.lines.query, context) }
     }
 
-    private static func counted(_ query: LogQuery, in time: TimeRange, _ context: QueryContext) async throws(QueryError) -> [ErrorKey:
-        Group]
-    {
+    private static func counted(
+        _ query: LogQuery, in time: TimeRange, _ context: QueryContext
+    ) async throws(QueryError) -> [ErrorKey: Group] {
         var groups: [ErrorKey: Group] = [:]
         let partLength = time.end.saturatingSubtract(time.start) / Int64(trendParts) + 1
         try await ErrorScan(query, context: context).forEach(in: time) { (key, title, version, times) throws(QueryError) in
@@ -83,14 +86,16 @@ public struct ErrorListing: Sendable {
     }
 
     /// The group's last line in the range.
-    private static func example(of group: Group, _ query: LogQuery, _ context: QueryContext) async throws(QueryError) -> String {
+    private static func example(
+        of group: Group, _ query: LogQuery, _ context: QueryContext
+    ) async throws(QueryError) -> String {
         let filter = Stage.labelFilter(.string(Matcher(ErrorLabel.fingerprint, .equal, group.key.fingerprint)))
         let lines = LogQuery(
             matchers: query.matchers + [Matcher(ErrorLabel.service, .equal, group.key.service)], stages: [.fingerprint, filter])
         let request = LogQueryRequest(query: lines, time: TimeRange(first: group.last, last: group.last), limit: 1)
         let helper = context.helper(distributing: nil)
-        let result = try await LogEvaluator(request: request, plan: try PipelinePlan(request, passes: context.passes), context: helper)
-            .run()
+        let plan = try PipelinePlan(request, passes: context.passes)
+        let result = try await LogEvaluator(request: request, plan: plan, context: helper).run()
         guard case .streams(let streams) = result, let line = streams.first?.entries.first?.line else { return "" }
         return String(decoding: line.prefix(exampleBytesMax), as: UTF8.self)
     }

@@ -36,7 +36,10 @@ public struct ErrorSpan: Sendable {
     mutating func merge(_ other: ErrorSpan) {
         first = min(first, other.first)
         last = max(last, other.last)
-        if (other.versionTime, other.version) < (versionTime, version) { (versionTime, version) = (other.versionTime, other.version) }
+        if (other.versionTime, other.version) < (versionTime, version) {
+            versionTime = other.versionTime
+            version = other.version
+        }
     }
 }
 
@@ -82,7 +85,9 @@ struct ErrorScan {
         }
     }
 
-    private func read(_ scan: any LogScan, _ plan: PipelinePlan) async throws(QueryError) -> [PipelineWorker<ErrorSink>] {
+    private func read(
+        _ scan: any LogScan, _ plan: PipelinePlan
+    ) async throws(QueryError) -> [PipelineWorker<ErrorSink>] {
         try await context.forEachUnit(
             scan,
             make: { (isFirst) throws(QueryError) in

@@ -23,7 +23,9 @@ struct ErrorSink: RowSink {
 
     mutating func begin(_ batch: LogBatch) { runs = batch.runs }
 
-    mutating func take(_ rows: RunRows, _ stages: inout RunLabels, of batch: LogBatch, names: inout RowNames) throws(QueryError) {
+    mutating func take(
+        _ rows: RunRows, _ stages: inout RunLabels, of batch: LogBatch, names: inout RowNames
+    ) throws(QueryError) {
         var labels = RowLabels()
         try rows.forEach(newestFirst: false) { (row) throws(QueryError) in
             guard try stages.make(&labels, of: row, in: batch, &names) else { return }
@@ -31,7 +33,9 @@ struct ErrorSink: RowSink {
         }
     }
 
-    mutating func take(_ row: Int, time: Timestamp, line: RowLine, labels: inout RowLabels, names: inout RowNames) {
+    mutating func take(
+        _ row: Int, time: Timestamp, line: RowLine, labels: inout RowLabels, names: inout RowNames
+    ) {
         add(row, time: time, line, labels)
     }
 

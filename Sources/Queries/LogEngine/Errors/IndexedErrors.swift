@@ -2,7 +2,8 @@ import LogModel
 import LogQL
 import LogScan
 
-/// How a query that reads only errors, their groups and stream labels runs on the entries of an ``ErrorIndex`` instead of lines.
+/// How a query that reads only errors, their groups and stream labels runs on the entries of an
+/// ``ErrorIndex`` instead of lines.
 struct IndexedErrors: Sendable {
     /// The query's label filters, which are all that is left to do.
     let filters: PipelinePlan
@@ -13,10 +14,13 @@ struct IndexedErrors: Sendable {
     /// Nil if the query needs more.
     ///
     /// - Parameter names: the labels that the consumer reads.
-    init?(_ query: LogQuery, reading names: [String], for demand: PipelinePlan.Demand, passes: Set<PlanPass>) throws(QueryError) {
+    init?(
+        _ query: LogQuery, reading names: [String], for demand: PipelinePlan.Demand, passes: Set<PlanPass>
+    ) throws(QueryError) {
         let stages = query.withoutSort.stages
         let others = stages.filter { $0.filteredNames == nil }
-        guard passes.contains(.countFromIndex), others == [.errors] || others == [.errors, .fingerprint] else { return nil }
+        guard passes.contains(.countFromIndex) else { return nil }
+        guard others == [.errors] || others == [.errors, .fingerprint] else { return nil }
         isFingerprinted = others.count == 2
         let made = isFingerprinted ? [ErrorLabel.fingerprint, ErrorLabel.title] : []
         let readBefore = stages.prefix { $0 != .fingerprint }.flatMap { $0.filteredNames ?? [] }
@@ -29,7 +33,9 @@ struct IndexedErrors: Sendable {
     var accepts: @Sendable (Labels, TimeRange) -> Bool { { [streamLabels] stream, _ in streamLabels.allSatisfy(stream.has) } }
 
     /// Returns a run of rows without lines for each entry. Its stream has the labels of its group too.
-    func rows(of index: ErrorIndex, in streams: StreamList) -> (batch: LogBatch, streams: StreamList) {
+    func rows(
+        of index: ErrorIndex, in streams: StreamList
+    ) -> (batch: LogBatch, streams: StreamList) {
         var batch = LogBatch()
         var labelled: [Labels] = []
         for entry in index.entries {

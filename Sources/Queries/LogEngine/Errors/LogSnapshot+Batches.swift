@@ -3,7 +3,9 @@ import LogScan
 
 extension LogSnapshot {
     /// Reads on the calling thread, until `body` returns false.
-    func forEachBatch(_ request: ScanRequest, _ hints: ScanHints, _ body: (LogBatch, StreamList) throws -> Bool) throws {
+    func forEachBatch(
+        _ request: ScanRequest, _ hints: ScanHints, _ body: (LogBatch, StreamList) throws -> Bool
+    ) throws {
         let scan = try scan(request, hints)
         try scan.forEachBatch { batch, _ in try body(batch, scan.streams) }
     }

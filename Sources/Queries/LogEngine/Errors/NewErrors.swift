@@ -2,11 +2,13 @@ import LogModel
 import LogQL
 import LogScan
 
-/// `new_errors`: chooses the groups that have begun, or have come back after they were resolved, within the range (docs/how-to/errors.md).
+/// `new_errors`: chooses the groups that have begun, or have come back after they were resolved,
+/// within the range (docs/how-to/errors.md).
 struct NewErrors {
     private static let minute = 60 * Timestamp.nanosecondsPerSecond
     private static let hour = 60 * minute
-    /// A service with older lines is established. It is less than a day, so that the second run of a daily job counts.
+    /// A service with older lines is established. It is less than a day, so that the second run of
+    /// a daily job counts.
     private static let learningTime = 22 * hour
     /// The errors that begin together do not count against each other for so long.
     private static let burstTime = 2 * minute
@@ -56,21 +58,28 @@ struct NewErrors {
             var ranked: [(rank: Int, count: Double, number: Int)] = []
             for (service, numbers) in Dictionary(grouping: current, by: { events[$0].key.service }) {
                 let begun = numbers.map { events[$0] }.filter { !$0.isReturn }
-                let countMin = Double(begun.count { $0.time < window.end.saturatingSubtract(Self.burstTime) }) / Self.errorsPerRepetition
+                let burstStart = window.end.saturatingSubtract(Self.burstTime)
+                let earlierCount = begun.count { $0.time < burstStart }
+                let countMin = Double(earlierCount) / Self.errorsPerRepetition
                 let isNotable = young.test(service, begun: begun.map { ($0.time, $0.counts[point] ?? 0) }, at: point, window)
                 let counted: [(count: Double, number: Int)] = numbers.map { (events[$0].counts[point] ?? 0, $0) }
                 let passing = counted.filter { count, number in
                     let event = events[number]
-                    return event.isReturn || count >= countMin && (!young.includes(service, at: event.time) || isNotable(event.time, count))
+                    if event.isReturn { return true }
+                    guard count >= countMin else { return false }
+                    return !young.includes(service, at: event.time) || isNotable(event.time, count)
                 }
                 // Somebody waits for a return, so nothing displaces it.
-                ranked += passing.filter { events[$0.number].isReturn }.map { (-1, $0.count, $0.number) }
-                let best = passing.filter { !events[$0.number].isReturn }.sorted { $0.count > $1.count }.prefix(Self.perServiceMax)
+                let returned = passing.filter { events[$0.number].isReturn }
+                ranked += returned.map { (-1, $0.count, $0.number) }
+                let new = passing.filter { !events[$0.number].isReturn }
+                let best = new.sorted { $0.count > $1.count }.prefix(Self.perServiceMax)
                 ranked += best.enumerated().map { ($0, $1.count, $1.number) }
             }
             // Every service keeps its most frequent errors within the limit on series.
             ranked.sort { ($0.rank, $1.count, $0.number) < ($1.rank, $0.count, $1.number) }
-            for (_, count, number) in ranked.prefix(context.limits.series > 0 ? context.limits.series : .max) {
+            let seriesMax: Int = context.limits.series > 0 ? context.limits.series : .max
+            for (_, count, number) in ranked.prefix(seriesMax) {
                 results[number][point] = count
             }
         }
@@ -113,8 +122,10 @@ struct NewErrors {
         let history = ErrorHistory(matchers: aggregation.log.matchers, context: context)
         var established = Set<String>()
         var youngUntil: [String: Timestamp] = [:]
-        for (end, begun) in Dictionary(grouping: events.filter { !$0.isReturn }, by: cutoff).sorted(by: { $0.key < $1.key }) {
-            established.formUnion(try await history.services(among: Set(begun.map(\.key.service)).subtracting(established), before: end))
+        let byCutoff = Dictionary(grouping: events.filter { !$0.isReturn }, by: cutoff)
+        for (end, begun) in byCutoff.sorted(by: { $0.key < $1.key }) {
+            let unknown = Set(begun.map(\.key.service)).subtracting(established)
+            established.formUnion(try await history.services(among: unknown, before: end))
             for event in begun where !established.contains(event.key.service) {
                 youngUntil[event.key.service] = max(youngUntil[event.key.service] ?? .min, event.time)
             }

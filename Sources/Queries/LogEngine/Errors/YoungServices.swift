@@ -2,7 +2,8 @@ import Glibc
 import LogModel
 import LogQL
 
-/// Tells the new errors of a service on its first day from routine ones that merely occur for the first time (decision 0067).
+/// Tells the new errors of a service on its first day from routine ones that merely occur for the
+/// first time (decision 0067).
 struct YoungServices {
     private static let recentRange = 300 * Timestamp.nanosecondsPerSecond
     private static let chanceMax = 1e-5
@@ -10,19 +11,24 @@ struct YoungServices {
     private static let firstGroupsMax = 3
 
     private let until: [String: Timestamp]
-    /// By service: its lines in the last minutes, in the query's range and in a day, and the counts of its groups in a day.
+    /// By service: its lines in the last minutes, in the query's range and in a day, and the counts
+    /// of its groups in a day.
     private var recentLines: [String: [StepSeries]] = [:]
     private var rangeLines: [String: [StepSeries]] = [:]
     private var dayLines: [String: [StepSeries]] = [:]
     private var dayErrors: [String: [StepSeries]] = [:]
 
     /// - Parameter until: by service, the last beginning of an error at which it was young.
-    init(until: [String: Timestamp], _ errors: RangeAggregation, grid: StepGrid, context: QueryContext) async throws(QueryError) {
+    init(
+        until: [String: Timestamp], _ errors: RangeAggregation, grid: StepGrid, context: QueryContext
+    ) async throws(QueryError) {
         self.until = until
         if until.isEmpty { return }
         let lines = LogQuery(matchers: errors.log.matchers + [Matcher(services: until.keys)])
         let helper = context.helper(distributing: nil)
-        func count(_ log: LogQuery, over range: Int64, by names: [String]) async throws(QueryError) -> [String: [StepSeries]] {
+        func count(
+            _ log: LogQuery, over range: Int64, by names: [String]
+        ) async throws(QueryError) -> [String: [StepSeries]] {
             let aggregation = RangeAggregation(operation: .countOverTime, log: log, range: range, offset: errors.offset)
             let plan = try RangePlan(aggregation, by: [ErrorLabel.service] + names, passes: context.passes)
             let series = try await MetricEvaluator(grid: grid, context: helper).series(.range(plan))
@@ -40,13 +46,13 @@ struct YoungServices {
 
     /// Returns whether an error with this beginning and count is notable.
     ///
-    /// The service's other lines are the clock. If a window has the share s of them, a routine error has all its k occurrences there with
-    /// the probability s^k.
+    /// The service's other lines are the clock. If a window has the share s of them, a routine
+    /// error has all its k occurrences there with the probability s^k.
     ///
     /// - Parameter begun: the service's new errors in the window.
-    func test(_ service: String, begun: [(time: Timestamp, count: Double)], at point: Int, _ window: TimeRange)
-        -> (_ time: Timestamp, _ count: Double) -> Bool
-    {
+    func test(
+        _ service: String, begun: [(time: Timestamp, count: Double)], at point: Int, _ window: TimeRange
+    ) -> (_ time: Timestamp, _ count: Double) -> Bool {
         func values(_ series: [String: [StepSeries]]) -> [Double] { series[service]?.compactMap { $0[point] } ?? [] }
         let all = values(dayLines).first ?? 0
         let groups = values(dayErrors)

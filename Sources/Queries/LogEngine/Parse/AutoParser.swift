@@ -3,12 +3,14 @@ import LineStages
 import LogModel
 import LogScan
 
-/// `| autoparse`: the fields that ``LineStructure`` locates, also inside Docker's wrapper or colors. It never fails.
+/// `| autoparse`: the fields that ``LineStructure`` locates, also inside Docker's wrapper or
+/// colors. It never fails.
 ///
 ///     {"log":"status=503\n","stream":"stderr"}   →   log="status=503\n"  stream="stderr"  status="503"
 ///
-/// Of several values of a name, the first in this order is the label: a request in the text, pairs and members, a request in those, the
-/// wrapped line, and an object or a request in the message. ``AutoReader`` does the same for a whole template.
+/// Of several values of a name, the first in this order is the label: a request in the text, pairs
+/// and members, a request in those, the wrapped line, and an object or a request in the message.
+/// ``AutoReader`` does the same for a whole template.
 struct AutoParser: Sendable {
     static let escape: UInt8 = 0x1B
 
@@ -25,11 +27,15 @@ struct AutoParser: Sendable {
         requestNames = RequestField.allCases.map { ($0, names.pin($0.rawValue)) }
     }
 
-    func parse(_ line: UnsafeRawBufferPointer, names: inout LabelNameTable, into found: inout ExtractedLabels) {
+    func parse(
+        _ line: UnsafeRawBufferPointer, names: inout LabelNameTable, into found: inout ExtractedLabels
+    ) {
         if names.neededCount > 0 { parse(line, mayBeWrapper: true, &names, &found) }
     }
 
-    private func parse(_ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable, _ found: inout ExtractedLabels) {
+    private func parse(
+        _ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
+    ) {
         if LineStructure(line).isObject || Bytes.find(Self.colorStart, in: line) == nil {
             return parseUncolored(line, mayBeWrapper: mayBeWrapper, &names, &found)
         }
@@ -86,7 +92,9 @@ struct AutoParser: Sendable {
     }
 
     /// Returns the first object.
-    private func parseText(_ line: UnsafeRawBufferPointer, _ names: inout LabelNameTable, _ found: inout ExtractedLabels) -> Range<Int>? {
+    private func parseText(
+        _ line: UnsafeRawBufferPointer, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
+    ) -> Range<Int>? {
         var first: Range<Int>?
         var parts = TextParts(line)
         while let part = parts.next() {
@@ -95,9 +103,9 @@ struct AutoParser: Sendable {
                 first = first ?? range
                 _ = json.parse(line, in: range, names: &names, into: &found)
             case .pair(let pair):
-                guard !pair.value.isEmpty, let name = names.id(of: line[pair.key].buffer), names.isWanted(name), found.isFirst(name) else {
-                    continue
-                }
+                if pair.value.isEmpty { continue }
+                guard let name = names.id(of: line[pair.key].buffer) else { continue }
+                guard names.isWanted(name), found.isFirst(name) else { continue }
                 Self.add(pair.value, mayHaveEscapes: pair.quote == UInt8(ascii: "\""), of: line, as: name, &found)
                 if isComplete(names, found) { return first }
             }
@@ -121,13 +129,17 @@ struct AutoParser: Sendable {
         }
     }
 
-    private func add(_ request: Request, _ line: UnsafeRawBufferPointer, _ names: borrowing LabelNameTable, _ found: inout ExtractedLabels)
-    {
+    private func add(
+        _ request: Request, _ line: UnsafeRawBufferPointer, _ names: borrowing LabelNameTable, _ found: inout ExtractedLabels
+    ) {
         for (field, name) in requestNames where names.isWanted(name) {
             let source = field.source(in: request)
-            // No pair supplies a method or path that a request line lacks: a template does not show which lines do.
-            guard source != nil || field.isInRequestLine && request.requestLine != nil, found.isFirst(name) else { continue }
-            guard let source, !source.isEmpty, request.format != .fields || !line[source].equals("null") else { continue }
+            // No pair supplies a method or path that a request line lacks: a template does not show
+            // which lines do.
+            let isOfRequestLine = field.isInRequestLine && request.requestLine != nil
+            guard source != nil || isOfRequestLine, found.isFirst(name) else { continue }
+            guard let source, !source.isEmpty else { continue }
+            if request.format == .fields && line[source].equals("null") { continue }
             if field.isVerbatim(in: request) {
                 Self.add(source, mayHaveEscapes: request.format == .fields, of: line, as: name, &found)
                 continue
@@ -163,13 +175,17 @@ struct AutoParser: Sendable {
         found.giveBack(text)
     }
 
-    private func wantsRequest(_ names: borrowing LabelNameTable, _ found: borrowing ExtractedLabels) -> Bool {
+    private func wantsRequest(
+        _ names: borrowing LabelNameTable, _ found: borrowing ExtractedLabels
+    ) -> Bool {
         for (_, name) in requestNames where names.isWanted(name) && !found.has(name) { return true }
         return false
     }
 
     /// Whether all labels that the query reads have been found.
-    private func isComplete(_ names: borrowing LabelNameTable, _ found: borrowing ExtractedLabels) -> Bool {
+    private func isComplete(
+        _ names: borrowing LabelNameTable, _ found: borrowing ExtractedLabels
+    ) -> Bool {
         var left = names.neededCount
         guard found.fields.count >= left else { return false }
         for field in found.fields where !field.isElement && names.isNeeded(field.name) { left -= 1 }

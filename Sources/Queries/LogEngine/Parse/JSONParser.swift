@@ -1,12 +1,14 @@
 import LineReading
 
-/// `| json` without expressions: every scalar of the line's object becomes a label, nested names joined by `_`.
+/// `| json` without expressions: every scalar of the line's object becomes a label, nested names
+/// joined by `_`.
 ///
 ///     {"a":{"b":1},"c":"x","d":[1],"e":null}   →   a_b="1"  c="x"
 ///
-/// Arrays and null are skipped; numbers keep their text. The first of two equal names stays. The reader is as lenient as
-/// Loki's: text behind the object, a comma before `}`, `01` and `1e` pass. Where the query reads only some labels, the reader stops behind
-/// the last of them and steps over objects that hold none, as Loki's does: a fault there is no error.
+/// Arrays and null are skipped; numbers keep their text. The first of two equal names stays. The
+/// reader is as lenient as Loki's: text behind the object, a comma before `}`, `01` and `1e` pass.
+/// Where the query reads only some labels, the reader stops behind the last of them and steps over
+/// objects that hold none, as Loki's does: a fault there is no error.
 public struct JSONParser: Sendable {
     /// Objects nested deeper are skipped: names grow with the depth.
     package static let depthMax = 128
@@ -86,14 +88,18 @@ public struct JSONParser: Sendable {
     }
 
     /// Elements after a label of their name do not count, since reading may have ended there.
-    private func addElement(_ line: UnsafeRawBufferPointer, _ value: JSONScan.Value, name: Int, _ found: inout ExtractedLabels) {
+    private func addElement(
+        _ line: UnsafeRawBufferPointer, _ value: JSONScan.Value, name: Int, _ found: inout ExtractedLabels
+    ) {
         if found.has(name) { return }
         add(line, value, name: name, &found)
         found.markElement()
     }
 
     @inline(__always)
-    private func add(_ line: UnsafeRawBufferPointer, _ value: JSONScan.Value, name: Int, _ found: inout ExtractedLabels) {
+    private func add(
+        _ line: UnsafeRawBufferPointer, _ value: JSONScan.Value, name: Int, _ found: inout ExtractedLabels
+    ) {
         guard value.isEscaped else { return found.append(name, value.range) }
         found.appendDecoded(name, from: value.range) { out in
             let start = out.count

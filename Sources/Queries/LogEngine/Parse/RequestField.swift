@@ -59,7 +59,9 @@ enum RequestField: String, CaseIterable {
 
         private init(keepsRoute: Bool) { self.keepsRoute = keepsRoute }
 
-        func write(_ line: UnsafeRawBufferPointer, to output: UnsafeMutableRawBufferPointer) -> Int? {
+        func write(
+            _ line: UnsafeRawBufferPointer, to output: UnsafeMutableRawBufferPointer
+        ) -> Int? {
             var end = 0
             guard let (method, target, _) = Request.split(requestLine: line[...]),
                 !keepsRoute || !line[target].contains(where: { $0.isOne(of: " \\") })

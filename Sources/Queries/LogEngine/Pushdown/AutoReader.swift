@@ -28,7 +28,9 @@ final class AutoReader: Sendable {
     }
 
     /// See ``TemplateReader/read(_:_:isWritten:)``.
-    func read(_ template: [UInt8], _ labels: Set<String>, isWritten: Bool) -> TemplateReader.Reading? {
+    func read(
+        _ template: [UInt8], _ labels: Set<String>, isWritten: Bool
+    ) -> TemplateReader.Reading? {
         var view = LineView(template)
         guard var reading = read(&view, labels, isWritten: isWritten) else { return nil }
         reading.rules = view.rules
@@ -39,16 +41,21 @@ final class AutoReader: Sendable {
     func use(ofKey path: [[UInt8]], _ labels: Set<String>) -> KeyUse {
         guard let first = path.first, let last = path.last else { return .read }
         let isMessage = first.withUnsafeBytes { LineStructure.mayHoldObject(key: $0[...]) }
-        if path == [LineStructure.wrapperKey] || isMessage && path.count == 1 { return .read }
+        if path == [LineStructure.wrapperKey] { return .read }
+        if isMessage && path.count == 1 { return .read }
         // The first message field hides the others.
         if isMessage { return .unknown }
         let role = last.withUnsafeBytes { Request.role(ofKey: $0[...]) }
         let isOfRequest = role == .forwarded || role != nil && path.count <= 2
-        return isOfRequest && !RequestField.all(in: labels).isEmpty ? .read : json.use(ofKey: path, labels)
+        if isOfRequest && !RequestField.all(in: labels).isEmpty { return .read }
+        return json.use(ofKey: path, labels)
     }
 
-    /// Returns the values with the slot numbers of the stored template, and adds the conditions to the view.
-    private func read(_ view: inout LineView, _ labels: Set<String>, isWritten: Bool) -> TemplateReader.Reading? {
+    /// Returns the values with the slot numbers of the stored template, and adds the conditions to
+    /// the view.
+    private func read(
+        _ view: inout LineView, _ labels: Set<String>, isWritten: Bool
+    ) -> TemplateReader.Reading? {
         TemplateReader.example(of: view.text).withUnsafeBytes { line in
             let structure = LineStructure(line)
             var found = FoundValues(labels, view)
@@ -69,15 +76,18 @@ final class AutoReader: Sendable {
                 hasRequest = isRequest
             }
             if !hasRequest { found.readRequest(inFieldsOf: structure, &view) }
-            let writer = hasRequest ? nil : structure.isObject ? json : objects.isEmpty ? logfmt : nil
+            let textWriter: TemplateReader? = objects.isEmpty ? logfmt : nil
+            let writer: TemplateReader? = structure.isObject ? json : textWriter
             if let object = objects.first, !readNested(structure, object, &found, &view, isWritten: isWritten) { return nil }
             guard !found.isAmbiguous else { return nil }
-            return TemplateReader.Reading(
-                values: found.values, writer: found.isWritable && !labels.contains(Self.wrapperLabel) ? writer : nil)
+            let isWritable = !hasRequest && found.isWritable && !labels.contains(Self.wrapperLabel)
+            return TemplateReader.Reading(values: found.values, writer: isWritable ? writer : nil)
         }
     }
 
-    private func readObject(_ range: Range<Int>, _ found: inout FoundValues, _ view: inout LineView, isWritten: Bool) -> Bool {
+    private func readObject(
+        _ range: Range<Int>, _ found: inout FoundValues, _ view: inout LineView, isWritten: Bool
+    ) -> Bool {
         guard let reading = json.read(Array(view.text[range]), found.labels, isWritten: isWritten) else { return false }
         let first = view.text[..<range.lowerBound].count { $0 == 0 }
         for (slot, rule) in reading.rules.enumerated() { view.require(rule, of: first + slot) }

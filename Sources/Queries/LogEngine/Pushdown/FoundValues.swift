@@ -10,7 +10,8 @@ struct FoundValues {
     private(set) var values: [Value] = []
     /// Whether a line of only these values has the same labels.
     var isWritable = true
-    /// By label, what makes sure that each line has its value, so that no later one counts. Slots are those of the first view.
+    /// By label, what makes sure that each line has its value, so that no later one counts. Slots
+    /// are those of the first view.
     private var presence: [String: (slots: Range<Int>, rule: SlotRule)] = [:]
     private let text: [UInt8]
     private let places: [Int]
@@ -60,8 +61,11 @@ struct FoundValues {
 
     /// Returns whether the lines have a request in their text; nil if the template does not show that.
     ///
-    /// Relies on how storage cuts text: a quoted string is one slot, and any other slot that does not follow `=` has a digit.
-    mutating func readRequest(inText line: UnsafeRawBufferPointer, _ view: inout LineView) -> Bool? {
+    /// Relies on how storage cuts text: a quoted string is one slot, and any other slot that does
+    /// not follow `=` has a digit.
+    mutating func readRequest(
+        inText line: UnsafeRawBufferPointer, _ view: inout LineView
+    ) -> Bool? {
         let fields = RequestField.all(in: labels)
         if fields.isEmpty { return false }
         let quote = UInt8(ascii: "\"")
@@ -72,8 +76,10 @@ struct FoundValues {
             return Request.hasMethodWord(line) ? nil : false
         }
         let opening = line.firstIndex(of: quote) ?? line.count
-        guard text[0] != UInt8(ascii: "{"), request.requestLine.map({ $0.lowerBound == opening + 1 && text[$0] == [0] }) != false else {
-            return nil
+        if text[0] == UInt8(ascii: "{") { return nil }
+        if let requestLine = request.requestLine {
+            let isFirstString = requestLine.lowerBound == opening + 1
+            guard isFirstString, text[requestLine] == [0] else { return nil }
         }
         for (slot, place) in places.enumerated() where place < request.end {
             if request.numbers.contains(place) {

@@ -4,7 +4,8 @@ import LogScan
 
 /// Finds the conditions under which ``TextParts`` cuts all lines of a template as it cuts one.
 ///
-/// Relies on how storage cuts text: a slot is a quoted string, what follows `=` in a word, or a word without brackets and separators.
+/// Relies on how storage cuts text: a slot is a quoted string, what follows `=` in a word, or a
+/// word without brackets and separators.
 struct TextTemplate {
     private static let quote = UInt8(ascii: "\"")
     private static let apostrophe = UInt8(ascii: "'")
@@ -27,7 +28,8 @@ struct TextTemplate {
 
     init(_ text: [UInt8]) { self.text = text }
 
-    /// Adds the values of pairs, and lets `object` add those of each object. Returns the objects; nil if nothing can be said of all lines.
+    /// Adds the values of pairs, and lets `object` add those of each object. Returns the objects;
+    /// nil if nothing can be said of all lines.
     func read(
         _ line: UnsafeRawBufferPointer, _ found: inout FoundValues, _ view: inout LineView,
         object: (Range<Int>, inout FoundValues, inout LineView) -> Bool
@@ -59,7 +61,8 @@ struct TextTemplate {
     ) -> Bool {
         let value = text[pair.value]
         // A slot could change the key, or close the quote.
-        if text[pair.key].contains(0) || pair.quote == nil && value.first == Self.apostrophe { return false }
+        if text[pair.key].contains(0) { return false }
+        if pair.quote == nil && value.first == Self.apostrophe { return false }
         if pair.quote == Self.apostrophe && value.contains(Self.quote) { return false }
         let label = String(decoding: Sanitizer.labelName(parent: nil, key: line[pair.key].buffer), as: UTF8.self)
         guard found.labels.contains(label), !value.isEmpty else { return true }
@@ -76,7 +79,9 @@ struct TextTemplate {
     }
 
     /// Requires of each slot that it adds no part and ends none.
-    private func requireInert(outside objects: [Range<Int>], singleQuoted: [Range<Int>], _ view: inout LineView) -> Bool {
+    private func requireInert(
+        outside objects: [Range<Int>], singleQuoted: [Range<Int>], _ view: inout LineView
+    ) -> Bool {
         var slot = 0
         var isInString = false
         var isEscaped = false
@@ -95,9 +100,9 @@ struct TextTemplate {
                 view.require(followsSign ? .each(Self.withoutPairs) : .word, of: slot)
             } else {
                 // An earlier release has cut an object as text, or a slot is a key.
-                if byte == Self.quote && previous == UInt8(ascii: "{") || byte == Self.equalsSign && text[..<place].last == 0 {
-                    return false
-                }
+                let opensObject = byte == Self.quote && previous == UInt8(ascii: "{")
+                let hasSlotAsKey = byte == Self.equalsSign && text[..<place].last == 0
+                if opensObject || hasSlotAsKey { return false }
                 isInString = byte == Self.quote
                 followsSign = byte == Self.equalsSign || followsSign && byte > 0x20
             }

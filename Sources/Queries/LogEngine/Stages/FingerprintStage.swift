@@ -23,7 +23,9 @@ struct FingerprintStage: PipelineStage {
         return true
     }
 
-    private func run(_ line: RowLine, _ labels: borrowing RowLabels, _ fingerprint: inout ErrorFingerprint) {
+    private func run(
+        _ line: RowLine, _ labels: borrowing RowLabels, _ fingerprint: inout ErrorFingerprint
+    ) {
         for (attribute, name) in attributes {
             // The line's own fields count whether or not a parser has made labels of them.
             guard let item = labels.items.first(where: { $0.name == name && $0.category == .metadata }) else { continue }

@@ -77,7 +77,12 @@ package struct BucketLabel {
 
     /// Gives the buckets that fit a unit one spelling, and marks all others as text.
     func normalized(_ keys: ByteTexts, to unit: StatsUnit) -> ByteTexts {
-        let kind: MeasuredValue.Kind = unit == .seconds ? .duration : unit == .bytes ? .size : .number
+        let kind: MeasuredValue.Kind =
+            switch unit {
+            case .seconds: .duration
+            case .bytes: .size
+            case .number, .ratio: .number
+            }
         return replacing(in: keys) { text in
             guard let lower = Self.lowerBound(in: text), lower.fits(unit) else { return MeasuredValue(.text) }
             let number = lower.number == Self.smallNumber ? 0 : lower.number
@@ -86,7 +91,9 @@ package struct BucketLabel {
     }
 
     @inline(__always)
-    private func replacing(in keys: ByteTexts, by lowerBound: (UnsafeRawBufferPointer) -> MeasuredValue) -> ByteTexts {
+    private func replacing(
+        in keys: ByteTexts, by lowerBound: (UnsafeRawBufferPointer) -> MeasuredValue
+    ) -> ByteTexts {
         var result = ByteTexts()
         var key: [UInt8] = []
         for number in 0..<keys.count {

@@ -1,6 +1,7 @@
 import LogScan
 
-/// The ``MeasuredValue/sample``s that one worker has read from labels, for all fields of a ``StatsScan``.
+/// The ``MeasuredValue/sample``s that one worker has read from labels, for all fields of a
+/// ``StatsScan``.
 /// A kind of row has room for one value, which is then the place of its samples here.
 final class FieldSamples {
     private static let valuesMax = 128 << 10

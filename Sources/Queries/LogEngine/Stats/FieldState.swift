@@ -6,7 +6,9 @@ protocol StatsState: Accumulator {
     var tally: ValueTally { get }
 
     /// Nil without numbers of this unit. Durations are in nanoseconds.
-    func value(of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext) -> Double?
+    func value(
+        of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext
+    ) -> Double?
 }
 
 extension RowCount: StatsState {
@@ -16,7 +18,9 @@ extension RowCount: StatsState {
         return tally
     }
 
-    func value(of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext) -> Double? { nil }
+    func value(
+        of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext
+    ) -> Double? { nil }
 }
 
 /// The accumulators for the values of one unit.
@@ -73,7 +77,9 @@ struct FieldState<Part: UnitState>: StatsState {
         durations.encode(&out)
     }
 
-    func value(of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext) -> Double? {
+    func value(
+        of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext
+    ) -> Double? {
         var part = unit == .seconds ? durations : numbers
         if tally.zeros > 0 { part.addZeros(tally.zeros) }
         return part.isEmpty ? nil : part.value(of: function, context)

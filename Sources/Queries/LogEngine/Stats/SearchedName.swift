@@ -36,7 +36,9 @@ package struct SearchedName {
 
 extension QueryContext {
     /// The values that a label has in the streams of a query.
-    package func streamValues(of name: String, in query: LogQuery, _ time: TimeRange) throws(QueryError) -> ByteTexts {
+    package func streamValues(
+        of name: String, in query: LogQuery, _ time: TimeRange
+    ) throws(QueryError) -> ByteTexts {
         let matching = try PipelinePlan(LogQuery(matchers: query.matchers), passes: []).matching
         var found = DistinctLabels(.values(of: name))
         do throws(StorageError) {

@@ -94,8 +94,12 @@ package struct StatsGroups: Sendable {
 /// Hides the type of a ``StatsState``, as ``GroupStates`` does.
 protocol StatsStates: Sendable {
     func tally(of group: Int) -> ValueTally
-    func value(of aggregate: StatsAggregate, unit: StatsUnit, in group: Int, _ context: QueryContext) -> Double?
-    func steps(of aggregate: StatsAggregate, unit: StatsUnit, in group: Int, _ context: QueryContext) -> [Int: Double?]
+    func value(
+        of aggregate: StatsAggregate, unit: StatsUnit, in group: Int, _ context: QueryContext
+    ) -> Double?
+    func steps(
+        of aggregate: StatsAggregate, unit: StatsUnit, in group: Int, _ context: QueryContext
+    ) -> [Int: Double?]
 }
 
 extension RowCountStates: StatsStates {}
@@ -110,13 +114,17 @@ extension SpecializedStates where State: StatsState {
         return total
     }
 
-    func value(of aggregate: StatsAggregate, unit: StatsUnit, in group: Int, _ context: QueryContext) -> Double? {
+    func value(
+        of aggregate: StatsAggregate, unit: StatsUnit, in group: Int, _ context: QueryContext
+    ) -> Double? {
         var total = State()
         panes.forEachState(of: group) { total.merge($1) }
         return total.value(of: aggregate, unit: unit, context)
     }
 
-    func steps(of aggregate: StatsAggregate, unit: StatsUnit, in group: Int, _ context: QueryContext) -> [Int: Double?] {
+    func steps(
+        of aggregate: StatsAggregate, unit: StatsUnit, in group: Int, _ context: QueryContext
+    ) -> [Int: Double?] {
         var found: [Pane<State>] = []
         panes.collect(group, into: &found)
         let values = found.map { ($0.number, $0.state.value(of: aggregate, unit: unit, context)) }
@@ -125,7 +133,9 @@ extension SpecializedStates where State: StatsState {
 }
 
 extension StatsState {
-    fileprivate func value(of aggregate: StatsAggregate, unit: StatsUnit, _ context: QueryContext) -> Double? {
+    fileprivate func value(
+        of aggregate: StatsAggregate, unit: StatsUnit, _ context: QueryContext
+    ) -> Double? {
         if case .count = aggregate.function { return Double(aggregate.field == nil ? tally.lines : tally.values) }
         guard let value = value(of: aggregate.function, unit: unit, context), value.isFinite else { return nil }
         return unit == .seconds ? value / 1e9 : value

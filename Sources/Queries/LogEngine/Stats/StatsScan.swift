@@ -73,7 +73,9 @@ package struct StatsScan: Equatable, Sendable {
 }
 
 extension RangePlan {
-    init(_ scan: StatsScan, of log: LogQuery, range: Int64, passes: Set<PlanPass>) throws(QueryError) {
+    init(
+        _ scan: StatsScan, of log: LogQuery, range: Int64, passes: Set<PlanPass>
+    ) throws(QueryError) {
         let counts = RangeAggregation(operation: .countOverTime, log: log, range: range)
         try self.init(counts, grouping: .by(scan.groups), kept: .all, named: scan.groups, passes: passes, stats: scan)
     }

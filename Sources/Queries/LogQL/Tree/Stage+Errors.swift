@@ -39,8 +39,8 @@ extension Stage {
     private static let harmlessLevels = "(?i)trace|debug|info|informational|notice"
     private static let errorLevels = "(?i)error|eror|severe|critical|crit|fatal|emerg|emergency|alert|panic"
 
-    /// Returns the stages that test levels and words in place of `errors`. A line is an error if its level is not harmless, and it has an
-    /// error's level or one of the words.
+    /// Returns the stages that test levels and words in place of `errors`. A line is an error if
+    /// its level is not harmless, and it has an error's level or one of the words.
     ///
     /// - Parameter words: a regular expression.
     public func replacingErrors(words: String) -> [Stage] {
@@ -56,10 +56,12 @@ extension Stage {
         func level(_ pattern: String) -> TextSearch.Test {
             .field(name: Self.levelName, .string(Matcher(Self.levelName, .matches, pattern)))
         }
-        let (harmless, severe) = (level(Self.harmlessLevels), level(Self.errorLevels))
+        let harmless = level(Self.harmlessLevels)
+        let severe = level(Self.errorLevels)
         if replaced.isNegative { return stage((harmless, false), (severe, true)) + stage((harmless, false), (.text(words), true)) }
         // Storage prunes by a negative label filter, but not by a negative alternative.
         let filter = Stage.labelFilter(.string(Matcher(Self.levelName, .notMatches, Self.harmlessLevels)))
-        return (others.isEmpty ? [filter] : stage((harmless, true))) + stage((severe, false), (.text(words), false))
+        let notHarmless: [Stage] = others.isEmpty ? [filter] : stage((harmless, true))
+        return notHarmless + stage((severe, false), (.text(words), false))
     }
 }

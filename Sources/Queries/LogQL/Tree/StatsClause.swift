@@ -1,4 +1,5 @@
-/// What `| stats count(), p95(took) by path | sort path | head 10` computes over the lines of a log query (docs/reference/stats.md).
+/// What `| stats count(), p95(took) by path | sort path | head 10` computes over the lines of a log
+/// query (docs/reference/stats.md).
 public struct StatsClause: Sendable, Equatable {
     public struct Measure: Sendable, Equatable {
         /// The title of its column.

@@ -16,7 +16,9 @@ public struct StatsLogQL {
     /// - Parameters:
     ///   - lastStages: follow the condition of each measure.
     ///   - units: those of the fields.
-    public init?(_ clause: StatsClause, of lines: LogQuery, lastStages: [Stage], units: [String: StatsUnit]) {
+    public init?(
+        _ clause: StatsClause, of lines: LogQuery, lastStages: [Stage], units: [String: StatsUnit]
+    ) {
         guard clause.buckets == nil else { return nil }
         self.clause = clause
         self.lines = lines.withoutSort
@@ -65,13 +67,17 @@ public struct StatsLogQL {
                 mayBeZero = false
                 divisor = text(of: count)
             }
-            return "(\(text(of: left, isOperand: true)) / \(mayBeZero ? "(\(divisor) != 0)" : divisor))"
+            if mayBeZero { divisor = "(\(divisor) != 0)" }
+            return "(\(text(of: left, isOperand: true)) / \(divisor))"
         case .binary(let operation, let left, let right):
-            return "(\(text(of: left, isOperand: true)) \(operation.rawValue) \(text(of: right, isOperand: true)))"
+            let first = text(of: left, isOperand: true)
+            let second = text(of: right, isOperand: true)
+            return "(\(first) \(operation.rawValue) \(second))"
         }
     }
 
-    /// LogQL has no series where `stats` counts zero: in the groups that have other lines, now or earlier.
+    /// LogQL has no series where `stats` counts zero: in the groups that have other lines, now or
+    /// earlier.
     private func withZeros(_ count: StatsAggregate) -> String {
         let totals = clause.offsets.map { StatsExpression.aggregate(StatsAggregate(.count)).earlier(by: $0) }
         let zeros = totals.filter { $0 != .aggregate(count) }.map { " or 0 * " + text(of: $0) }
@@ -85,10 +91,16 @@ public struct StatsLogQL {
         let range = aggregate.offset == 0 ? window : "\(window) offset \(DurationText.prometheus(aggregate.offset))"
         let selected = "\(Query.log(log)) | drop __error__, __error_details__"
         guard let field = aggregate.field else { return "sum \(grouping) (count_over_time(\(selected) \(range)))" }
-        let value = units[field] == .seconds ? "duration(\(field))" : units[field] == .bytes ? "bytes(\(field))" : field
+        let value: String =
+            switch units[field] {
+            case .seconds?: "duration(\(field))"
+            case .bytes?: "bytes(\(field))"
+            default: field
+            }
         let joining = " | label_format \(field)=`{{ regexReplaceAll \" ([nuµm]?s)$\" .\(field) \"$1\" }}`"
         let count = "sum \(grouping) (count_over_time(\(selected) | \(field)!=\"\" \(range)))"
-        let samples = "\(selected)\(spacedFields.contains(field) ? joining : "") | unwrap \(value) | __error__=\"\" \(range)"
+        let joined = spacedFields.contains(field) ? selected + joining : selected
+        let samples = "\(joined) | unwrap \(value) | __error__=\"\" \(range)"
         return switch aggregate.function {
         case .count: count
         // `approx_count_distinct` cannot group by its own field.

@@ -15,7 +15,8 @@ extension StatsParser {
         "count": .count, "sum": .sum, "avg": .mean, "mean": .mean, "min": .minimum, "max": .maximum,
         "median": .quantile(0.5), "count_distinct": .distinctCount, "count_uniq": .distinctCount, "dc": .distinctCount,
     ]
-    /// From the loosest to the tightest. The longer signs come first, since the first that fits is taken.
+    /// From the loosest to the tightest. The longer signs come first, since the first that fits is
+    /// taken.
     private static let levels: [[Operator]] = [
         [.or], [.and], [.equal, .notEqual, .greaterOrEqual, .lessOrEqual, .greater, .less],
         [.add, .subtract], [.multiply, .divide],
@@ -40,7 +41,9 @@ extension StatsParser {
         return try joined(earlier, .and, condition)
     }
 
-    private mutating func expression(level: Int = 0, depth: Int = 0) throws(SyntaxError) -> StatsExpression {
+    private mutating func expression(
+        level: Int = 0, depth: Int = 0
+    ) throws(SyntaxError) -> StatsExpression {
         guard level < Self.levels.count else { return try operand(depth: depth) }
         var left = try expression(level: level + 1, depth: depth)
         while let operation = Self.levels[level].first(where: { take($0) }) {
@@ -50,8 +53,10 @@ extension StatsParser {
     }
 
     private mutating func take(_ operation: Operator) -> Bool {
+        if scanner.take(operation.rawValue) { return true }
         // LogsQL writes `errors:>5`.
-        scanner.take(operation.rawValue) || scanner.take(":" + operation.rawValue) || operation == .equal && scanner.take("=")
+        if scanner.take(":" + operation.rawValue) { return true }
+        return operation == .equal && scanner.take("=")
     }
 
     private func joined(

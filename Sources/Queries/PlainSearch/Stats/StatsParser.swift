@@ -1,7 +1,8 @@
 import LogModel
 import LogQL
 
-/// Reads what follows `| stats`: `count(), p95(took) as slow by service, time(5m) | sort slow desc | head 10`.
+/// Reads what follows `| stats`:
+/// `count(), p95(took) as slow by service, time(5m) | sort slow desc | head 10`.
 struct StatsParser {
     private static let columnsMax = 16
     private static let aggregatesMax = 64

@@ -63,7 +63,9 @@ struct StatsScanner {
     }
 
     /// Consumes a duration of whole milliseconds.
-    mutating func duration(_ what: String, atMost maximum: Int64 = .max) throws(SyntaxError) -> Int64 {
+    mutating func duration(
+        _ what: String, atMost maximum: Int64 = .max
+    ) throws(SyntaxError) -> Int64 {
         let millisecond: Int64 = 1_000_000
         guard let length = DurationText.parse(String(word)), (millisecond...maximum).contains(length),
             length % millisecond == 0

@@ -5,7 +5,8 @@ import LokiAPI
 
 /// One evaluation of a group with `max_lateness`.
 struct LateTick: Sendable {
-    /// Logs, series and alert history change independently of each other, so a rule watches only the kinds that its selectors read.
+    /// Logs, series and alert history change independently of each other, so a rule watches only
+    /// the kinds that its selectors read.
     private typealias Kinds = Set<[InternalStream]>
 
     let time: Timestamp
@@ -19,7 +20,8 @@ struct LateTick: Sendable {
     var interval: Int64 { source.interval }
     var history: SnapshotHistory? { watched[kinds]?.history }
 
-    /// Nil if the group is evaluated in the ordinary way, as in backtests and rule tests, whose lines are never late.
+    /// Nil if the group is evaluated in the ordinary way, as in backtests and rule tests, whose
+    /// lines are never late.
     init?(_ run: GroupRun, at time: Timestamp, _ evaluation: RuleEvaluation) async {
         guard let source = evaluation.late, !run.lateSelectors.isEmpty else { return nil }
         self.time = time
@@ -44,7 +46,8 @@ struct LateTick: Sendable {
         return tick
     }
 
-    /// The steps that a new or changed rule finds in the stored logs: all but the current one, and those changed since it was loaded.
+    /// The steps that a new or changed rule finds in the stored logs: all but the current one, and
+    /// those changed since it was loaded.
     /// Call it after the rule's queries, which may have seen lines that ``history`` lacks.
     ///
     /// - Parameter oldest: the rule reads no earlier lines.

@@ -7,7 +7,10 @@ public struct AlertRoute: Sendable {
     /// It takes the alerts that no receiver's matchers select.
     public var isDefault = false
 
-    public init(matching: LabelMatching? = nil, isDefault: Bool = false) { (self.matching, self.isDefault) = (matching, isDefault) }
+    public init(matching: LabelMatching? = nil, isDefault: Bool = false) {
+        self.matching = matching
+        self.isDefault = isDefault
+    }
 
     public var takesAll: Bool { matching == nil && !isDefault }
     public var selector: String? { matching.map { LogQuery(matchers: $0.matchers).description } }
@@ -75,16 +78,21 @@ public struct AlertRoutes: Sendable {
         let matched = names.filter { byName[$0]?.matching?.matches(labels) == true }
         return names.filter { name in
             let route = byName[name] ?? AlertRoute()
-            return route.takesAll || matched.contains(name) || route.isDefault && matched.isEmpty
+            let isFallback = route.isDefault && matched.isEmpty
+            return route.takesAll || matched.contains(name) || isFallback
         }
     }
 
     func sends(_ labels: Labels, to name: String) -> Bool { byName.isEmpty || receivers(of: labels).contains(name) }
 
-    /// See ``RuleEvaluation/testedLabels``. Each costs a query of a rule that is over the series limit, so there are few.
+    /// See ``RuleEvaluation/testedLabels``. Each costs a query of a rule that is over the series
+    /// limit, so there are few.
     public func testedLabels(silences: [Silence], at time: Timestamp) -> [String] {
-        let ofRoutes = Set(byName.values.compactMap(\.matching).flatMap(\.matchers).map(\.name) + direct.flatMap { $0.groupBy ?? [] })
-        let ofSilences = Set(silences.filter { $0.state(at: time) == .active }.flatMap(\.matching.matchers).map(\.name))
+        let matched: [String] = byName.values.compactMap(\.matching).flatMap(\.matchers).map(\.name)
+        let grouped: [String] = direct.flatMap { $0.groupBy ?? [] }
+        let ofRoutes = Set(matched + grouped)
+        let active = silences.filter { $0.state(at: time) == .active }
+        let ofSilences = Set(active.flatMap(\.matching.matchers).map(\.name))
         return Array((ofRoutes.sorted() + ofSilences.subtracting(ofRoutes).sorted()).prefix(16))
     }
 
@@ -94,7 +102,8 @@ public struct AlertRoutes: Sendable {
         return direct.contains { $0.hasIncidents && byName[$0.name]?.matching?.matches(outgoing(labels)) == true }
     }
 
-    /// Returns the labels of the firing alerts and self-alerts that no receiver takes, except silenced ones.
+    /// Returns the labels of the firing alerts and self-alerts that no receiver takes, except
+    /// silenced ones.
     public func unrouted(in run: GroupRun, at time: Timestamp, silences: [Silence]) -> [Labels] {
         if byName.isEmpty { return [] }
         let firing = run.allAlerts.filter { $0.state == .firing }.map(\.labels)

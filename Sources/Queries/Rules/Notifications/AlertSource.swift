@@ -30,7 +30,9 @@ extension GroupRun {
         }
     }
 
-    mutating func update(_ labels: Labels, of source: AlertSource, _ change: (inout Alert) -> Void) {
+    mutating func update(
+        _ labels: Labels, of source: AlertSource, _ change: (inout Alert) -> Void
+    ) {
         switch source {
         case .rule(let number): rules[number].book.update(labels, change)
         case .ruleFailures: failures.update(labels, change)

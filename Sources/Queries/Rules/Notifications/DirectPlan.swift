@@ -90,11 +90,13 @@ struct DirectPlan {
         var decided: Set<String> = []
         var closing: [Item] = []
         for item in ended {
-            let (alert, key) = (item.alert, key(of: item.alert))
+            let alert = item.alert
+            let key = self.key(of: alert)
             let canWait = !abandoned.contains(item.source)
             let isClosed = alert.isResolutionDeferred && others[key].closedAt >= alert.resolvedAt ?? .max
             let isHandedOver = own[key].isOpen || !canWait && others[key].isOpen
-            if isHandedOver || isClosed && !others[key].isFiring || !decided.insert(key).inserted {
+            let staysClosed = isClosed && !others[key].isFiring
+            if isHandedOver || staysClosed || !decided.insert(key).inserted {
                 run.update(alert.labels, of: item.source) { $0.lastSentAt[record] = nil }
             } else if canWait && (own[key].isFiring || others[key].isFiring) {
                 run.update(alert.labels, of: item.source) { $0.isResolutionDeferred = true }

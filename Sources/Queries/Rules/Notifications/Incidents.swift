@@ -42,7 +42,9 @@ struct Incidents {
     subscript(key: String) -> Members { members[key] ?? Members() }
 
     /// Returns nil unless the receiver has incidents and `group_by`.
-    static func groupKey(of alert: Alert, at receiver: DirectReceiver, _ routes: AlertRoutes) -> String? {
+    static func groupKey(
+        of alert: Alert, at receiver: DirectReceiver, _ routes: AlertRoutes
+    ) -> String? {
         guard receiver.hasIncidents else { return nil }
         return receiver.groupLabels(of: routes.outgoing(alert.labels))?.fingerprint
     }

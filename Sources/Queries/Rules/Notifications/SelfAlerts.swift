@@ -34,11 +34,15 @@ public struct SelfAlertCondition: Sendable {
 
     /// Creates a condition that shares its cause with no other.
     public init(_ labels: Labels, summary: String?, state: State, since: Timestamp) {
-        (self.labels, self.summary, self.state, self.since) = (labels, summary, state, since)
+        self.labels = labels
+        self.summary = summary
+        self.state = state
+        self.since = since
         cause = labels.description
     }
 
-    /// Whether it is worth an alert. The stand-in for the alerts of a failing rule is so only if that rule pages.
+    /// Whether it is worth an alert. The stand-in for the alerts of a failing rule is so only if
+    /// that rule pages.
     public func isReported(to routes: AlertRoutes) -> Bool { labels[RuleFailure.label] != RuleFailure.failing || routes.pages(labels) }
 
     var alert: Alert {
@@ -66,8 +70,8 @@ extension AlertNotice {
 }
 
 extension GroupRun {
-    /// Notes which rules have failed in the evaluation at `time`. The third failure in a row is due; too many series are so after the
-    /// rule's `for`, or at once if its alerts were firing.
+    /// Notes which rules have failed in the evaluation at `time`. The third failure in a row is
+    /// due; too many series are so after the rule's `for`, or at once if its alerts were firing.
     public mutating func watchRules(namespace: String, at time: Timestamp, interval: Int64) {
         var found = rules.flatMap(\.keptStandIns)
         var overflowing: [Labels: Int64] = [:]
@@ -107,8 +111,9 @@ extension GroupRun {
     /// The rules that are failing.
     public var ruleFailures: [SelfAlertCondition] {
         failures.active.map { alert in
+            var state: SelfAlertCondition.State = alert.state == .firing ? .due : .pending
             // 0.3.0 announced these from the group, which therefore also resolves them.
-            let state: SelfAlertCondition.State = !alert.lastSentAt.isEmpty ? .observed : alert.state == .firing ? .due : .pending
+            if !alert.lastSentAt.isEmpty { state = .observed }
             var condition = SelfAlertCondition(
                 alert.labels, summary: alert.annotation("summary") ?? "", state: state, since: alert.activeAt)
             condition.details = alert.annotations.filter { $0.name != "summary" }
@@ -118,6 +123,7 @@ extension GroupRun {
         }
     }
 
-    /// The self-alerts that ``SelfAlertGrouping`` has released, including those that have resolved recently.
+    /// The self-alerts that ``SelfAlertGrouping`` has released, including those that have resolved
+    /// recently.
     public var announcedAlerts: [Alert] { announced.all }
 }

@@ -23,8 +23,10 @@ public struct IngestGap: Sendable {
         guard let downtime else {
             return alert.series.pairs.allSatisfy { stream?[$0.name] ?? $0.value == $0.value }
         }
-        if alert.annotation(Alert.heldAnnotation) != nil && alert.activeAt <= downtime.end { return true }
-        return alert.firedAt ?? .max <= downtime.start && downtime.end - downtime.start >= range / 10
+        let isHeld = alert.annotation(Alert.heldAnnotation) != nil
+        if isHeld && alert.activeAt <= downtime.end { return true }
+        let wasFiring = (alert.firedAt ?? .max) <= downtime.start
+        return wasFiring && downtime.end - downtime.start >= range / 10
     }
 }
 
@@ -35,7 +37,9 @@ extension CompiledRule {
     /// Returns the reason for each of these alerts whose lines may be in a gap.
     ///
     /// - Parameter time: of the query.
-    func held(_ ending: [Alert], at time: Timestamp, _ evaluation: RuleEvaluation) async -> [Labels: String] {
+    func held(
+        _ ending: [Alert], at time: Timestamp, _ evaluation: RuleEvaluation
+    ) async -> [Labels: String] {
         // Missing lines make such an alert fire, and not resolve.
         let counting = aggregations.filter { $0.operation != .absentOverTime }
         guard !ending.isEmpty, let findGaps = evaluation.gaps, !counting.isEmpty else { return [:] }

@@ -94,11 +94,14 @@ extension RuleRun {
     /// last evaluation has not found too many.
     ///
     /// - Parameter time: of the query.
-    func keeping(_ standIns: [Alert], at time: Timestamp, _ evaluation: RuleEvaluation) async -> [Alert] {
+    func keeping(
+        _ standIns: [Alert], at time: Timestamp, _ evaluation: RuleEvaluation
+    ) async -> [Alert] {
         guard failure?.overflows.isEmpty ?? true else { return [] }
         let states = Set(alerts.map(\.state))
         // The rule's own alerts take over after its `for`.
-        if isUnavailable || health == .ok && states == [.pending] { return standIns }
+        let isOnlyPending = health == .ok && states == [.pending]
+        if isUnavailable || isOnlyPending { return standIns }
         let held = await compiled.held(standIns, at: time, evaluation)
         return standIns.filter { held[$0.labels] != nil }.map { alert in
             var alert = alert

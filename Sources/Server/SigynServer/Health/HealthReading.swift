@@ -72,7 +72,9 @@ struct HealthReading {
         }
     }
 
-    private func byTenant(_ status: (String, FailureEpisode) -> HealthStatus) -> [String: HealthStatus] {
+    private func byTenant(
+        _ status: (String, FailureEpisode) -> HealthStatus
+    ) -> [String: HealthStatus] {
         var found: [String: HealthStatus] = [:]
         for tenant in firing.compactMap({ $0.labels["tenant"] }) { found[tenant] = withoutRejections }
         for (tenant, episode) in pushes.limited { found[tenant] = status(tenant, episode) }
@@ -129,7 +131,9 @@ struct HealthReading {
         Self.reload(of: config.tls.certificateFile, context.tls?.isCurrent ?? true, "the previous certificate and client CAs apply")
     }
 
-    private static func reload(of path: String, _ isCurrent: Bool, _ effect: String) -> HealthStatus {
+    private static func reload(
+        of path: String, _ isCurrent: Bool, _ effect: String
+    ) -> HealthStatus {
         isCurrent ? .passing : .failing("Cannot reload \(path), so \(effect). `sigyn check` names the error")
     }
 

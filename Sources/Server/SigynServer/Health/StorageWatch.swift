@@ -120,7 +120,8 @@ struct StorageWatch {
         }
         guard let seconds = forecast.secondsLeft, seconds < 86_400 else {
             let isRecent = wasFillingAt.map { now - $0 < 5 * Self.minute }
-            return isRecent ?? !forecast.isSettled ? .unknown : .passing
+            let isUncertain = isRecent ?? !forecast.isSettled
+            return isUncertain ? .unknown : .passing
         }
         wasFillingAt = now
         let hours = Int(seconds / 3600) + 1
@@ -141,8 +142,10 @@ struct StorageWatch {
         if config.keepsLog && access(directory, W_OK) != 0 {
             return lasting("wal", "Cannot write to \(directory): \(String(cString: strerror(errno)))")
         }
-        // Writes to a deleted file succeed. A flush saves the entries from memory, and begins a new file.
-        if config.keepsLog && metrics.headEntries > 0 && (try? SystemDisk().list(directory))?.isEmpty == true {
+        // Writes to a deleted file succeed. A flush saves the entries from memory, and begins a new
+        // file.
+        let needsFiles = config.keepsLog && metrics.headEntries > 0
+        if needsFiles && (try? SystemDisk().list(directory))?.isEmpty == true {
             store.requestFlush()
             return lasting("wal", "The files in \(directory) were deleted, so a crash would lose acknowledged lines")
         }

@@ -56,9 +56,13 @@ final class PushOutages: Sendable {
     }
 
     /// - Parameter streams: for a limit on streams, those that it has rejected.
-    func rejected(_ reason: RejectionReason, tenant: String, streams: [Labels] = [], at now: Timestamp) {
+    func rejected(
+        _ reason: RejectionReason, tenant: String, streams: [Labels] = [], at now: Timestamp
+    ) {
         let gaps = Self.affectsAllStreams(reason) ? [nil] : streams.map(Optional.some)
-        let isInvalid = [400, 413].contains(reason.status) && ![.invalidRequest, .blocked].contains(reason) && !tenant.isEmpty
+        let isClientError = [400, 413].contains(reason.status)
+        let isAboutEntries = isClientError && ![.invalidRequest, .blocked].contains(reason)
+        let isInvalid = isAboutEntries && !tenant.isEmpty
         if gaps.isEmpty && !isInvalid { return }
         state.withLock { state in
             if Self.serverFaults.contains(reason) {

@@ -50,7 +50,9 @@ final class UnbatchedClients: Sendable {
     }
 
     /// Returns whether the client is to be named now.
-    private func count(_ source: Rejection.Source, start: Int64, end: Int64, in state: inout State) -> Bool {
+    private func count(
+        _ source: Rejection.Source, start: Int64, end: Int64, in state: inout State
+    ) -> Bool {
         guard var client = state.clients[source] else {
             if state.clients.count >= Self.clientsMax { state.clients.removeAll() }
             state.clients[source] = Client(lastEnd: end)

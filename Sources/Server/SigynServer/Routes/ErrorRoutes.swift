@@ -34,7 +34,8 @@ enum ErrorRoutes {
         let isCurrent = await services.documents.follow()
         let (listing, statistics) = try await call.queries().errors(
             of: logQL, in: range, page: offset..<offset + limit, plain: call.isPlain, over: call.source(), in: call.work)
-        let warnings = Set(statistics.warnings).sorted() + (isCurrent ? [] : ["the catalog is unavailable, so resolutions may be missing"])
+        var warnings = Set(statistics.warnings).sorted()
+        if !isCurrent { warnings.append("the catalog is unavailable, so resolutions may be missing") }
         let body = JSONValue.members([
             ("groups", .array(listing.groups.map(json))), ("total", .number("\(listing.total)")),
             ("warnings", .array(warnings.map { .text($0) })),
@@ -42,7 +43,9 @@ enum ErrorRoutes {
         return .json(Array(body.text.utf8))
     }
 
-    private static func number(_ name: String, in form: FormValues, within range: ClosedRange<Int>, standard: Int) throws(APIError) -> Int {
+    private static func number(
+        _ name: String, in form: FormValues, within range: ClosedRange<Int>, standard: Int
+    ) throws(APIError) -> Int {
         guard let text = form[name] else { return standard }
         guard let number = Int(text), range.contains(number) else {
             throw APIError(400, "invalid \(name) \(GoQuote.quoted(text)): expected \(range.lowerBound) to \(range.upperBound)\n")

@@ -6,7 +6,8 @@ import Logging
 import LokiAPI
 import ServerSupport
 
-/// When users have resolved groups of errors (docs/format/rules.md#resolved-errors). Changes must run in ``DocumentStore/change(_:)``.
+/// When users have resolved groups of errors (docs/format/rules.md#resolved-errors). Changes must
+/// run in ``DocumentStore/change(_:)``.
 public struct ErrorResolutionTable: Sendable {
     private struct Resolution: Document {
         var key: ErrorKey
@@ -51,7 +52,8 @@ public struct ErrorResolutionTable: Sendable {
     ///
     /// - Parameter time: nil reopens the group.
     public func set(_ key: ErrorKey, resolved time: Timestamp?, tenant: String) throws(APIError) {
-        let own = DocumentKey(tenant, key.fingerprint + "-" + Hex.text(Array(SecretHash.sha256(Array(key.service.utf8)).prefix(8))))
+        let serviceHash = Hex.text(Array(SecretHash.sha256(Array(key.service.utf8)).prefix(8)))
+        let own = DocumentKey(tenant, key.fingerprint + "-" + serviceHash)
         let others = table.rows(of: tenant).filter { $0.key != own.id }.sorted { $0.value?.time ?? .min > $1.value?.time ?? .min }
         let oldest = others.dropFirst(Self.countMax - 1).map { DocumentKey(tenant, $0.key) }
         do throws(CatalogError) {

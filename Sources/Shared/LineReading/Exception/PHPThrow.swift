@@ -1,6 +1,7 @@
 import LogModel
 
-/// What the heading of a PHP exception says. Its frames pair each function with the file of its caller, so only the heading has the place.
+/// What the heading of a PHP exception says. Its frames pair each function with the file of its
+/// caller, so only the heading has the place.
 ///
 ///     [object] (TypeError(code: 0): Unsupported operand types at /srv/shop/app/Cart.php:20)
 struct PHPThrow {
@@ -18,7 +19,8 @@ struct PHPThrow {
             text = after.cut(at: "): ")?.after ?? after
             message = text
         }
-        guard line.last.map({ Bytes.isDigit($0) || $0 == UInt8(ascii: ")") }) == true, text.cut(at: ".php:") != nil else { return }
+        guard let last = line.last, Bytes.isDigit(last) || last == UInt8(ascii: ")") else { return }
+        guard text.cut(at: ".php:") != nil else { return }
         view = text.cut(at: "(View: ")?.after.before(")") ?? view
         var place = text
         while let (_, after) = place.cut(at: " at ") ?? place.cut(at: " in ") { place = after }

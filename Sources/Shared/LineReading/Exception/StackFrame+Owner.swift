@@ -37,7 +37,8 @@ extension StackFrame {
     /// Whether it hands a request to the application, so that only filters are beyond it.
     var isDispatcher: Bool { language == .java && Self.dispatcherPrefixes.contains(where: function.begins) }
 
-    /// The name that all frames of a library share: `org.jooq`, `Dapper`, or a package beside a Lambda function. It may be empty.
+    /// The name that all frames of a library share: `org.jooq`, `Dapper`, or a package beside a
+    /// Lambda function. It may be empty.
     var vendor: LineText {
         switch language {
         case .java:
@@ -55,11 +56,14 @@ extension StackFrame {
         }
     }
 
-    /// Whether a frame of PHP is an entry point, a middleware, a compiled template or the handler that turns a warning into an exception.
+    /// Whether a frame of PHP is an entry point, a middleware, a compiled template or the handler
+    /// that turns a warning into an exception.
     var isIncidental: Bool {
         let file = path.afterLast { $0.isOne(of: "/\\") }
-        if Self.entryPoints.contains(where: file.equals) || isErrorHandler || Self.isCompiledTemplate(path) { return true }
-        return function.cut(at: "Pipeline->") != nil || function.cut(at: "Middleware") != nil && function.ends("->handle")
+        if Self.entryPoints.contains(where: file.equals) { return true }
+        if isErrorHandler || Self.isCompiledTemplate(path) { return true }
+        if function.cut(at: "Pipeline->") != nil { return true }
+        return function.cut(at: "Middleware") != nil && function.ends("->handle")
     }
 
     var isErrorHandler: Bool { function.cut(at: "HandleExceptions->") != nil || function.ends("->handleError") }

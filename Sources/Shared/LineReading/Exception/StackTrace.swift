@@ -1,6 +1,7 @@
 import LogModel
 
-/// The exceptions of an entry, with their types and frames. Of a chain, the first and the last one count.
+/// The exceptions of an entry, with their types and frames. Of a chain, the first and the last one
+/// count.
 public struct StackTrace: Sendable {
     private struct Exception {
         /// In `names`; empty if it has none, as in Go and Rust.
@@ -32,7 +33,8 @@ public struct StackTrace: Sendable {
         var needsMessage: Bool
     }
 
-    /// A word that may be an exception's type. Of those before its frames, the first with the highest rank is.
+    /// A word that may be an exception's type. Of those before its frames, the first with the
+    /// highest rank is.
     private struct TypeCandidate {
         var name: LineText
         var rank: Int
@@ -96,9 +98,16 @@ public struct StackTrace: Sendable {
                 candidate = nil
                 latest = (isIndented, true)
             } else if let last = exceptions.last, last.language == .python, last.type.isEmpty {
-                // Python prints the type after the frames, and indents source lines unless syslog has removed that.
+                // Python prints the type after the frames, and indents source lines unless syslog
+                // has removed that.
                 let name = line.prefix(while: Self.isTypeByte)
-                let isType = latest.isIndented ? !isIndented : Self.isDeclared(name, in: line) && (name.hasExceptionSuffix || !followsFrame)
+                let isType: Bool
+                if latest.isIndented {
+                    isType = !isIndented
+                } else {
+                    let isDeclared = Self.isDeclared(name, in: line)
+                    isType = isDeclared && (name.hasExceptionSuffix || !followsFrame)
+                }
                 if isType { exceptions[exceptions.count - 1].type = addName(name) }
             } else {
                 php.read(line)
@@ -106,20 +115,24 @@ public struct StackTrace: Sendable {
             }
         }
         // Lambda's Python runtime prints the type first.
-        if exceptions.count == 1, exceptions[0].language == .python, exceptions[0].type.isEmpty, text.begins("[ERROR] ") {
+        let isOnlyPython = exceptions.count == 1 && exceptions[0].language == .python
+        if isOnlyPython, exceptions[0].type.isEmpty, text.begins("[ERROR] ") {
             let name = text.dropFirst(8).prefix(while: Self.isTypeByte)
             if text[name.endIndex...].first?.isOne(of: ":\r\n") == true { exceptions[0].type = addName(name) }
         }
         let hasOwnFrames = frames.contains { $0.origin == .application && !$0.isIncidental }
-        if place?.isApplication == false && hasOwnFrames || place?.isInFrames == true { place = nil }
+        let prefersOwnFrames = place?.isApplication == false && hasOwnFrames
+        if prefersOwnFrames || place?.isInFrames == true { place = nil }
         if place?.needsMessage != true { message.removeAll(keepingCapacity: true) }
     }
 
     /// Whether a line of Python names an exception, rather than being source code.
     private static func isDeclared(_ name: LineText, in line: LineText) -> Bool {
         let rest = line[name.endIndex...]
-        return rest.begins(": ") && (name.first?.isUppercase == true || name.contains(UInt8(ascii: ".")))
-            || rest.isEmpty && name.first?.isUppercase == true
+        let isCapitalized = name.first?.isUppercase == true
+        if rest.isEmpty { return isCapitalized }
+        guard rest.begins(": ") else { return false }
+        return isCapitalized || name.contains(UInt8(ascii: "."))
     }
 
     /// Notes the place of the latest exception, which is the cause of the earlier ones.
@@ -130,12 +143,14 @@ public struct StackTrace: Sendable {
             let isTemplate = php.view != nil || StackFrame.isCompiledTemplate(path)
             let isApplication = StackFrame(language: .php, function: frame.function, path: path).origin == .application
             // The wrapper of a cause may know the template.
-            let file = isTemplate && php.view == nil ? place?.file ?? start..<names.count : start..<names.count
+            var file = start..<names.count
+            if isTemplate, php.view == nil, let known = place?.file { file = known }
             let isTopLevel = frame.function.isEmpty
+            let isInOwnFunction = isApplication && !isTemplate && !isTopLevel
             place = Place(
                 file: file, isApplication: isApplication || isTemplate,
-                isInFrames: isApplication && !isTemplate && !isTopLevel && frame.origin == .application && !frame.isIncidental,
-                needsMessage: !isApplication || isTemplate || isTopLevel || frame.isErrorHandler)
+                isInFrames: isInOwnFunction && frame.origin == .application && !frame.isIncidental,
+                needsMessage: !isInOwnFunction || frame.isErrorHandler)
             message.removeAll(keepingCapacity: true)
             if let text = php.briefMessage { message.append(contentsOf: text) }
         }
@@ -153,7 +168,8 @@ public struct StackTrace: Sendable {
         }
         let isTyped = frame.language != .go && frame.language != .rust && frame.language != .python
         let followsPythonType = exceptions.last.map { $0.language == .python && !$0.type.isEmpty } ?? false
-        if exceptions.isEmpty || followsPythonType || isTyped && type != nil {
+        let hasNewType = isTyped && type != nil
+        if exceptions.isEmpty || followsPythonType || hasNewType {
             let name = isTyped ? type.map { addName($0) } : nil
             exceptions.append(Exception(type: name ?? 0..<0, frames: frames.count..<frames.count, language: frame.language))
         }
@@ -210,25 +226,34 @@ public struct StackTrace: Sendable {
 
     /// Returns the innermost frame of the application. A recursive function counts once.
     ///
-    /// An unknown library may take all places. Frames of further vendors then count too, and the outermost vendor is the application.
-    private mutating func append(_ exception: Exception, _ origin: StackFrame.Origin, to key: inout [UInt8]) -> Range<Int>? {
+    /// An unknown library may take all places. Frames of further vendors then count too, and the
+    /// outermost vendor is the application.
+    private mutating func append(
+        _ exception: Exception, _ origin: StackFrame.Origin, to key: inout [UInt8]
+    ) -> Range<Int>? {
         key.append(0)
         key.append(contentsOf: names[exception.type])
         chosen.removeAll(keepingCapacity: true)
         callers.removeAll(keepingCapacity: true)
         var innermost: Range<Int>?
         for step in 0..<exception.frames.count where chosen.count < Self.framesMax {
-            let frame = frames[exception.language == .python ? exception.frames.upperBound - 1 - step : exception.frames.lowerBound + step]
+            let range = exception.frames
+            let isInnermostLast = exception.language == .python
+            let index = isInnermostLast ? range.upperBound - 1 - step : range.lowerBound + step
+            let frame = frames[index]
             if frame.isDispatcher && chosen.count >= Self.framesPerException { break }
             // Beside the place of the throw, the way that a request took to it does not matter.
-            guard frame.origin == origin, place == nil || origin == .application && !frame.isIncidental else { continue }
+            let isEssential = origin == .application && !frame.isIncidental
+            guard frame.origin == origin, place == nil || isEssential else { continue }
             if chosen.count >= Self.framesPerException {
                 let inner = chosen.prefix(Self.framesPerException)
                 if origin != .application || inner.contains(where: { $0.evidentOrigin == .application }) { break }
                 let earlier = chosen.count { $0.vendor == frame.vendor }
                 let isKnown = inner.contains { $0.vendor == frame.vendor }
-                if earlier == 0 && frame.evidentOrigin == .library && !callers.contains(frame.vendor) { callers.append(frame.vendor) }
-                if isKnown || callers.contains(frame.vendor) || frame.evidentOrigin == .library { continue }
+                let isLibrary = frame.evidentOrigin == .library
+                let isCaller = callers.contains(frame.vendor)
+                if earlier == 0 && isLibrary && !isCaller { callers.append(frame.vendor) }
+                if isKnown || isCaller || isLibrary { continue }
                 if earlier == Self.framesPerVendor { continue }
                 if earlier == 0 { innermost = frame.name }
             }
@@ -247,7 +272,8 @@ public struct StackTrace: Sendable {
     private static func rubyType(in line: LineText) -> LineText? {
         guard line.ends(")"), !line.begins("at "), !line.begins("#") else { return nil }
         let name = line.dropLast().afterLast { !isTypeByte($0) && $0 != UInt8(ascii: ":") }
-        let isType = line[..<name.startIndex].ends(" (") && name.first?.isUppercase == true && name.contains(where: \.isLowercase)
+        guard line[..<name.startIndex].ends(" (") else { return nil }
+        let isType = name.first?.isUppercase == true && name.contains(where: \.isLowercase)
         return isType ? name : nil
     }
 
@@ -277,7 +303,9 @@ public struct StackTrace: Sendable {
             let isCamelCase = word.first?.isUppercase == true && zip(word, word.dropFirst()).contains { $0.isLowercase && $1.isUppercase }
             // SQL Server's client prints `ClientConnectionId:…` between the frames.
             let after = line[word.endIndex...]
-            if after.begins(":") && (isGeneric(word) || isCamelCase && (after.count == 1 || after.begins(": "))) {
+            guard after.begins(":") else { continue }
+            let isHeading = isCamelCase && (after.count == 1 || after.begins(": "))
+            if isGeneric(word) || isHeading {
                 best = TypeCandidate(name: word, rank: 1)
             }
         }

@@ -18,7 +18,8 @@ struct TraceLines {
     /// The line is trimmed.
     mutating func next() -> (line: LineText, isIndented: Bool)? {
         if rest.isEmpty { return nil }
-        var line = rest[..<(rest.base.position(of: lineBreak, in: rest.startIndex..<rest.endIndex) ?? rest.endIndex)]
+        let end = rest.base.position(of: lineBreak, in: rest.startIndex..<rest.endIndex)
+        var line = rest[..<(end ?? rest.endIndex)]
         rest = rest[line.endIndex...].dropFirst()
         if hasPrefixes, !isFirst, let prefix = LinePrefix(line.buffer) { line = line.dropFirst(prefix.end) }
         isFirst = false

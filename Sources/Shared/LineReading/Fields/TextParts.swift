@@ -1,6 +1,7 @@
 import LogModel
 
-/// Locates the `name=value` pairs and the JSON objects of a text as a person reads them. Quoted text has neither.
+/// Locates the `name=value` pairs and the JSON objects of a text as a person reads them. Quoted
+/// text has neither.
 ///
 ///     ERROR no stock for Order{id=7, note='red, small'} url=/pay?id=7 {"status":502}
 ///
@@ -100,7 +101,8 @@ public struct TextParts {
     private mutating func takePair() -> Pair? {
         let sign = at
         let keyStart = self.keyStart(before: sign)
-        let isQuery = keyStart > keyFloor && line[keyStart - 1].isOne(of: "?&") || line[keyStart] == UInt8(ascii: "/")
+        let followsQuerySign = keyStart > keyFloor && line[keyStart - 1].isOne(of: "?&")
+        let isQuery = followsQuerySign || line[keyStart] == UInt8(ascii: "/")
         let key = line[keyStart..<sign].drop { $0.isOne(of: "-.") }
         lastSign = sign
         at += 1
@@ -110,7 +112,8 @@ public struct TextParts {
             return nil
         }
         // `==`, `=>`, `+=` and the like are operators.
-        guard let last = key.last, !last.isOne(of: "!+-*~:"), at == line.count || !line[at].isOne(of: "=>") else { return nil }
+        guard let last = key.last, !last.isOne(of: "!+-*~:") else { return nil }
+        guard at == line.count || !line[at].isOne(of: "=>") else { return nil }
         var pair = Pair(key: key.indices, value: at..<at, quote: nil, standsAlone: key.startIndex == wordStart)
         let end: Int
         if let closing = closingQuote() {
@@ -120,8 +123,8 @@ public struct TextParts {
             at = end
         } else {
             let (valueEnd, bracket) = unquotedEnd(from: at)
-            let endsSentence =
-                hasProse && valueEnd > at + 1 && line[valueEnd - 1].isOne(of: ".:") && line[valueEnd - 2] != line[valueEnd - 1]
+            let endsWithMark = hasProse && valueEnd > at + 1 && line[valueEnd - 1].isOne(of: ".:")
+            let endsSentence = endsWithMark && line[valueEnd - 2] != line[valueEnd - 1]
             end = endsSentence ? valueEnd - 1 : valueEnd
             pair.value = at..<end
             // Brackets may hold further pairs.
@@ -168,7 +171,8 @@ public struct TextParts {
         return nil
     }
 
-    /// Returns the end of a value without quotes, and its first opening bracket. Spaces within brackets belong to it.
+    /// Returns the end of a value without quotes, and its first opening bracket. Spaces within
+    /// brackets belong to it.
     private mutating func unquotedEnd(from start: Int) -> (end: Int, bracket: Int?) {
         var end = start
         var depth = 0
@@ -178,7 +182,8 @@ public struct TextParts {
         var hasAngle = false
         var hasWideBracket = false
         scan: while end < line.count && depth <= Self.depthMax {
-            // Digits and small letters are most bytes. One test for them avoids a jump that cannot be predicted.
+            // Digits and small letters are most bytes. One test for them avoids a jump that cannot
+            // be predicted.
             while end + 1 < line.count && Self.isPlain(line[end]) { end += 1 }
             switch Unicode.Scalar(line[end]) {
             case "\0"..." ":

@@ -45,9 +45,9 @@ public struct LinePrefix {
     private static func syslog(_ text: LineText) -> LineText? {
         let isTraditional = text.first?.isUppercase == true && text.dropFirst(9).begins(":") && text.dropFirst(15).begins(" ")
         let isISO = text.dropFirst(4).begins("-") && text.dropFirst(10).begins("T")
-        guard isTraditional || isISO, let (_, rest) = text.dropFirst(15).cut(at: " "), let (host, after) = rest.cut(at: " ") else {
-            return nil
-        }
+        guard isTraditional || isISO else { return nil }
+        guard let (_, rest) = text.dropFirst(15).cut(at: " ") else { return nil }
+        guard let (host, after) = rest.cut(at: " ") else { return nil }
         if host.begins("app[") && host.ends("]:") { return host }
         let tag = after.before(" ")
         return tag.ends(":") && LogLevel.stated(host.buffer) == nil ? rest[..<tag.endIndex] : nil
@@ -76,7 +76,9 @@ public struct LinePrefix {
         var hasID = false
         while rest.begins("["), let (tag, after) = rest.dropFirst().cut(at: "]"), after.isEmpty || after.begins(" ") {
             if tag.contains(0x20) || LogLevel.stated(tag.buffer) != nil { break }
-            hasID = hasID || tag.count >= requestIDBytesMin && tag.allSatisfy { Bytes.isNameByte($0) || $0.isOne(of: "-") }
+            if !hasID && tag.count >= requestIDBytesMin {
+                hasID = tag.allSatisfy { Bytes.isNameByte($0) || $0.isOne(of: "-") }
+            }
             end = after.startIndex
             rest = after.dropFirst()
         }

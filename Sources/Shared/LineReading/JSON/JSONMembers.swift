@@ -50,7 +50,8 @@ public struct JSONMembers {
         }
     }
 
-    /// Goes to the next key or the closing brace; a fault here shows only after this member was given out.
+    /// Goes to the next key or the closing brace; a fault here shows only after this member was
+    /// given out.
     private mutating func step(behind valueEnd: Int) {
         guard let next = JSONScan.token(line, valueEnd, end) else { return stop(.array) }
         switch line[next] {

@@ -1,6 +1,7 @@
 import CShims
 
-/// Walks all values of a JSON object in one pass. It does not validate, so a truncated line yields what it has.
+/// Walks all values of a JSON object in one pass. It does not validate, so a truncated line yields
+/// what it has.
 public struct JSONTokens {
     public enum Kind {
         case string

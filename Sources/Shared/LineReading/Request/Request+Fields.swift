@@ -1,6 +1,7 @@
 import LogModel
 
-/// Access logs in JSON or in pairs, as nginx, Caddy, Traefik, pino, Fluent Bit and API Gateway write them.
+/// Access logs in JSON or in pairs, as nginx, Caddy, Traefik, pino, Fluent Bit and API Gateway
+/// write them.
 extension Request {
     public enum Role: Sendable {
         case method, target, requestLine, status
@@ -30,7 +31,8 @@ extension Request {
         return keys[key.count].first { $0.name[0] == key.first && Bytes.equal(key.buffer, $0.name) }?.role
     }
 
-    /// The keys alone decide whether there is one. Of several fields with one role, the first valid one counts, or else the first.
+    /// The keys alone decide whether there is one. Of several fields with one role, the first valid
+    /// one counts, or else the first.
     public init?(fieldsOf structure: LineStructure) {
         let line = structure.line
         var method = Candidate()
@@ -54,7 +56,8 @@ extension Request {
             case nil: break
             }
         }
-        guard let path = target.field, let response = status.field ?? (method.field == nil ? nil : code.field) else { return nil }
+        let fallback: LineStructure.Field? = method.field == nil ? nil : code.field
+        guard let path = target.field, let response = status.field ?? fallback else { return nil }
         self.init(.fields, status: response.value)
         self.method = method.field?.value
         self.target = path.value

@@ -1,6 +1,7 @@
 import LogModel
 
-/// The formats that quote the request line. Most are recognized by their structure, so that malformed requests have a status too.
+/// The formats that quote the request line. Most are recognized by their structure, so that
+/// malformed requests have a status too.
 extension Request {
     private static let quote = UInt8(ascii: "\"")
     private static let space = UInt8(ascii: " ")
@@ -19,8 +20,11 @@ extension Request {
         }
     }
 
-    /// Returns the status if the string that opens here is a well-formed request line. It is the part of ``init(text:)`` that a level needs.
-    public static func status(afterStringAt opening: Int, in line: UnsafeRawBufferPointer) -> LineText? {
+    /// Returns the status if the string that opens here is a well-formed request line. It is the
+    /// part of ``init(text:)`` that a level needs.
+    public static func status(
+        afterStringAt opening: Int, in line: UnsafeRawBufferPointer
+    ) -> LineText? {
         guard let end = line.position(of: quote, in: opening + 1..<line.count), line.has(" ", at: end + 1) else { return nil }
         // The version is `1.1` or `2`.
         let text = line[opening + 1..<end]
@@ -39,7 +43,8 @@ extension Request {
         return line[word]
     }
 
-    /// Whether a line of this text may have the format ``Format/quoted``, whatever is between its quotes.
+    /// Whether a line of this text may have the format ``Format/quoted``, whatever is between its
+    /// quotes.
     public static func hasNumberAfterString(_ line: UnsafeRawBufferPointer) -> Bool {
         var at = 0
         while let string = nextString(line, from: at) {
@@ -50,13 +55,16 @@ extension Request {
     }
 
     /// Returns nil unless the text has capital letters, a space, and a path.
-    public static func split(requestLine text: LineText) -> (method: Range<Int>, target: Range<Int>, hasProtocol: Bool)? {
+    public static func split(
+        requestLine text: LineText
+    ) -> (method: Range<Int>, target: Range<Int>, hasProtocol: Bool)? {
         let method = text.prefix(while: \.isUppercase)
         let rest = text[method.endIndex...]
         guard !method.isEmpty, rest.count > 1, rest.begins(" ") else { return nil }
         let last = rest.afterLast { $0 == space }
         let hasProtocol = last.startIndex > rest.startIndex + 2 && last.begins("HTTP/")
-        return (method.indices, rest.startIndex + 1..<(hasProtocol ? last.startIndex - 1 : text.endIndex), hasProtocol)
+        let targetEnd = hasProtocol ? last.startIndex - 1 : text.endIndex
+        return (method.indices, rest.startIndex + 1..<targetEnd, hasProtocol)
     }
 
     private init?(_ line: UnsafeRawBufferPointer, requestLine string: Range<Int>) {
@@ -76,8 +84,11 @@ extension Request {
         if format == .quoted && forwarded == nil { findForwarded(line) }
     }
 
-    /// `… 10.0.0.7:2817 10.0.0.1:80 0.000 0.001 0.000 502 502 34 366 "GET http://shop:80/ HTTP/1.1" "curl"`
-    private static func loadBalancer(_ line: UnsafeRawBufferPointer, _ string: Range<Int>) -> Request? {
+    /// `… 10.0.0.7:2817 10.0.0.1:80 0.000 0.001 0.000 502 502 34 366 "GET http://shop:80/ HTTP/1.1"
+    /// "curl"`
+    private static func loadBalancer(
+        _ line: UnsafeRawBufferPointer, _ string: Range<Int>
+    ) -> Request? {
         var request = Request(.loadBalancer, status: 0..<0)
         var start = string.lowerBound - 1
         for place in 0..<loadBalancerNumbers {
@@ -96,7 +107,8 @@ extension Request {
         return request
     }
 
-    /// `10.0.0.7:33317 [01/Mar/2026:10:00:03.655] web shop/one 10/0/30/69/109 502 2750 - - ---- 1/1/1/1/0 0/0 {host} "GET / HTTP/1.1"`
+    /// `10.0.0.7:33317 [01/Mar/2026:10:00:03.655] web shop/one 10/0/30/69/109 502 2750 - - ----
+    /// 1/1/1/1/0 0/0 {host} "GET / HTTP/1.1"`
     private static func haproxy(_ line: UnsafeRawBufferPointer, _ string: Range<Int>) -> Request? {
         var start = string.lowerBound - 1
         while line[..<start].ends("} "), let brace = line[..<start].lastIndex(of: UInt8(ascii: "{")) { start = brace }
@@ -120,7 +132,9 @@ extension Request {
 
     /// Returns whether a protocol follows the method and the path.
     @discardableResult
-    private mutating func read(requestLine string: Range<Int>, _ line: UnsafeRawBufferPointer) -> Bool {
+    private mutating func read(
+        requestLine string: Range<Int>, _ line: UnsafeRawBufferPointer
+    ) -> Bool {
         requestLine = string
         guard let parts = Self.split(requestLine: line[string]) else { return false }
         method = parts.method
@@ -128,7 +142,8 @@ extension Request {
         return parts.hasProtocol
     }
 
-    /// Reads the three words before the time. After other text, such as a virtual host, the second one must be `-`.
+    /// Reads the three words before the time. After other text, such as a virtual host, the second
+    /// one must be `-`.
     private mutating func readClient(_ line: UnsafeRawBufferPointer, before bracket: Int) {
         guard let user = line.word(before: bracket), let identity = line.word(before: user.lowerBound),
             let client = line.word(before: identity.lowerBound), client.lowerBound == 0 || line[identity].equals("-")
@@ -165,7 +180,9 @@ extension Request {
         return JSONScan.stringEnd(line, opening + 1, line.count).map { opening + 1..<$0.quote }
     }
 
-    private static func adjacentString(_ line: UnsafeRawBufferPointer, after position: Int) -> Range<Int>? {
+    private static func adjacentString(
+        _ line: UnsafeRawBufferPointer, after position: Int
+    ) -> Range<Int>? {
         line.has(" \"", at: position) ? nextString(line, from: position) : nil
     }
 
@@ -178,9 +195,10 @@ extension Request {
 
     /// Where the time before this position begins: two words in brackets, each with a digit.
     private static func timeStart(_ line: UnsafeRawBufferPointer, before position: Int) -> Int? {
-        guard let zone = line.word(before: position), line[zone].ends("]"), let date = line.word(before: zone.lowerBound),
-            line[date].begins("["), line[date].contains(where: Bytes.isDigit), line[zone].contains(where: Bytes.isDigit)
-        else { return nil }
+        guard let zone = line.word(before: position), line[zone].ends("]") else { return nil }
+        guard let date = line.word(before: zone.lowerBound) else { return nil }
+        guard line[date].begins("["), line[date].contains(where: Bytes.isDigit) else { return nil }
+        guard line[zone].contains(where: Bytes.isDigit) else { return nil }
         return date.lowerBound
     }
 }

@@ -39,7 +39,8 @@ extension Request {
         return request
     }
 
-    /// `[pid: 7|app: 0|req: 1/1] 10.0.0.7 () {34 vars in 600 bytes} [Thu Aug 20 10:00:00 2026] GET / => generated … (HTTP/1.1 200) …`
+    /// `[pid: 7|app: 0|req: 1/1] 10.0.0.7 () {34 vars in 600 bytes} [Thu Aug 20 10:00:00 2026] GET
+    /// / => generated … (HTTP/1.1 200) …`
     private static func uwsgi(_ head: LineText) -> Request? {
         guard let (start, rest) = head.cut(at: " => "), let (_, response) = rest.cut(at: "("),
             let status = response.cut(at: " ")?.after.before(")"), isNumber(status)
@@ -52,7 +53,8 @@ extension Request {
         return request
     }
 
-    /// Columns between tabs. In standard logs the status follows the path; in real-time logs it is two columns before the method.
+    /// Columns between tabs. In standard logs the status follows the path; in real-time logs it is
+    /// two columns before the method.
     static func cloudFront(_ head: LineText) -> Request? {
         guard head.first(where: { $0 <= 0x20 }) == 0x09 else { return nil }
         return withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: cloudFrontColumns) { columns in
@@ -101,7 +103,8 @@ extension Request {
                 status = word
                 follows = true
             }
-            let isProse = word.first.map { ($0 | 0x20).isLowercase } == true && !word.contains { Bytes.isDigit($0) || $0.isOne(of: "/=") }
+            let startsWord = word.first.map { ($0 | 0x20).isLowercase } == true
+            let isProse = startsWord && !word.contains { Bytes.isDigit($0) || $0.isOne(of: "/=") }
             if isProse && !fillers.contains(word) { return nil }
             guard word.contains(where: Bytes.isDigit), !word.begins("HTTP/") else { continue }
             follows = true

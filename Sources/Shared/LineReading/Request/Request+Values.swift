@@ -8,8 +8,11 @@ extension Request {
         return target[rest.startIndex...].drop { !$0.isOne(of: "/?") }
     }
 
-    /// Writes the path without its query, and with the placeholder for each segment that is an ID. Nothing is written without a path.
-    public static func writeRoute(of target: LineText, placeholder: StaticString, _ write: (UnsafeRawBufferPointer) -> Void) {
+    /// Writes the path without its query, and with the placeholder for each segment that is an ID.
+    /// Nothing is written without a path.
+    public static func writeRoute(
+        of target: LineText, placeholder: StaticString, _ write: (UnsafeRawBufferPointer) -> Void
+    ) {
         var rest = path(of: target).prefix { $0 != UInt8(ascii: "?") }
         let id = UnsafeRawBufferPointer(start: placeholder.utf8Start, count: placeholder.utf8CodeUnitCount)
         while rest.begins("/") {
@@ -23,14 +26,18 @@ extension Request {
     /// `17`, `a3f9c2` and `app.5d41402a.js` are IDs; `v2`, `oauth2` and `s3` are names.
     public static func isID(_ segment: LineText) -> Bool {
         let digits = segment.count(where: Bytes.isDigit)
-        return digits > 2 || digits > 0 && (digits == segment.count || segment.count >= 16)
+        if digits == 0 { return false }
+        return digits > 2 || digits == segment.count || segment.count >= 16
     }
 
-    /// Returns the client in a value of `X-Forwarded-For`; nil unless the value begins with an IP address.
+    /// Returns the client in a value of `X-Forwarded-For`; nil unless the value begins with an IP
+    /// address.
     public static func firstAddress(in list: LineText) -> LineText? {
         let address = list.prefix { Hex.value($0) != nil || $0.isOne(of: ".:") }
         guard address.endIndex == list.endIndex || list[address.endIndex].isOne(of: ", ") else { return nil }
         let colons = address.count { $0 == UInt8(ascii: ":") }
-        return colons > 1 || colons == 0 && address.count { $0 == UInt8(ascii: ".") } == 3 ? address : nil
+        if colons > 0 { return colons > 1 ? address : nil }
+        let dots = address.count { $0 == UInt8(ascii: ".") }
+        return dots == 3 ? address : nil
     }
 }

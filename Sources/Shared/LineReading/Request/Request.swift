@@ -1,9 +1,11 @@
 import LogModel
 
-/// The places of an HTTP request in a line of an access log. A new format is a case and a recognizer in ``init(text:)``.
+/// The places of an HTTP request in a line of an access log. A new format is a case and a
+/// recognizer in ``init(text:)``.
 public struct Request {
     public enum Format {
-        /// `10.0.0.7 - ann [01/Mar/2026:10:00:01 +0000] "GET /cart HTTP/1.1" 200 512 "https://shop/" "curl/8.5"`
+        /// `10.0.0.7 - ann [01/Mar/2026:10:00:01 +0000] "GET /cart HTTP/1.1" 200 512
+        /// "https://shop/" "curl/8.5"`
         case common
         /// Any other text with `"GET /cart HTTP/1.1" 200`.
         case quoted
@@ -15,7 +17,8 @@ public struct Request {
         /// Fields for the path and the status.
         case fields
 
-        /// Whether only literal text and the places of numbers decide it, so that a template shows whether its lines have it.
+        /// Whether only literal text and the places of numbers decide it, so that a template shows
+        /// whether its lines have it.
         public var isStructural: Bool { self != .quoted && self != .words && self != .fields }
     }
 
@@ -93,7 +96,8 @@ public struct Request {
     /// Whether it is a path, also as PHP escapes it in JSON, or a URL.
     public static func isTarget(_ text: LineText) -> Bool { text.begins("/") || text.begins("\\/") || text.begins("http") }
 
-    /// Whether it is `-` or has the characters of a number, which are those that a slot's rule for scalars admits.
+    /// Whether it is `-` or has the characters of a number, which are those that a slot's rule for
+    /// scalars admits.
     static func isNumber(_ word: LineText) -> Bool {
         guard let first = word.first, Bytes.isDigit(first) || first == UInt8(ascii: "-") else { return false }
         return word.allSatisfy { Bytes.isDigit($0) || $0.isOne(of: "-.eE+") }

@@ -49,7 +49,8 @@ extension LineText {
         return line
     }
 
-    /// Removes the quoted string at the start and returns its content, with escapes. An unterminated string extends to the end.
+    /// Removes the quoted string at the start and returns its content, with escapes. An
+    /// unterminated string extends to the end.
     @inlinable public mutating func popQuoted() -> LineText {
         let quote = base[startIndex]
         var end = startIndex + 1

@@ -1,4 +1,5 @@
-/// A set of words that ignores case and punctuation: `stacktrace` also matches `stack_trace` and `stackTrace`.
+/// A set of words that ignores case and punctuation: `stacktrace` also matches `stack_trace` and
+/// `stackTrace`.
 public struct Vocabulary: Sendable {
     private let hashes: [UInt64]
     private static let wordBytesMax = 24

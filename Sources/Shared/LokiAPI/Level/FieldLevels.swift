@@ -3,7 +3,8 @@ import LogModel
 
 /// What the fields of a JSON or logfmt line tell about its level.
 ///
-/// Of several level fields, an outer one wins over a nested one, a name over a number, and then the first in the list.
+/// Of several level fields, an outer one wins over a nested one, a name over a number, and then the
+/// first in the list.
 struct FieldLevels {
     private(set) var stated: LogLevel?
     private(set) var status: LogLevel?
@@ -18,16 +19,21 @@ struct FieldLevels {
     private static let depthMax = 2
 
     /// - Returns: whether no other field can win.
-    private mutating func take(_ value: UnsafeRawBufferPointer, rank: Int, depth: Int, _ fields: LevelFields) -> Bool {
+    private mutating func take(
+        _ value: UnsafeRawBufferPointer, rank: Int, depth: Int, _ fields: LevelFields
+    ) -> Bool {
         switch fields.all[rank].role {
         case .level:
             let isNumber = LogLevel.isNumber(value)
             // A nested number is the application's data.
             if isNumber && depth > 1 { return false }
-            let candidate = rank + fields.all.count * (depth > 1 ? 2 : isNumber ? 1 : 0)
+            let topLevelTier = isNumber ? 1 : 0
+            let tier = depth > 1 ? 2 : topLevelTier
+            let candidate = rank + fields.all.count * tier
             guard candidate < place else { return false }
             guard let level = LogLevel.value(value, scale: fields.all[rank].scale) else {
-                if depth == 1 && !isNumber && !value.isEmpty && value.allSatisfy(Bytes.isNameByte) { hasUnknownName = true }
+                let mayBeName = depth == 1 && !isNumber && !value.isEmpty
+                if mayBeName && value.allSatisfy(Bytes.isNameByte) { hasUnknownName = true }
                 return false
             }
             stated = level
@@ -41,9 +47,9 @@ struct FieldLevels {
     mutating func readJSON(_ line: UnsafeRawBufferPointer, from start: Int, _ fields: LevelFields) {
         var tokens = JSONTokens(line, from: start)
         while let token = tokens.next() {
-            guard token.isMember, token.depth <= Self.depthMax, token.kind == .string || token.kind == .literal,
-                let rank = fields.rank(line[token.key].buffer)
-            else { continue }
+            guard token.isMember, token.depth <= Self.depthMax else { continue }
+            guard token.kind == .string || token.kind == .literal else { continue }
+            guard let rank = fields.rank(line[token.key].buffer) else { continue }
             let value =
                 token.kind == .string ? line[token.value] : line[token.value].prefix { Bytes.isDigit($0) || $0 == UInt8(ascii: ".") }
             if take(value.buffer, rank: rank, depth: token.depth, fields) { return }
@@ -51,7 +57,9 @@ struct FieldLevels {
     }
 
     /// - Parameter readsAll: whether objects count too, and pairs that punctuation separates.
-    mutating func readText(_ line: UnsafeRawBufferPointer, readsAll: Bool = false, _ fields: LevelFields) {
+    mutating func readText(
+        _ line: UnsafeRawBufferPointer, readsAll: Bool = false, _ fields: LevelFields
+    ) {
         var parts = TextParts(line)
         while let part = parts.next() {
             switch part {

@@ -1,9 +1,11 @@
 import LogModel
 import LogScan
 
-/// Keys that find a long run of digits in the ID index, also as a part of a longer one (docs/format/segment.md, "Pieces").
+/// Keys that find a long run of digits in the ID index, also as a part of a longer one
+/// (docs/format/segment.md, "Pieces").
 ///
-/// A run leaves pieces at such distances that each window of it contains one. A search looks up all pieces of a window.
+/// A run leaves pieces at such distances that each window of it contains one. A search looks up all
+/// pieces of a window.
 struct DigitPieces {
     static let decimal = DigitPieces(window: 12, length: 9, isHex: false)
     static let hex = DigitPieces(window: 16, length: 8, isHex: true)
@@ -40,10 +42,12 @@ struct DigitPieces {
         }
     }
 
-    /// Returns the keys of the last window, and of the first if that has other digits; none if the run is too short.
+    /// Returns the keys of the last window, and of the first if that has other digits; none if the
+    /// run is too short.
     func keys(ofNeedle run: ArraySlice<UInt8>) -> [[UInt64]] {
         guard run.count >= window else { return [] }
-        let starts = run.count > window + length / 2 && !isHex ? [run.count - window, 0] : [run.count - window]
+        let usesBothEnds = run.count > window + length / 2 && !isHex
+        let starts = usesBothEnds ? [run.count - window, 0] : [run.count - window]
         return run.withUnsafeBufferPointer { text in starts.map { start in (start...start + window - length).map { key(text, at: $0) } } }
     }
 
@@ -102,9 +106,12 @@ struct PieceSurvey {
     private let lineBytes: Int
 
     /// - Parameters:
-    ///   - joinsDigits: the templates whose runs may reach beyond a value. Their lines are examined whole.
+    ///   - joinsDigits: the templates whose runs may reach beyond a value. Their lines are examined
+    ///     whole.
     ///   - keys: gets the pieces of numbers.
-    init(_ block: ColumnBlock, lineBytes: Int, joinsDigits: [Bool], keys: inout KeyBuilder) throws(FormatError) {
+    init(
+        _ block: ColumnBlock, lineBytes: Int, joinsDigits: [Bool], keys: inout KeyBuilder
+    ) throws(FormatError) {
         frames = block.frames
         self.lineBytes = lineBytes
         for column in block.index.columns { try examine(column, &keys) }
@@ -147,7 +154,9 @@ struct PieceSurvey {
     }
 
     @inline(__always)
-    private mutating func examine(_ text: UnsafeBufferPointer<UInt8>, hasHex: Bool, _ keys: inout KeyBuilder) {
+    private mutating func examine(
+        _ text: UnsafeBufferPointer<UInt8>, hasHex: Bool, _ keys: inout KeyBuilder
+    ) {
         DigitPieces.decimal.forEachKey(in: text) { keys.addID($0) }
         if hasHex { DigitPieces.hex.forEachKey(in: text) { hexKeys.append($0) } }
     }

@@ -5,7 +5,8 @@ public struct MetadataSurvey: Sendable {
     /// The hashes of the names.
     private(set) var names = ByteSet()
     private(set) var levels = BlockLevels()
-    /// The longest run of hexadecimal digits in a value; nil if the sets are stored as columns, which have their own survey.
+    /// The longest run of hexadecimal digits in a value; nil if the sets are stored as columns,
+    /// which have their own survey.
     private(set) var hexLength: Int?
 
     /// - Parameters:

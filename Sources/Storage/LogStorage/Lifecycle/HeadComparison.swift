@@ -87,7 +87,9 @@ struct HeadComparison {
     }
 
     /// Numbers the entries of one stream, in the same order at every call.
-    private static func distinctEntries(of labels: Labels, in columns: [HeadColumns]) -> [Entry: Int] {
+    private static func distinctEntries(
+        of labels: Labels, in columns: [HeadColumns]
+    ) -> [Entry: Int] {
         var entries = EntryColumns()
         for head in columns {
             guard let stream = head.number(of: labels, hash: labels.hashValue) else { continue }

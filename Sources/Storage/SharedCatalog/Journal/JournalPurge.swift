@@ -35,7 +35,8 @@ extension JournalState {
 
     /// Returns whether the entry cancels or completes a redaction request (docs/format/rewrites.md).
     func endsRedaction(_ entry: JournalEntry) -> Bool {
-        let ended = entry.removingDeletes + entry.puttingDeletes.filter { $0.state == .processed }.map(\.id)
+        let processed = entry.puttingDeletes.filter { $0.state == .processed }
+        let ended = entry.removingDeletes + processed.map(\.id)
         return ended.compactMap { deletes[$0] }.contains { $0.state == .received && $0.query.hasPrefix("redact ") }
     }
 }

@@ -8,7 +8,8 @@ struct KeptPoints: Sendable {
     var series: [StepSeries]
 }
 
-/// All entries that a log query passes in some time, which are mostly few: what is costly is to find that there are no more.
+/// All entries that a log query passes in some time, which are mostly few: what is costly is to
+/// find that there are no more.
 struct KeptEntries: Sendable {
     var time: TimeRange
     var version: SnapshotHistory.Version

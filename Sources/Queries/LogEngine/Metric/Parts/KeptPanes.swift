@@ -22,7 +22,8 @@ struct KeptPanes: Sendable {
 
     var byteCount: Int { runs.reduce(0) { $0 + 128 + $1.isValid.count + $1.groups.capacity } }
 
-    /// Invalidates the panes whose entries have changed, and drops those that neither these grids nor a later query will need.
+    /// Invalidates the panes whose entries have changed, and drops those that neither these grids
+    /// nor a later query will need.
     mutating func update(to history: SnapshotHistory, for grids: [PartGrid], offset: Int64) {
         let unchanged = history.unchanged(since: exchange(&version, with: history.version))
         let (start, end) = (grids[0].start, grids[grids.count - 1].end)
@@ -37,10 +38,14 @@ struct KeptPanes: Sendable {
             }
         }
         runs.removeAll { [present, span] run in
-            // A query of the past does not displace the panes of the present.
-            let isSpare = (run.grid.width == widest || end < present) && run.grid.end > present.saturatingSubtract(span)
+            guard run.isValid.contains(true) else { return true }
             let isNeeded = grids.contains { run.grid.panes(sharedWith: $0) != nil }
-            return !run.isValid.contains(true) || !isNeeded && !(isSpare && run.grid.start < present)
+            if isNeeded { return false }
+            // A query of the past does not displace the panes of the present.
+            let mayBeSpare = run.grid.width == widest || end < present
+            let spanStart = present.saturatingSubtract(span)
+            let isRecent = run.grid.end > spanStart && run.grid.start < present
+            return !(mayBeSpare && isRecent)
         }
     }
 

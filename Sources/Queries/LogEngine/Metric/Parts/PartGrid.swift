@@ -1,7 +1,8 @@
 import LogModel
 import LogQL
 
-/// Panes of equal width, each closed at its end, which later queries can reuse. Times are those of the query, before any offset.
+/// Panes of equal width, each closed at its end, which later queries can reuse. Times are those of
+/// the query, before any offset.
 struct PartGrid: Sendable {
     private static let minute = 60 * Timestamp.nanosecondsPerSecond
     private static let hour = 60 * minute
@@ -26,12 +27,15 @@ struct PartGrid: Sendable {
 
     /// Returns its panes that another grid has too, and what turns their numbers into that grid's.
     func panes(sharedWith other: PartGrid) -> (panes: Range<Int>, shift: Int)? {
-        guard width == other.width, start < other.end, other.start < end, (start - other.start) % width == 0 else { return nil }
+        guard width == other.width else { return nil }
+        let overlaps = start < other.end && other.start < end
+        guard overlaps, (start - other.start) % width == 0 else { return nil }
         let shift = Int((start - other.start) / width)
         return ((-shift..<other.count - shift).clamped(to: 0..<count), shift)
     }
 
-    /// Whether it is a single window whose panes are aligned to the clock, so that they are the same wherever it ends.
+    /// Whether it is a single window whose panes are aligned to the clock, so that they are the
+    /// same wherever it ends.
     static func isLong(_ grid: StepGrid, range: Int64) -> Bool { grid.isInstant && range >= longRangeMin }
 
     /// Returns ascending grids that cover all windows; none if nothing is won.
@@ -43,10 +47,17 @@ struct PartGrid: Sendable {
         if isLong(grid, range: range) {
             let widths = [hour, minute]
             let days = length / hour < StepGrid.pointsMax ? [] : [UTCDay.nanoseconds]
-            return length / UTCDay.nanoseconds < StepGrid.pointsMax ? aligned(start, grid.end, days + widths, offset) : []
+            guard length / UTCDay.nanoseconds < StepGrid.pointsMax else { return [] }
+            return aligned(start, grid.end, days + widths, offset)
         }
-        let width = grid.isInstant ? instantWidths.first { range % $0 == 0 } : range >= grid.step ? greatestDivisor(grid.step, range) : nil
-        guard let width, width >= leastWidth, (2..<Int64(StepGrid.pointsMax)).contains(length / width) else { return [] }
+        let width: Int64?
+        if grid.isInstant {
+            width = instantWidths.first { range % $0 == 0 }
+        } else {
+            width = range >= grid.step ? greatestDivisor(grid.step, range) : nil
+        }
+        guard let width, width >= leastWidth else { return [] }
+        guard (2..<Int64(StepGrid.pointsMax)).contains(length / width) else { return [] }
         return [PartGrid(start: start, width: width, count: Int(length / width))]
     }
 
@@ -58,7 +69,9 @@ struct PartGrid: Sendable {
     }
 
     /// The widest panes that fit, and narrower ones on either side.
-    private static func aligned(_ start: Timestamp, _ end: Timestamp, _ widths: [Int64], _ offset: Int64) -> [PartGrid] {
+    private static func aligned(
+        _ start: Timestamp, _ end: Timestamp, _ widths: [Int64], _ offset: Int64
+    ) -> [PartGrid] {
         guard start < end else { return [] }
         guard let width = widths.first else { return [PartGrid(start: start, width: end - start, count: 1)] }
         let narrower = Array(widths.dropFirst())

@@ -10,16 +10,17 @@ extension RangeEvaluator {
     /// Single samples are large, so one query gets only this fraction of the cache for them.
     private static let samplesShare = 4
 
-    /// Returns the groups through the result cache. Its panes can cost far more than the query's own, so this is only an attempt.
+    /// Returns the groups through the result cache. Its panes can cost far more than the query's
+    /// own, so this is only an attempt.
     ///
     /// - Parameter time: cuts the first and the last of consecutive windows short.
     /// - Returns: nil if the aggregation has to run without the cache.
     func cachedPanes(within time: TimeRange? = nil) async throws(QueryError) -> GroupTable? {
         let keepsSamples = compaction == .beyondExactSamples
+        guard plan.isCacheable, context.mayAttempt else { return nil }
+        guard let parts = context.parts, let history = context.snapshot.history else { return nil }
         // `stats` says when its percentiles are approximate.
-        guard plan.isCacheable, context.mayAttempt, let parts = context.parts, let history = context.snapshot.history,
-            !keepsSamples || plan.stats != nil
-        else { return nil }
+        guard !keepsSamples || plan.stats != nil else { return nil }
         let grids = time.map { PartGrid.cover($0, in: grid) } ?? PartGrid.cover(grid, range: aggregation.range, offset: aggregation.offset)
         guard let widest = grids.max(by: { $0.width < $1.width }) else { return nil }
         let question = question(history, widest)
@@ -56,7 +57,9 @@ extension RangeEvaluator {
     }
 
     @inline(never)
-    private func merged(_ kept: KeptPanes, of grids: [PartGrid]) -> Result<GroupTable?, QueryError> {
+    private func merged(
+        _ kept: KeptPanes, of grids: [PartGrid]
+    ) -> Result<GroupTable?, QueryError> {
         Result { () throws(QueryError) -> GroupTable? in
             var all = RangePartial(table)
             for grid in grids {
@@ -66,10 +69,13 @@ extension RangeEvaluator {
         }
     }
 
-    /// Reads the missing panes. If the time runs out, those that are complete stay, and the next query reads fewer at once.
+    /// Reads the missing panes. If the time runs out, those that are complete stay, and the next
+    /// query reads fewer at once.
     ///
     /// - Returns: false if they are too large for the cache.
-    private func fill(_ kept: inout KeptPanes, _ grids: [PartGrid], bytesMax: Int) async throws(QueryError) -> Bool {
+    private func fill(
+        _ kept: inout KeptPanes, _ grids: [PartGrid], bytesMax: Int
+    ) async throws(QueryError) -> Bool {
         if kept.panesPerRead != nil { context.leaveThreadsToOthers() }
         let reads = grids.flatMap(kept.missing).flatMap { cut($0, panesMax: kept.panesPerRead) }
         for (number, grid) in reads.enumerated() {
@@ -100,7 +106,9 @@ extension RangeEvaluator {
     }
 
     /// Each query adds a run, whose labels take more memory than its states.
-    private func joinLastRuns(_ kept: inout KeptPanes, of grid: PartGrid, bytesMax: Int) throws(QueryError) -> Bool {
+    private func joinLastRuns(
+        _ kept: inout KeptPanes, of grid: PartGrid, bytesMax: Int
+    ) throws(QueryError) -> Bool {
         let pieces = kept.pieces(of: grid).reversed().prefix { $0.run.grid.count < 2 * Self.joinedRunsMin }
         guard pieces.count >= Self.joinedRunsMin, let first = pieces.last else { return true }
         let joined = grid[first.panes.lowerBound + first.shift..<grid.count]
@@ -115,7 +123,9 @@ extension RangeEvaluator {
     }
 
     /// Takes over the memory of the groups. Returns nil if they are too large.
-    private func run(of all: RangePartial, on grid: PartGrid, bytesMax: Int) throws(QueryError) -> KeptPanes.Run? {
+    private func run(
+        of all: RangePartial, on grid: PartGrid, bytesMax: Int
+    ) throws(QueryError) -> KeptPanes.Run? {
         var encoded: [UInt8] = []
         guard all.groups.encode(&encoded, bytesMax: bytesMax) else { return nil }
         try context.reserve(encoded.count - all.reserved)
@@ -123,7 +133,9 @@ extension RangeEvaluator {
     }
 
     /// - Parameter target: returns the pane of `all` for one of the grid.
-    private func merge(_ kept: KeptPanes, of grid: PartGrid, into all: inout RangePartial, target: (Int) -> Int?) throws(QueryError) {
+    private func merge(
+        _ kept: KeptPanes, of grid: PartGrid, into all: inout RangePartial, target: (Int) -> Int?
+    ) throws(QueryError) {
         for (run, panes, shift) in kept.pieces(of: grid) {
             let targets = (0..<run.grid.count).map { panes.contains($0) ? target($0 + shift) : nil }
             try all.merge(encoded: run.groups, PaneMapping(target: { targets[$0] }), context)
@@ -139,7 +151,10 @@ extension RangeEvaluator {
     private func question(_ history: SnapshotHistory, _ widest: PartGrid) -> KeptParts.Question {
         let isLong = PartGrid.isLong(grid, range: aggregation.range)
         var question = KeptParts.Question(kind: .panes, history, text: cacheKey(range: isLong ? aggregation.range : widest.width))
-        if !isLong { (question.width, question.phase) = (widest.width, widest.end % widest.width) }
+        if !isLong {
+            question.width = widest.width
+            question.phase = widest.end % widest.width
+        }
         question.text += plan.stats?.encoded ?? []
         question.isRecurring = context.limits.isRecurring
         return question
@@ -148,7 +163,8 @@ extension RangeEvaluator {
     /// Identifies what is gathered in windows of this range, whatever its spelling in the query.
     private func cacheKey(range: Int64) -> String {
         var same = aggregation
-        (same.range, same.log) = (range, LogQuery(matchers: []))
+        same.range = range
+        same.log = LogQuery(matchers: [])
         // Whatever is made of rows in the end, they are counted the same way.
         if same.countsRows { same.operation = same.countsBytes ? .bytesOverTime : .countOverTime }
         let flags = [plan.showsUnwrapped, plan.rejectsErrors, aggregation.isAbsence]

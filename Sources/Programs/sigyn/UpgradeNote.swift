@@ -25,13 +25,15 @@ struct UpgradeNote: Sendable {
             release: "0.4.0", text: "if an ingest rule redacts with all presets, it masks more",
             applies: { !$0.limits.perTenantOverrideConfig.isEmpty }),
         UpgradeNote(
-            release: "0.5.0", text: "allow the prefixes ids/ and error-index/ in the bucket's policy",
+            release: "0.5.0",
+            text: "allow the prefixes ids/ and error-index/ in the bucket's policy",
             applies: hasBucket),
         UpgradeNote(
             release: "0.5.0", text: "check your routing, because self-alerts about lost logs page",
             applies: hasReceivers),
         UpgradeNote(
-            release: "0.5.0", text: "replace any copy of errors.yaml or aws.yaml in ruler.directory",
+            release: "0.5.0",
+            text: "replace any copy of errors.yaml or aws.yaml in ruler.directory",
             applies: { !$0.ruler.directory.isEmpty }),
     ]
 
@@ -39,7 +41,8 @@ struct UpgradeNote: Sendable {
     static func comments(for config: Config) -> String {
         let notes = all.filter { $0.applies(config) }
         if notes.isEmpty { return "" }
-        let heading = "\n# Upgrade notes for these settings; docs/how-to/upgrade.md has the others.\n"
+        let heading =
+            "\n# Upgrade notes for these settings; docs/how-to/upgrade.md has the others.\n"
         return heading + notes.map { "# From \($0.release) or earlier, \($0.text).\n" }.joined()
     }
 

@@ -17,7 +17,8 @@ extension [Condition] {
                 continue
             }
             guard written.insert(member.list).inserted else { continue }
-            result.append(member.list.condition(matching: all.map(\.pattern).joined(separator: "|")))
+            result.append(
+                member.list.condition(matching: all.map(\.pattern).joined(separator: "|")))
         }
         return result
     }

@@ -13,7 +13,8 @@ public struct ErrorTerm: Sendable {
 
     public init?(parsing text: String) {
         var scanner = TermScanner(text)
-        guard let atom = scanner.atom(isInGroup: false), scanner.current == nil, !atom.isNegated else { return nil }
+        guard let atom = scanner.atom(isInGroup: false), scanner.current == nil, !atom.isNegated
+        else { return nil }
         self.init(atom)
     }
 

@@ -104,7 +104,9 @@ struct ExpressionParser {
             guard startsOperand(ahead) else { throw Operator.not.lacksTerm }
         } else if ahead.take(operator: "not") {
             // `not found:404` is text.
-            guard ahead.current == "(" || comparison(at: ahead)?.operation != nil else { return false }
+            guard ahead.current == "(" || comparison(at: ahead)?.operation != nil else {
+                return false
+            }
         } else {
             guard ahead.takeMinus() || ahead.take("!"), ahead.current == "(" else { return false }
         }
@@ -136,7 +138,8 @@ struct ExpressionParser {
         let start = scanner.position
         var isNegated = false
         while try takeNot() { isNegated.toggle() }
-        let expression = if let group = try group() { group } else { try leaf(isNegated: isNegated) }
+        let expression =
+            if let group = try group() { group } else { try leaf(isNegated: isNegated) }
         return Operand(
             expression: isNegated ? .not(expression) : expression, range: start..<scanner.position)
     }
@@ -188,15 +191,21 @@ struct ExpressionParser {
             throw misplaced.lacksTerm
         }
         guard let atom = scanner.atom(isInGroup: depth > 0) else { throw Self.unbalanced(at: ")") }
-        if let misplaced = Operator(rawValue: atom.text), !atom.isNegated { throw misplaced.lacksTerm }
+        if let misplaced = Operator(rawValue: atom.text), !atom.isNegated {
+            throw misplaced.lacksTerm
+        }
         if atom.text == "*" && !atom.isNegated { return .all([]) }
         if let term = ErrorTerm(atom) { return atom.isNegated ? .not(.error(term)) : .error(term) }
-        if let term = try ExtractTerm(atom) { return atom.isNegated ? .not(.extract(term)) : .extract(term) }
+        if let term = try ExtractTerm(atom) {
+            return atom.isNegated ? .not(.extract(term)) : .extract(term)
+        }
         if atom.hasStrayParenthesis { strayParenthesis = strayParenthesis ?? atom.text }
         let isCombined = isNegated || atom.isNegated || scanner.hasKeyword
         ahead = scanner
         ahead.skipSpaces()
-        if let warning = ForeignTerm.warning(for: atom, isCombined: isCombined, precedesGroup: ahead.current == "(") {
+        if let warning = ForeignTerm.warning(
+            for: atom, isCombined: isCombined, precedesGroup: ahead.current == "(")
+        {
             warnings.append(warning)
         }
         return .leaf(try Alternative(atom, hasServiceNames: hasServiceNames))

@@ -4,7 +4,9 @@ import LogQL
 /// The term that makes fields of values in plain text: `extract:"duration: <took> ms"`.
 struct ExtractTerm: Sendable {
     /// In a search, these are the names of labels.
-    private static let reservedNames = ["service", PlainSearch.serviceName, "level", LevelClass.label]
+    private static let reservedNames = [
+        "service", PlainSearch.serviceName, "level", LevelClass.label,
+    ]
 
     let names: [String]
     private let text: String
@@ -19,19 +21,28 @@ struct ExtractTerm: Sendable {
         parts = pattern.parts
         names = parts.compactMap { if case .capture(let name) = $0 { name } else { nil } }
         if names.isEmpty { return nil }
-        if let fault = pattern.parserFault { throw SyntaxError(.query, "invalid \(atom.text): \(fault)") }
+        if let fault = pattern.parserFault {
+            throw SyntaxError(.query, "invalid \(atom.text): \(fault)")
+        }
         if let name = names.first(where: Self.reservedNames.contains) {
-            throw SyntaxError(.query, "invalid name <\(name)>: every line has a \(name) already, so choose another")
+            throw SyntaxError(
+                .query,
+                "invalid name <\(name)>: every line has a \(name) already, so choose another")
         }
     }
 
     /// Keeps the lines that fit. The parser alone would give a capture the rest of any other line.
     var filter: String {
         let pieces = parts.map { part in
-            if case .literal(let bytes) = part { String(decoding: bytes, as: UTF8.self) } else { "<_>" }
+            if case .literal(let bytes) = part {
+                String(decoding: bytes, as: UTF8.self)
+            } else {
+                "<_>"
+            }
         }
         let endings = Self.isLiteral(parts.last) ? ["<_>", ""] : [""]
-        return "|> " + endings.map { GoQuote.quoted(pieces.joined() + $0) }.joined(separator: " or ")
+        return "|> "
+            + endings.map { GoQuote.quoted(pieces.joined() + $0) }.joined(separator: " or ")
     }
 
     var parser: String {

@@ -18,7 +18,10 @@ extension SearchExpression {
             let problem = "\(term.text) cannot be negated or be an alternative"
             throw SyntaxError(.query, "\(problem): search for one error at a time")
         case .extract:
-            throw SyntaxError(.query, "`extract:` cannot be negated, grouped or an alternative: write it as a term of its own")
+            throw SyntaxError(
+                .query,
+                "`extract:` cannot be negated, grouped or an alternative: write it as a term of its own"
+            )
         case .not(let inner):
             return try inner.clauses(isNegated: !isNegated)
         case .all(let parts), .any(let parts):

@@ -58,9 +58,13 @@ struct TermParser {
     ) throws(SyntaxError) {
         guard found.count < PlainSearch.termsMax else {
             let remedy = "put a phrase in quotes, or write a list, as in `id=(a b)` or `id!=(a b)`"
-            throw SyntaxError(.query, "the search exceeds the maximum of \(PlainSearch.termsMax) terms: \(remedy)")
+            throw SyntaxError(
+                .query, "the search exceeds the maximum of \(PlainSearch.termsMax) terms: \(remedy)"
+            )
         }
-        let kept = [0..<removed.lowerBound, removed.upperBound..<scanner.scalars.count].map { Self.trimmed(scanner.text($0)) }
+        let kept = [0..<removed.lowerBound, removed.upperBound..<scanner.scalars.count].map {
+            Self.trimmed(scanner.text($0))
+        }
         let text = scanner.text(range)
         let start = scanner.text(0..<range.lowerBound).utf16.count
         let term = PlainSearch.Term(
@@ -123,7 +127,10 @@ struct TermParser {
     }
 
     private static func namesStage(_ text: String) -> Bool {
-        text.prefixMatch(of: /\|\s*+(?:sort|distinct|json|logfmt|regexp|pattern|line_format|label_format)(?:[\s(]|$)/) != nil
+        text.prefixMatch(
+            of:
+                /\|\s*+(?:sort|distinct|json|logfmt|regexp|pattern|line_format|label_format)(?:[\s(]|$)/
+        ) != nil
             || text.prefixMatch(of: /\|\s*+[\w.]++\s++in\s*+\(/) != nil
     }
 }
@@ -139,7 +146,9 @@ extension Stage {
 
 extension PlainSearch {
     /// Whether the text is a pipeline without a selector: `|= "error" | json`.
-    public static func startsWithStage(_ text: String) -> Bool { text.prefixMatch(of: /\s*+(?:\||![=~>])/) != nil }
+    public static func startsWithStage(_ text: String) -> Bool {
+        text.prefixMatch(of: /\s*+(?:\||![=~>])/) != nil
+    }
 
     static func stages(_ text: String) throws(SyntaxError) -> [Stage] {
         let query: Query
@@ -147,7 +156,9 @@ extension PlainSearch {
             // The position would be that in another text.
             throw SyntaxError(.query, error.message)
         }
-        guard case .log(let log) = query else { throw SyntaxError(.query, "expected the stages of a log query") }
+        guard case .log(let log) = query else {
+            throw SyntaxError(.query, "expected the stages of a log query")
+        }
         return log.stages
     }
 }

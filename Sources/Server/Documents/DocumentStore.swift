@@ -33,7 +33,10 @@ public final class DocumentStore: Sendable {
     public func reload() throws(CatalogError) {
         try exclusively { () throws(CatalogError) in
             let path = directory + "/catalog.sqlite"
-            let state = if let shared { try shared.rules() } else { try SQLiteCatalog.readRules(path: path) }
+            let state =
+                if let shared { try shared.rules() } else {
+                    try SQLiteCatalog.readRules(path: path)
+                }
             for subscriber in subscribers.withLock({ $0 }) { subscriber(state) }
         }
     }
@@ -49,14 +52,17 @@ public final class DocumentStore: Sendable {
             readings = current
             return current
         }
-        let result = await Blocking.waitForCatalog { () throws(StorageError) in try readings.read() }
+        let result = await Blocking.waitForCatalog { () throws(StorageError) in try readings.read()
+        }
         if case .success = result { return true }
         return false
     }
 
     private func makeReadings() -> CatalogReadings {
         CatalogReadings { [weak self] () throws(StorageError) in
-            do throws(CatalogError) { try self?.reload() } catch { throw StorageError(wrapping: error) }
+            do throws(CatalogError) { try self?.reload() } catch {
+                throw StorageError(wrapping: error)
+            }
         }
     }
 

@@ -92,7 +92,8 @@ public final class DocumentTable<Value: Document>: Sendable {
             guard key.name.hasPrefix(prefix) else { continue }
             let id = String(key.name.dropFirst(prefix.count))
             let known = before[key.tenant]?[id]
-            current[key.tenant, default: [:]][id] = known?.text == text ? known : parse(text, id, key)
+            current[key.tenant, default: [:]][id] =
+                known?.text == text ? known : parse(text, id, key)
         }
         rows.withLock { [current] in $0 = current }
     }

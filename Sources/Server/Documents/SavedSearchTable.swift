@@ -15,17 +15,24 @@ public struct SavedSearchTable: Sendable {
         self.clock = clock
     }
 
-    private func table(_ view: SavedSearchView) -> DocumentTable<SavedSearch> { view.kind == .search ? searches : dashboards }
+    private func table(_ view: SavedSearchView) -> DocumentTable<SavedSearch> {
+        view.kind == .search ? searches : dashboards
+    }
 
     /// Sorted by name.
     public func all(in view: SavedSearchView) -> [SavedSearch] {
         table(view).values(of: view.tenant).filter(view.shows)
-            .sorted { ($0.name.lowercased(), $0.name, $0.policy) < ($1.name.lowercased(), $1.name, $1.policy) }
+            .sorted {
+                ($0.name.lowercased(), $0.name, $0.policy) < (
+                    $1.name.lowercased(), $1.name, $1.policy
+                )
+            }
     }
 
     /// The IDs of rows that are corrupt, or of a newer release.
     public func unreadable(in view: SavedSearchView) -> [String] {
-        view.showsAll ? table(view).rows(of: view.tenant).filter { $0.value == nil }.keys.sorted() : []
+        view.showsAll
+            ? table(view).rows(of: view.tenant).filter { $0.value == nil }.keys.sorted() : []
     }
 
     /// Adds a search, or replaces the one of its name. Blocks until that is durable.
@@ -36,38 +43,68 @@ public struct SavedSearchTable: Sendable {
         _ body: [UInt8], author: String, in view: SavedSearchView
     ) throws(APIError) -> SavedSearch {
         let kind = view.kind
-        guard body.count <= kind.bytesMax else { throw APIError(400, "a \(kind.noun) may have at most \(kind.bytesMax) bytes\n") }
+        guard body.count <= kind.bytesMax else {
+            throw APIError(400, "a \(kind.noun) may have at most \(kind.bytesMax) bytes\n")
+        }
         let json: JSONValue
-        do { json = try JSONValue(parsing: body) } catch { throw APIError(400, "invalid \(kind.noun): expected JSON: \(error)\n") }
-        let search = try SavedSearch(json, kind: kind, author: author, policy: view.policy, now: clock.now())
+        do { json = try JSONValue(parsing: body) } catch {
+            throw APIError(400, "invalid \(kind.noun): expected JSON: \(error)\n")
+        }
+        let search = try SavedSearch(
+            json, kind: kind, author: author, policy: view.policy, now: clock.now())
         let existing = table(view).rows(of: view.tenant)
         let expected = json["replaces"]
-        let cause = expected?.string == "" ? "the name is taken: choose another" : "it has changed meanwhile: try again"
-        let conflict = APIError(409, "cannot save the \(kind.noun) \(GoQuote.quoted(search.name)): \(cause)\n")
-        if let expected, expected.string != existing[search.id]??.updatedText ?? "" { throw conflict }
+        let cause =
+            expected?.string == ""
+            ? "the name is taken: choose another" : "it has changed meanwhile: try again"
+        let conflict = APIError(
+            409, "cannot save the \(kind.noun) \(GoQuote.quoted(search.name)): \(cause)\n")
+        if let expected, expected.string != existing[search.id]??.updatedText ?? "" {
+            throw conflict
+        }
         if !existing.keys.contains(search.id) {
             guard existing.count < kind.tenantCountMax else {
-                throw APIError(400, "a tenant may have at most \(kind.tenantCountMax) \(kind.plural): delete some\n")
+                throw APIError(
+                    400,
+                    "a tenant may have at most \(kind.tenantCountMax) \(kind.plural): delete some\n"
+                )
             }
-            guard view.showsAll || existing.values.count(where: { $0?.policy == view.policy }) < kind.policyCountMax else {
-                throw APIError(400, "a restricted credential may have at most \(kind.policyCountMax) \(kind.plural): delete some\n")
+            guard
+                view.showsAll
+                    || existing.values.count(where: { $0?.policy == view.policy })
+                        < kind.policyCountMax
+            else {
+                throw APIError(
+                    400,
+                    "a restricted credential may have at most \(kind.policyCountMax) \(kind.plural): delete some\n"
+                )
             }
         }
         do throws(CatalogError) {
-            try table(view).commit([DocumentKey(view.tenant, search.id): search], isConditional: expected != nil)
-        } catch { throw error.message == CatalogError.changedConcurrently.message ? conflict : APIError(503, error.message + "\n") }
+            try table(view).commit(
+                [DocumentKey(view.tenant, search.id): search], isConditional: expected != nil)
+        } catch {
+            throw error.message == CatalogError.changedConcurrently.message
+                ? conflict : APIError(503, error.message + "\n")
+        }
         return search
     }
 
     /// Blocks until that is durable.
     public func remove(_ id: String, in view: SavedSearchView) throws(APIError) {
-        guard let row = table(view).rows(of: view.tenant)[id], row.map(view.shows) ?? view.showsAll else {
+        guard let row = table(view).rows(of: view.tenant)[id], row.map(view.shows) ?? view.showsAll
+        else {
             throw APIError(404, "there is no \(view.kind.noun) \(GoQuote.quoted(id))\n")
         }
         if let search = row, !view.mayChange(search) {
-            throw APIError(403, "cannot delete a \(view.kind.rawValue) that was not saved under the credential's restriction\n")
+            throw APIError(
+                403,
+                "cannot delete a \(view.kind.rawValue) that was not saved under the credential's restriction\n"
+            )
         }
-        do throws(CatalogError) { try table(view).commit([:], removing: [DocumentKey(view.tenant, id)]) } catch {
+        do throws(CatalogError) {
+            try table(view).commit([:], removing: [DocumentKey(view.tenant, id)])
+        } catch {
             throw APIError(503, error.message + "\n")
         }
     }

@@ -26,25 +26,34 @@ public struct SilenceTable: Sendable {
     /// The latest expiry first.
     func all(of tenant: String) -> [Silence] {
         let oldest = clock.now() - Self.retention
-        return table.values(of: tenant).filter { $0.endsAt >= oldest }.sorted { ($0.endsAt, $0.id) > ($1.endsAt, $1.id) }
+        return table.values(of: tenant).filter { $0.endsAt >= oldest }.sorted {
+            ($0.endsAt, $0.id) > ($1.endsAt, $1.id)
+        }
     }
 
     /// Adds a silence, or edits the one whose `id` the JSON has. Blocks until that is durable, and
     /// returns it with the ID that it has now.
     public func set(_ json: [UInt8], in view: RuleView) throws(APIError) -> Silence {
         let tenant = view.tenant
-        guard json.count <= Self.bytesMax else { throw APIError(400, "a silence may have at most \(Self.bytesMax) bytes\n") }
+        guard json.count <= Self.bytesMax else {
+            throw APIError(400, "a silence may have at most \(Self.bytesMax) bytes\n")
+        }
         let now = clock.now()
         let request: Silence.Request
         do throws(Silence.Invalid) {
-            request = try Silence.Request(json: json, newID: String(UInt64.random(in: 1 << 44..<1 << 48), radix: 16), now: now)
+            request = try Silence.Request(
+                json: json, newID: String(UInt64.random(in: 1 << 44..<1 << 48), radix: 16), now: now
+            )
         } catch { throw APIError(400, "\(error)\n") }
         guard view.shows(request.silence) else { throw RuleView.silenceOutside }
         var changed = [request.silence]
         if let id = request.editedID { changed = request.editing(try find(id, in: view), at: now) }
-        let others = all(of: tenant).count { $0.id != request.editedID && $0.state(at: now) != .expired }
+        let others = all(of: tenant).count {
+            $0.id != request.editedID && $0.state(at: now) != .expired
+        }
         guard others < Self.countMax else {
-            throw APIError(400, "a tenant may have at most \(Self.countMax) silences: expire some\n")
+            throw APIError(
+                400, "a tenant may have at most \(Self.countMax) silences: expire some\n")
         }
         try put(changed, tenant: tenant)
         return changed[changed.count - 1]
@@ -56,7 +65,8 @@ public struct SilenceTable: Sendable {
     }
 
     private func find(_ id: String, in view: RuleView) throws(APIError) -> Silence {
-        guard let silence = all(of: view.tenant).first(where: { $0.id == id }), view.shows(silence) else {
+        guard let silence = all(of: view.tenant).first(where: { $0.id == id }), view.shows(silence)
+        else {
             throw APIError(404, "there is no silence \(GoQuote.quoted(id))\n")
         }
         return silence
@@ -64,8 +74,12 @@ public struct SilenceTable: Sendable {
 
     private func put(_ silences: [Silence], tenant: String) throws(APIError) {
         let kept = Set(all(of: tenant).prefix(2 * Self.countMax).map(\.id))
-        let old = table.values(of: tenant).filter { !kept.contains($0.id) }.map { DocumentKey(tenant, $0.id) }
+        let old = table.values(of: tenant).filter { !kept.contains($0.id) }.map {
+            DocumentKey(tenant, $0.id)
+        }
         let values = Dictionary(silences.map { (DocumentKey(tenant, $0.id), $0) }) { $1 }
-        do throws(CatalogError) { try table.commit(values, removing: old) } catch { throw APIError(503, error.message + "\n") }
+        do throws(CatalogError) { try table.commit(values, removing: old) } catch {
+            throw APIError(503, error.message + "\n")
+        }
     }
 }

@@ -37,7 +37,9 @@ public struct LineStructure {
     }
 
     /// Whether the line is a JSON object with a member, and nothing else.
-    public var isObject: Bool { objectStart != nil && line.last { !Bytes.isSpace($0) } == UInt8(ascii: "}") }
+    public var isObject: Bool {
+        objectStart != nil && line.last { !Bytes.isSpace($0) } == UInt8(ascii: "}")
+    }
 
     private var objectStart: Int? {
         guard let brace = JSONScan.token(line, 0, line.count), line[brace] == UInt8(ascii: "{"),
@@ -60,17 +62,26 @@ public struct LineStructure {
     public var message: LineMessage? { LineMessage(line) }
 
     /// The request that the line records, in its text or in its fields.
-    public var request: Request? { (objectStart == nil ? Request(text: line) : nil) ?? Request(fieldsOf: self) }
+    public var request: Request? {
+        (objectStart == nil ? Request(text: line) : nil) ?? Request(fieldsOf: self)
+    }
 
     /// Returns the string that holds the inner line, if the object is a wrapper.
     public func wrappedLine(in object: Range<Int>) -> Range<Int>? {
-        guard Bytes.find(Self.quotedWrapperKey, in: line, from: object.lowerBound) != nil else { return nil }
-        return member(of: object) { $0.value.kind == .string && Bytes.equal(line[$0.key].buffer, Self.wrapperKey) }?.range
+        guard Bytes.find(Self.quotedWrapperKey, in: line, from: object.lowerBound) != nil else {
+            return nil
+        }
+        return member(of: object) {
+            $0.value.kind == .string && Bytes.equal(line[$0.key].buffer, Self.wrapperKey)
+        }?.range
     }
 
     /// Returns the value of the first message field, which may be a JSON object or a text with one.
     public func messageValue(in object: Range<Int>) -> JSONScan.Value? {
-        member(of: object) { ($0.value.kind == .string || $0.value.kind == .object) && Self.mayHoldObject(key: line[$0.key]) }
+        member(of: object) {
+            ($0.value.kind == .string || $0.value.kind == .object)
+                && Self.mayHoldObject(key: line[$0.key])
+        }
     }
 
     public static func mayHoldObject(key: LineText) -> Bool {
@@ -79,7 +90,8 @@ public struct LineStructure {
 
     /// False for most lines of prose.
     public var mayHaveFields: Bool {
-        line.position(of: UInt8(ascii: "="), in: line.indices) != nil || line.position(of: UInt8(ascii: "{"), in: line.indices) != nil
+        line.position(of: UInt8(ascii: "="), in: line.indices) != nil
+            || line.position(of: UInt8(ascii: "{"), in: line.indices) != nil
     }
 
     public func forEachField(_ body: (Field) -> Void) {
@@ -98,16 +110,23 @@ public struct LineStructure {
         var tokens = JSONTokens(line, from: start)
         var isInHeaders = false
         while let token = tokens.next() {
-            if token.depth <= Self.fieldDepthMax { isInHeaders = token.isMember && token.depth == 2 && line[token.key].equals("headers") }
+            if token.depth <= Self.fieldDepthMax {
+                isInHeaders =
+                    token.isMember && token.depth == 2 && line[token.key].equals("headers")
+            }
             guard token.kind == .string || token.kind == .literal else { continue }
-            let isField = token.depth <= Self.fieldDepthMax ? token.isMember : isInHeaders && isForwardedHeader(token)
+            let isField =
+                token.depth <= Self.fieldDepthMax
+                ? token.isMember : isInHeaders && isForwardedHeader(token)
             if isField { body(Field(key: token.key, value: token.value)) }
         }
     }
 
     /// pino writes a header of `req.headers` as a string, and Caddy as the first element of an array.
     private func isForwardedHeader(_ token: JSONTokens.Token) -> Bool {
-        let isFirstElement = token.depth == 4 && token.value.lowerBound - token.key.upperBound <= #"": [""#.utf8.count
+        let isFirstElement =
+            token.depth == 4
+            && token.value.lowerBound - token.key.upperBound <= #"": [""#.utf8.count
         let isHeaderValue = token.isMember ? token.depth == 3 : isFirstElement
         return isHeaderValue && Request.role(ofKey: line[token.key]) == .forwarded
     }

@@ -23,7 +23,8 @@ extension RetentionPolicy {
             let inForce = ageRules(of: tenant).intersection(view.ageRules(of: tenant))
             rules[Self.ageRulesPrefix + tenant] = try RetentionRules(ageRules: inForce.sorted())
         }
-        return RetentionPolicy(tenants: rules, others: others, bytesMax: bytesMax, tenantSizes: tenantSizes)
+        return RetentionPolicy(
+            tenants: rules, others: others, bytesMax: bytesMax, tenantSizes: tenantSizes)
     }
 
     private static func ageRuleOwners(in policies: [RetentionPolicy]) -> [String] {

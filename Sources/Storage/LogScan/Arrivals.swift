@@ -34,14 +34,19 @@ public struct Arrivals: Sendable {
     public mutating func add(times: [Timestamp], mark: UInt64) {
         guard let first = times.min(), let last = times.max() else { return }
         let spread = UInt64(bitPattern: last &- first)
-        if spread < Self.pushPeriodMin { return add(TimeRange(first: first, last: last), mark: mark) }
+        if spread < Self.pushPeriodMin {
+            return add(TimeRange(first: first, last: last), mark: mark)
+        }
         let width = max(Self.pushPeriodMin, spread / Self.pushPeriodsMax)
-        var bounds = Array(repeating: (first: Timestamp.max, last: Timestamp.min), count: Int(spread / width) + 1)
+        var bounds = Array(
+            repeating: (first: Timestamp.max, last: Timestamp.min), count: Int(spread / width) + 1)
         for time in times {
             let place = Int(UInt64(bitPattern: time &- first) / width)
             bounds[place] = (min(bounds[place].first, time), max(bounds[place].last, time))
         }
-        for (first, last) in bounds where first <= last { add(TimeRange(first: first, last: last), mark: mark) }
+        for (first, last) in bounds where first <= last {
+            add(TimeRange(first: first, last: last), mark: mark)
+        }
     }
 
     public mutating func add(_ time: TimeRange, mark: UInt64) {
@@ -64,8 +69,11 @@ public struct Arrivals: Sendable {
         var cheapest = (place: 0, cost: Double.infinity)
         for place in periods.indices.dropLast() {
             let (left, right) = (periods[place], periods[place + 1])
-            let added = left.mark > right.mark ? right.time.end &- left.time.end : right.time.start &- left.time.start
-            let cost = Double(UInt64(bitPattern: added)) / Double(mark - max(left.mark, right.mark) + 1)
+            let added =
+                left.mark > right.mark
+                ? right.time.end &- left.time.end : right.time.start &- left.time.start
+            let cost =
+                Double(UInt64(bitPattern: added)) / Double(mark - max(left.mark, right.mark) + 1)
             if cost < cheapest.cost { cheapest = (place, cost) }
         }
         let right = periods.remove(at: cheapest.place + 1)
@@ -74,5 +82,7 @@ public struct Arrivals: Sendable {
     }
 
     /// Returns the times that may have changed after the mark, in ascending order.
-    public func changes(since mark: UInt64) -> [TimeRange] { mark < start ? [.all] : periods.filter { $0.mark > mark }.map(\.time) }
+    public func changes(since mark: UInt64) -> [TimeRange] {
+        mark < start ? [.all] : periods.filter { $0.mark > mark }.map(\.time)
+    }
 }

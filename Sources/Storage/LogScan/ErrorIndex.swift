@@ -54,7 +54,9 @@ public struct ErrorIndex: Sendable, Equatable {
             guard let (stream, time) = choose(entry.stream) else { return nil }
             let times = entry.times[entry.times.partition { $0 < time.start }...]
             let kept = times[..<times.partition { $0 < time.end }]
-            return kept.isEmpty ? nil : Entry(stream: stream, group: entry.group, version: entry.version, times: kept)
+            return kept.isEmpty
+                ? nil
+                : Entry(stream: stream, group: entry.group, version: entry.version, times: kept)
         }
         return selected
     }
@@ -80,14 +82,18 @@ public struct ErrorIndexBuilder: Sendable {
     public mutating func group(fingerprint: UnsafeRawBufferPointer, title: () -> String) -> Int {
         let (number, isNew) = fingerprints.number(of: fingerprint)
         guard isNew else { return number }
-        index.groups.append(ErrorIndex.Group(fingerprint: String(decoding: fingerprint, as: UTF8.self), title: title()))
+        index.groups.append(
+            ErrorIndex.Group(
+                fingerprint: String(decoding: fingerprint, as: UTF8.self), title: title()))
         memoryBytes += 128 + index.groups[number].title.utf8.count
         return number
     }
 
     public mutating func version(_ text: UnsafeRawBufferPointer) -> Int {
         let number = versions.number(ofRepeating: text)
-        if number == index.versions.count { index.versions.append(String(decoding: text, as: UTF8.self)) }
+        if number == index.versions.count {
+            index.versions.append(String(decoding: text, as: UTF8.self))
+        }
         return number
     }
 
@@ -103,14 +109,23 @@ public struct ErrorIndexBuilder: Sendable {
         }
         let versions = other.versions.map { Array($0.utf8).withUnsafeBytes { version($0) } }
         for entry in other.entries {
-            for time in entry.times { add(time, stream: entry.stream, group: groups[entry.group], version: versions[entry.version]) }
+            for time in entry.times {
+                add(
+                    time, stream: entry.stream, group: groups[entry.group],
+                    version: versions[entry.version])
+            }
         }
     }
 
     public func finish() -> ErrorIndex {
         var finished = index
-        finished.entries = times.map { ErrorIndex.Entry(stream: $0.stream, group: $0.group, version: $0.version, times: $1.sorted()[...]) }
-        finished.entries.sort { ($0.stream, $0.group, $0.version) < ($1.stream, $1.group, $1.version) }
+        finished.entries = times.map {
+            ErrorIndex.Entry(
+                stream: $0.stream, group: $0.group, version: $0.version, times: $1.sorted()[...])
+        }
+        finished.entries.sort {
+            ($0.stream, $0.group, $0.version) < ($1.stream, $1.group, $1.version)
+        }
         return finished
     }
 }

@@ -57,12 +57,16 @@ public struct SnapshotHistory: Sendable {
         return zip(arrivals, old.marks).flatMap { $0.changes(since: $1) }
     }
 
-    public func changes(sinceMark mark: UInt64) -> [TimeRange] { arrivals.flatMap { $0.changes(since: mark) } }
+    public func changes(sinceMark mark: UInt64) -> [TimeRange] {
+        arrivals.flatMap { $0.changes(since: mark) }
+    }
 
     /// Returns the times for which a result of the other version can be reused, in ascending order.
     public func unchanged(since old: Version) -> [TimeRange] {
         guard old.expiries.count == version.expiries.count else { return [] }
-        let expired = zip(old.expiries, version.expiries).map { TimeRange(start: min($0, $1), end: max($0, $1)) }
+        let expired = zip(old.expiries, version.expiries).map {
+            TimeRange(start: min($0, $1), end: max($0, $1))
+        }
         return TimeRange.all.gaps(between: changes(since: old) + expired + incomplete)
     }
 }

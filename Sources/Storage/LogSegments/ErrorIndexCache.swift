@@ -29,9 +29,13 @@ public final class ErrorIndexCache: Sendable {
     public func forEach(
         of segments: [LiveSegment], _ body: (_ number: Int, ErrorIndex) throws(StorageError) -> Void
     ) throws(StorageError) {
-        let numbers = segments.indices.filter { ErrorIndexObject.isWorthwhile(segments[$0].record, isLocal: !segments[$0].isRemote) }
+        let numbers = segments.indices.filter {
+            ErrorIndexObject.isWorthwhile(segments[$0].record, isLocal: !segments[$0].isRemote)
+        }
         for start in stride(from: 0, to: numbers.count, by: Self.readsAhead) {
-            let loads = numbers[start...].prefix(Self.readsAhead).map { (number: $0, load: beginLoading(segments[$0])) }
+            let loads = numbers[start...].prefix(Self.readsAhead).map {
+                (number: $0, load: beginLoading(segments[$0]))
+            }
             for (number, load) in loads {
                 let index = load()
                 try StorageError.underBudget(Budget.check)
@@ -51,7 +55,9 @@ public final class ErrorIndexCache: Sendable {
             do {
                 let index = try ErrorIndexObject.decode(pending?.wait() ?? fetch(), of: record)
                 let bytes = 256 + (index?.memoryBytes ?? 0)
-                if bytes <= bytesMax { known.withLock { _ = $0.keep(index, for: record.id, bytes: bytes) } }
+                if bytes <= bytesMax {
+                    known.withLock { _ = $0.keep(index, for: record.id, bytes: bytes) }
+                }
                 return index
             } catch {
                 failed.withLock { _ = $0.insert(record.id) }

@@ -38,7 +38,9 @@ public enum ErrorIndexObject {
         out.append(varint: edition)
         out.append(string: record.tenant)
         out.append(varint: record.id)
-        for count in [record.rows, record.rawBytes, record.storedBytes] { out.append(varint: count) }
+        for count in [record.rows, record.rawBytes, record.storedBytes] {
+            out.append(varint: count)
+        }
         for time in [record.firstTime, record.lastTime] { out.append(int64: time) }
         return out
     }
@@ -48,14 +50,20 @@ public enum ErrorIndexObject {
         var body = identity(record)
         if let index {
             body.append(varint: index.groups.count)
-            for text in index.groups.flatMap({ [$0.fingerprint, $0.title] }) { body.append(string: text) }
+            for text in index.groups.flatMap({ [$0.fingerprint, $0.title] }) {
+                body.append(string: text)
+            }
             body.append(varint: index.versions.count)
             for text in index.versions { body.append(string: text) }
             body.append(varint: index.entries.count)
             for entry in index.entries {
-                for number in [entry.stream, entry.group, entry.version, entry.times.count] { body.append(varint: number) }
+                for number in [entry.stream, entry.group, entry.version, entry.times.count] {
+                    body.append(varint: number)
+                }
                 var previous = record.firstTime
-                for time in entry.times { body.append(varint: UInt64(bitPattern: time &- exchange(&previous, with: time))) }
+                for time in entry.times {
+                    body.append(varint: UInt64(bitPattern: time &- exchange(&previous, with: time)))
+                }
             }
         }
         var out = magic
@@ -72,9 +80,14 @@ public enum ErrorIndexObject {
             try reader.skip(magic.count)
             let version = try reader.uint32()
             let stored = try reader.uint32()
-            guard version == Self.version else { throw FormatError(.unknownVersion(Int(version)), at: magic.count) }
-            let computed = CRC32C.checksum(UnsafeRawBufferPointer(rebasing: buffer[reader.offset...]))
-            guard stored == computed else { throw FormatError(.badChecksum(stored: stored, computed: computed), at: 12) }
+            guard version == Self.version else {
+                throw FormatError(.unknownVersion(Int(version)), at: magic.count)
+            }
+            let computed = CRC32C.checksum(
+                UnsafeRawBufferPointer(rebasing: buffer[reader.offset...]))
+            guard stored == computed else {
+                throw FormatError(.badChecksum(stored: stored, computed: computed), at: 12)
+            }
             let identity = identity(record)
             guard try reader.bytes(count: identity.count).elementsEqual(identity) else {
                 throw FormatError(.invalid("the error index of another segment"), at: 16)
@@ -88,7 +101,8 @@ public enum ErrorIndexObject {
     ) throws(FormatError) -> ErrorIndex {
         var index = ErrorIndex()
         for _ in 0..<(try reader.elementCount()) {
-            index.groups.append(ErrorIndex.Group(fingerprint: try reader.string(), title: try reader.string()))
+            index.groups.append(
+                ErrorIndex.Group(fingerprint: try reader.string(), title: try reader.string()))
         }
         for _ in 0..<(try reader.elementCount()) { index.versions.append(try reader.string()) }
         for _ in 0..<(try reader.elementCount()) {
@@ -96,7 +110,9 @@ public enum ErrorIndexObject {
             let group = try reader.wholeNumber()
             let version = try reader.wholeNumber()
             let count = try reader.elementCount()
-            guard stream < record.streams, group < index.groups.count, version < index.versions.count, count > 0 else {
+            guard stream < record.streams, group < index.groups.count,
+                version < index.versions.count, count > 0
+            else {
                 throw FormatError(.invalid("an entry of the error index"), at: reader.offset)
             }
             var times: [Timestamp] = []
@@ -104,10 +120,13 @@ public enum ErrorIndexObject {
             for _ in 0..<count {
                 let previous = times.last ?? record.firstTime
                 let time = previous &+ Int64(bitPattern: try reader.varint())
-                guard previous <= time else { throw FormatError(.invalid("descending times"), at: reader.offset) }
+                guard previous <= time else {
+                    throw FormatError(.invalid("descending times"), at: reader.offset)
+                }
                 times.append(time)
             }
-            index.entries.append(ErrorIndex.Entry(stream: stream, group: group, version: version, times: times[...]))
+            index.entries.append(
+                ErrorIndex.Entry(stream: stream, group: group, version: version, times: times[...]))
         }
         return index
     }

@@ -12,7 +12,9 @@ extension LoadBalancerParser {
         guard record.metadata.index(of: "target_s") == nil else { return }
         let hasTarget = record.metadata.index(of: "target") != nil
         guard hasTarget || timeoutStatuses.contains(record.metadata["status"] ?? "") else { return }
-        let created = record.metadata.valueBytes(of: "created")?.withUnsafeBytes { TimeText.iso($0) }
+        let created = record.metadata.valueBytes(of: "created")?.withUnsafeBytes {
+            TimeText.iso($0)
+        }
         guard let created, created <= record.time else { return }
         let milliseconds = record.time.saturatingSubtract(created) / 1_000_000
         // Three decimals, as AWS writes them.

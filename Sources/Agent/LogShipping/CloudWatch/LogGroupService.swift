@@ -5,7 +5,8 @@ import LokiAPI
 /// which is the same for all groups.
 struct LogGroupService {
     /// The labels that a server with default settings prefers to `job` as the service's name.
-    private static let namingLabels = ["service_name"] + PushLimits().discoverServiceName.prefix { $0 != "job" }
+    private static let namingLabels =
+        ["service_name"] + PushLimits().discoverServiceName.prefix { $0 != "job" }
 
     /// The start of a group's name, which the database's name follows, and the service's prefix.
     /// A database often has the name of its application, so its prefix keeps them apart.
@@ -38,7 +39,9 @@ struct LogGroupService {
         if group.hasPrefix(functionStart), group != functionStart {
             return String(group.dropFirst(functionStart.count))
         }
-        guard let database = databases.first(where: { group.hasPrefix($0.start) }) else { return group }
+        guard let database = databases.first(where: { group.hasPrefix($0.start) }) else {
+            return group
+        }
         return database.prefix + group.dropFirst(database.start.count).prefix { $0 != "/" }
     }
 }

@@ -6,7 +6,8 @@ import LogqLines
 struct AgeRulesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "age-rules",
-        abstract: "Print the ingest rules with `after`, and the stored lines that they will change.")
+        abstract: "Print the ingest rules with `after`, and the stored lines that they will change."
+    )
 
     @OptionGroup var server: ServerOptions
 
@@ -15,7 +16,8 @@ struct AgeRulesCommand: ParsableCommand {
         if ages.isEmpty { server.warn(["no ingest rule has `after`"]) }
         for age in ages {
             let names = (age["rules"]?.array ?? []).compactMap(\.string).joined(separator: ", ")
-            let title = "\(names) (after \(age["after"]?.string ?? ""), \(age["status"]?.string ?? ""))"
+            let title =
+                "\(names) (after \(age["after"]?.string ?? ""), \(age["status"]?.string ?? ""))"
             OutputBuffer.print("\(title): \(EffectText.lines(age).joined(separator: "\n"))\n")
         }
     }
@@ -27,9 +29,15 @@ enum EffectText {
     static func lines(_ effect: JSONValue) -> [String] {
         func count(_ name: String) -> Int { Int(effect[name]?.integer ?? 0) }
         var totals: [String] = []
-        if count("removedLines") > 0 { totals.append("\(plural(count("removedLines"), "line")) to remove") }
-        if count("maskedLines") > 0 { totals.append("\(plural(count("maskedLines"), "line")) to mask") }
-        if count("savedBytes") > 0 { totals.append("\(count("savedBytes")) bytes saved before compression") }
+        if count("removedLines") > 0 {
+            totals.append("\(plural(count("removedLines"), "line")) to remove")
+        }
+        if count("maskedLines") > 0 {
+            totals.append("\(plural(count("maskedLines"), "line")) to mask")
+        }
+        if count("savedBytes") > 0 {
+            totals.append("\(count("savedBytes")) bytes saved before compression")
+        }
         if totals.isEmpty { totals = ["no lines to change"] }
         if effect["hidden"] != nil {
             totals.append("or more, because a pending request hides lines")

@@ -18,10 +18,13 @@ extension Tool {
         let range = try call.range()
         let limit = call.count("limit")
         let found = try ErrorGroups(
-            call.text("query") ?? "", in: range, offset: call.count("offset"), limit: limit + 1, zone: call.zone, client: call.client)
+            call.text("query") ?? "", in: range, offset: call.count("offset"), limit: limit + 1,
+            zone: call.zone, client: call.client)
         var result = call.result(for: range)
         result.set("total", .count(found.total))
-        result.set("groups", rows: found.table.objects, limit: limit, isComplete: false, remedy: "raise `offset`, or narrow the search")
+        result.set(
+            "groups", rows: found.table.objects, limit: limit, isComplete: false,
+            remedy: "raise `offset`, or narrow the search")
         result.warn(found.warnings)
         return result
     }

@@ -20,7 +20,9 @@ public enum ApplicationVersion {
         guard let wrapped = structure.object.flatMap(structure.wrappedLine) else { return nil }
         var text: [UInt8] = []
         guard JSONEscapes.decode(line, wrapped, into: &text) else { return nil }
-        return text.withUnsafeBytes { inner in find(in: LineStructure(inner)).map { body(inner[$0]) } }
+        return text.withUnsafeBytes { inner in
+            find(in: LineStructure(inner)).map { body(inner[$0]) }
+        }
     }
 
     /// The fields of nested objects, such as `http.version`, mean something else.
@@ -29,7 +31,9 @@ public enum ApplicationVersion {
         var found: Range<Int>?
         var foundRank = keys.count
         func consider(key: Range<Int>, value: Range<Int>) {
-            guard let rank = keys[..<foundRank].firstIndex(where: { $0.contains(line[key]) }) else { return }
+            guard let rank = keys[..<foundRank].firstIndex(where: { $0.contains(line[key]) }) else {
+                return
+            }
             if value.isEmpty || line[value].equals("null") { return }
             found = value
             foundRank = rank
@@ -41,7 +45,9 @@ public enum ApplicationVersion {
         var tokens = JSONTokens(line, from: object.lowerBound)
         var isInService = false
         while let token = tokens.next() {
-            if token.kind == .objectStart && token.depth == 1 { isInService = line[token.key].equals("service") }
+            if token.kind == .objectStart && token.depth == 1 {
+                isInService = line[token.key].equals("service")
+            }
             guard token.isMember, token.kind == .string || token.kind == .literal else { continue }
             let isOwn = token.depth == 1 || token.depth == 2 && isInService
             if isOwn { consider(key: token.key, value: token.value) }

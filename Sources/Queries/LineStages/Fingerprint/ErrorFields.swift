@@ -25,15 +25,19 @@ struct ErrorFields {
         "err error errors exception @x thrown cause reason panic errmsg errormsg errormessage exceptionmessage errortype errorkind "
             + "errorclass errorcode exceptiontype exceptionclass grpccode grpcerror throwable")
     /// Members of an error object.
-    private static let errorMemberKeys = Vocabulary("msg message type kind class name code classname exctype excvalue")
+    private static let errorMemberKeys = Vocabulary(
+        "msg message type kind class name code classname exctype excvalue")
     private static let traceKeys = Vocabulary("stack stacktrace traceback backtrace trace")
-    private static let phraseKeys = Vocabulary("action operation op type kind code status result outcome task job step logger component")
+    private static let phraseKeys = Vocabulary(
+        "action operation op type kind code status result outcome task job step logger component")
     private static let groupKeys = Vocabulary("errorgroup")
     private static let absentValues = Vocabulary("null nil <nil> none true false")
     private static let messageDepthMax = 2
 
     /// Whether the value of a field with this name is part of the pattern.
-    static func describesError(_ key: LineText) -> Bool { errorKeys.contains(key) || LineMessage.Key(key) == .message }
+    static func describesError(_ key: LineText) -> Bool {
+        errorKeys.contains(key) || LineMessage.Key(key) == .message
+    }
 
     mutating func read(_ line: LineText) {
         message.removeAll(keepingCapacity: true)
@@ -47,7 +51,9 @@ struct ErrorFields {
         if line.trimmed.begins("{") { return readJSON(line) }
         let bytes = line.buffer
         var scanner = LogfmtScanner(bytes)
-        while let pair = scanner.nextPair() { add(bytes[pair.value], key: bytes[pair.key], depth: 1, isErrorMember: false) }
+        while let pair = scanner.nextPair() {
+            add(bytes[pair.value], key: bytes[pair.key], depth: 1, isErrorMember: false)
+        }
     }
 
     /// A truncated line stays in its group.
@@ -59,12 +65,20 @@ struct ErrorFields {
         while let token = tokens.next() {
             switch token.kind {
             case .string, .openString:
-                add(bytes[token.value], key: bytes[token.key], depth: depth, isErrorMember: depth == errorDepth)
-                if errorDepth != nil { structured.add(bytes[token.value], key: bytes[token.key], isErrorMember: depth == errorDepth) }
+                add(
+                    bytes[token.value], key: bytes[token.key], depth: depth,
+                    isErrorMember: depth == errorDepth)
+                if errorDepth != nil {
+                    structured.add(
+                        bytes[token.value], key: bytes[token.key],
+                        isErrorMember: depth == errorDepth)
+                }
             case .objectStart:
                 structured.endFrame(in: bytes)
                 depth += 1
-                if errorDepth == nil && Self.errorKeys.contains(bytes[token.key]) { errorDepth = depth }
+                if errorDepth == nil && Self.errorKeys.contains(bytes[token.key]) {
+                    errorDepth = depth
+                }
             case .objectEnd:
                 structured.endFrame(in: bytes)
                 if errorDepth == depth {
@@ -80,10 +94,15 @@ struct ErrorFields {
     /// Returns the value of the field that names the group of a text line.
     static func group(inText line: LineText) -> LineText? {
         let bytes = line.buffer
-        guard bytes.end(of: "_group") != nil || bytes.end(of: "Group") != nil || bytes.end(of: ".group") != nil else { return nil }
+        guard
+            bytes.end(of: "_group") != nil || bytes.end(of: "Group") != nil
+                || bytes.end(of: ".group") != nil
+        else { return nil }
         var found: LineText?
         LineStructure(bytes).forEachField { field in
-            if found == nil && !field.value.isEmpty && groupKeys.contains(bytes[field.key]) { found = bytes[field.value] }
+            if found == nil && !field.value.isEmpty && groupKeys.contains(bytes[field.key]) {
+                found = bytes[field.value]
+            }
         }
         return found
     }
@@ -94,7 +113,8 @@ struct ErrorFields {
             names.append(0x20)
         }
         if escaped.isEmpty || Self.absentValues.contains(escaped) { return }
-        let isDetail = Self.errorKeys.contains(key) || isErrorMember && Self.errorMemberKeys.contains(key)
+        let isDetail =
+            Self.errorKeys.contains(key) || isErrorMember && Self.errorMemberKeys.contains(key)
         let rank = isDetail || depth > Self.messageDepthMax ? nil : LineMessage.Key(key)?.rawValue
         let mayBeTrace = Self.traceKeys.contains(key) || escaped.cut(at: "\\n") != nil
         if group.isEmpty {
@@ -121,7 +141,8 @@ struct ErrorFields {
 
     /// Times and user agents have spaces too, but also digits.
     private mutating func addPhrase(_ value: LineText, key: LineText) {
-        let isSentence = value.count { $0 == 0x20 } > 1 && !value.before(" ").contains(where: Bytes.isDigit)
+        let isSentence =
+            value.count { $0 == 0x20 } > 1 && !value.before(" ").contains(where: Bytes.isDigit)
         guard isSentence || Self.phraseKeys.contains(key) else { return }
         phrases.append(contentsOf: value)
         phrases.append(0x0A)
@@ -131,6 +152,9 @@ struct ErrorFields {
         value.removeAll(keepingCapacity: true)
         colorless.removeAll(keepingCapacity: true)
         LogfmtScanner.decode(escaped.base, escaped.startIndex..<escaped.endIndex, into: &value)
-        if value.contains(0x1B), value.withUnsafeBytes({ Decolorizer.strip($0, into: &colorless) }) { swap(&value, &colorless) }
+        if value.contains(0x1B), value.withUnsafeBytes({ Decolorizer.strip($0, into: &colorless) })
+        {
+            swap(&value, &colorless)
+        }
     }
 }

@@ -56,7 +56,9 @@ public struct ErrorFingerprint: Sendable {
 
         let hash = group.key.withUnsafeBytes { KeyedHash.stable($0) }
         digits.removeAll(keepingCapacity: true)
-        for shift in stride(from: 60, through: 0, by: -4) { digits.append(Hex.lower[Int(hash >> UInt64(shift) & 15)]) }
+        for shift in stride(from: 60, through: 0, by: -4) {
+            digits.append(Hex.lower[Int(hash >> UInt64(shift) & 15)])
+        }
         var end = min(group.title.count, Self.titleBytesMax)
         while end > 0 && end < group.title.count && group.title[end] & 0xC0 == 0x80 { end -= 1 }
         title.removeAll(keepingCapacity: true)
@@ -68,7 +70,9 @@ public struct ErrorFingerprint: Sendable {
         guard structure.format != .text else { return identify(text: line, structure) }
         fields.read(line)
         // Docker and log forwarders wrap the application's line in a field.
-        let isWrapped = fields.details.isEmpty && fields.message.withUnsafeBytes { LineStructure($0).format != .text }
+        let isWrapped =
+            fields.details.isEmpty
+            && fields.message.withUnsafeBytes { LineStructure($0).format != .text }
         guard isWrapped && fields.group.isEmpty else { return group.read(fields, of: structure) }
         fields.message.withUnsafeBytes { inner in
             wrappedFields.read(inner[...])
@@ -94,7 +98,9 @@ public struct ErrorFingerprint: Sendable {
             attributes.group.withUnsafeBytes { group.set(name: $0[...]) }
         } else if !attributes.heading.isEmpty || !attributes.trace.isEmpty {
             attributes.heading.withUnsafeBytes { heading in
-                attributes.trace.withUnsafeBytes { group.add(trace: $0[...], heading: heading[...]) }
+                attributes.trace.withUnsafeBytes {
+                    group.add(trace: $0[...], heading: heading[...])
+                }
             }
         } else {
             return

@@ -32,7 +32,9 @@ struct ErrorGroup {
         pattern.reset()
         let isOneLine = !text.trimmed.contains(0x0A)
         // A trace that was shipped line by line would otherwise make a group of every frame.
-        if isOneLine && text.trimmed.begins("at ") && !trace.isEmpty { return set("a stack frame without its exception") }
+        if isOneLine && text.trimmed.begins("at ") && !trace.isEmpty {
+            return set("a stack frame without its exception")
+        }
         if isOneLine && text.cut(at: "\\n") != nil {
             unescaped.removeAll(keepingCapacity: true)
             LogfmtScanner.decode(text.base, text.startIndex..<text.endIndex, into: &unescaped)
@@ -44,7 +46,9 @@ struct ErrorGroup {
 
     /// The header on each line of a trace names a host and a process, which must not split the group.
     private func withoutRepeatedHeader(_ text: LineText) -> LineText {
-        guard trace.hasFrames, let first = LinePrefix(text.buffer), let (_, rest) = text.cut(at: "\n") else { return text }
+        guard trace.hasFrames, let first = LinePrefix(text.buffer),
+            let (_, rest) = text.cut(at: "\n")
+        else { return text }
         return LinePrefix(rest.buffer)?.writer == first.writer ? text.dropFirst(first.end) : text
     }
 
@@ -53,7 +57,9 @@ struct ErrorGroup {
         fields.traces.withUnsafeBytes { trace.read($0[...]) }
         if trace.isEmpty { fields.structured.text.withUnsafeBytes { trace.read($0[...]) } }
         pattern.reset()
-        if trace.isEmpty && fields.details.isEmpty { return read(withoutError: fields, of: structure) }
+        if trace.isEmpty && fields.details.isEmpty {
+            return read(withoutError: fields, of: structure)
+        }
         if needsPattern {
             fields.message.withUnsafeBytes { pattern.append(message: $0[...], hasHeader: true) }
             fields.details.withUnsafeBytes { pattern.append(details: $0[...]) }
@@ -77,8 +83,13 @@ struct ErrorGroup {
     }
 
     private mutating func read(withoutError fields: ErrorFields, of structure: LineStructure) {
-        let saysNothing = fields.message.withUnsafeBytes { $0.isEmpty || Request.isGeneric(message: $0[...]) }
-        if saysNothing, let request = structure.request, pattern.append(request, in: structure.line) { return combine() }
+        let saysNothing = fields.message.withUnsafeBytes {
+            $0.isEmpty || Request.isGeneric(message: $0[...])
+        }
+        if saysNothing, let request = structure.request, pattern.append(request, in: structure.line)
+        {
+            return combine()
+        }
         if !fields.message.isEmpty { return fields.message.withUnsafeBytes { read(text: $0[...]) } }
         fields.phrases.withUnsafeBytes { pattern.append(details: $0[...]) }
         guard pattern.bytes.isEmpty else { return combine() }
@@ -96,7 +107,9 @@ struct ErrorGroup {
         key.append(contentsOf: pattern.bytes)
         pattern.bytes.withUnsafeBytes { bytes in
             let isBrief = bytes.count <= Self.briefBytesMax
-            title.append(contentsOf: isBrief ? bytes[...] : MessagePattern.lastException(in: bytes[...]) ?? bytes[...])
+            title.append(
+                contentsOf: isBrief
+                    ? bytes[...] : MessagePattern.lastException(in: bytes[...]) ?? bytes[...])
         }
         if trace.hasFrames { describeTrace() }
         if title.isEmpty { title.append(contentsOf: "<_>".utf8) }

@@ -50,13 +50,21 @@ struct StructuredTrace {
         let none = file.prefix(0)
         switch (members.className, members.function) {
         case (let className?, let method?):
-            append([("", exchange(&type, with: nil) ?? none), ("\n\tat ", className), (".", method), ("(", file), (")\n", none)], line)
+            append(
+                [
+                    ("", exchange(&type, with: nil) ?? none), ("\n\tat ", className), (".", method),
+                    ("(", file), (")\n", none),
+                ], line)
         case (nil, let function?) where line[file].ends(".py"):
             isPython = true
             append([("  File \"", file), ("\", line 1, in ", function), ("\n", none)], line)
         case (let className?, nil):
             let message = members.message ?? none
-            append([("[object] (", className), ("(code: 0): ", message), (" at ", file), (")\n#0 {main}\n", none)], line)
+            append(
+                [
+                    ("[object] (", className), ("(code: 0): ", message), (" at ", file),
+                    (")\n#0 {main}\n", none),
+                ], line)
         default: break
         }
     }

@@ -9,11 +9,14 @@ enum PatternSeverity {
     private static let error = try? Regex2(ErrorWords.any)
     /// Other words that make a line more remarkable than one without them.
     private static let troubleWords = ShortWords(
-        "error errors fail fails failed failure timeout refused denied unable cannot invalid expired aborted killed", ignoresCase: true)
+        "error errors fail fails failed failure timeout refused denied unable cannot invalid expired aborted killed",
+        ignoresCase: true)
 
     /// Returns nil for lines without a known level.
     static func of(level: String) -> Severity? {
-        if LineSample.isError(level: level) { return ["error", "err"].contains(level.lowercased()) ? .error : .fatal }
+        if LineSample.isError(level: level) {
+            return ["error", "err"].contains(level.lowercased()) ? .error : .fatal
+        }
         if ["warn", "warning"].contains(level.lowercased()) { return .warning }
         return ["trace", "debug", "info", "notice"].contains(level.lowercased()) ? .normal : nil
     }

@@ -11,7 +11,9 @@ enum AccessMask {
     /// A longer path is cut.
     private static let pathBytesMax = 200
     private static let stringBytesMax = 4096
-    private static let escapes = [(#"\""#, 0x22), (#"\t"#, 0x09), (#"\n"#, 0x0A)].map { (Array($0.utf8), UInt8($1)) }
+    private static let escapes = [(#"\""#, 0x22), (#"\t"#, 0x09), (#"\n"#, 0x0A)].map {
+        (Array($0.utf8), UInt8($1))
+    }
     private static let space: UInt8 = 0x20
     private static let slash = UInt8(ascii: "/")
 
@@ -27,7 +29,9 @@ enum AccessMask {
     static func append(
         _ line: UnsafeRawBufferPointer, message: Range<Int>?, to mask: inout [UInt8]
     ) -> Bool {
-        if let message, !Request.isGeneric(message: line[message]) { return append(inString: message, of: line, to: &mask) }
+        if let message, !Request.isGeneric(message: line[message]) {
+            return append(inString: message, of: line, to: &mask)
+        }
         let structure = LineStructure(line)
         guard let request = structure.request else { return false }
         // The pattern must keep the words of a text with fields.
@@ -42,9 +46,14 @@ enum AccessMask {
     ) -> Bool {
         guard line[string].contains(slash) else { return false }
         var text = Array(line[string].prefix(stringBytesMax))
-        for (escape, byte) in escapes where text.contains(escape[0]) { text.replace(escape, with: [byte]) }
+        for (escape, byte) in escapes where text.contains(escape[0]) {
+            text.replace(escape, with: [byte])
+        }
         var inner: [UInt8] = []
-        guard text.withUnsafeBytes({ text in Request(text: text).map { append($0, text, to: &inner) } }) == true else { return false }
+        guard
+            text.withUnsafeBytes({ text in Request(text: text).map { append($0, text, to: &inner) }
+                }) == true
+        else { return false }
         for (escape, byte) in escapes { inner.replace([byte], with: escape) }
         mask += [marker, LineMask.variable] + inner.dropFirst().drop { $0 == LineMask.variable }
         if string.upperBound < line.count { appendVariable(to: &mask) }
@@ -60,7 +69,11 @@ enum AccessMask {
         for part in parts.sorted(by: { $0.range.lowerBound < $1.range.lowerBound }) {
             let range = part.range.clamped(to: end..<line.count)
             if range.lowerBound > end { appendVariable(to: &mask) }
-            if part.isURL { append(url: line[range].buffer, to: &mask) } else { mask += line[range] }
+            if part.isURL {
+                append(url: line[range].buffer, to: &mask)
+            } else {
+                mask += line[range]
+            }
             end = range.upperBound
         }
         if end < line.count { appendVariable(to: &mask) }
@@ -69,24 +82,35 @@ enum AccessMask {
 
     /// The method, the path and the status, each with the keys or separators around it.
     private static func parts(of request: Request, _ line: UnsafeRawBufferPointer) -> [Part]? {
-        guard let target = request.target, Request.isTarget(line[target]) || request.requestLine != nil else { return nil }
+        guard let target = request.target,
+            Request.isTarget(line[target]) || request.requestLine != nil
+        else { return nil }
         let method = request.method.flatMap { Request.isMethod(line[$0]) ? $0 : nil }
         let hasStatus = request.level(in: line) != nil || request.format == .loadBalancer
         guard hasStatus, method != nil || request.format == .fields else { return nil }
-        var starts = (method: (method ?? target).lowerBound - 1, target: target.lowerBound - 1, status: request.status.lowerBound - 1)
+        var starts = (
+            method: (method ?? target).lowerBound - 1, target: target.lowerBound - 1,
+            status: request.status.lowerBound - 1
+        )
         var ends = (target: target.upperBound + 1, status: request.status.upperBound + 1)
         if request.format == .fields {
-            starts = (request.keyStarts.method - 1, request.keyStarts.target - 1, request.keyStarts.status - 1)
+            starts = (
+                request.keyStarts.method - 1, request.keyStarts.target - 1,
+                request.keyStarts.status - 1
+            )
         } else if request.requestLine != nil {
             guard line.has(" HTTP/", at: target.upperBound) else { return nil }
             if line[..<starts.method].ends(" ") { starts.method -= 1 }
             ends.target = target.upperBound + " HTTP/".utf8.count
             if request.status.lowerBound > target.upperBound { starts.status -= 1 }
             // The target's status follows.
-            if request.format == .loadBalancer { ends.status = line[ends.status...].before(" ").endIndex + 1 }
+            if request.format == .loadBalancer {
+                ends.status = line[ends.status...].before(" ").endIndex + 1
+            }
         }
         let parts = [
-            Part(range: starts.target..<target.lowerBound), Part(range: target, isURL: true), Part(range: target.upperBound..<ends.target),
+            Part(range: starts.target..<target.lowerBound), Part(range: target, isURL: true),
+            Part(range: target.upperBound..<ends.target),
             Part(range: starts.status..<ends.status),
         ]
         return (method.map { [Part(range: starts.method..<$0.upperBound + 1)] } ?? []) + parts

@@ -47,7 +47,9 @@ struct JoinedScans {
                 exactSamplesMax: exactSamplesPerField, context)
             results.append(groups)
             let byField = (0..<max(1, item.scan.fields.count)).map { field in
-                (0..<groups.count).reduce(into: ValueTally()) { $0.merge(groups.tally(of: $1, field: field)) }
+                (0..<groups.count).reduce(into: ValueTally()) {
+                    $0.merge(groups.tally(of: $1, field: field))
+                }
             }
             totals.append(byField)
         }
@@ -65,21 +67,25 @@ struct JoinedScans {
     private mutating func findUnits() {
         var tallies: [String: ValueTally] = [:]
         for (item, byField) in zip(list.items, totals) {
-            for (field, total) in zip(item.scan.fields, byField) where field.detail != .distinctValues {
+            for (field, total) in zip(item.scan.fields, byField)
+            where field.detail != .distinctValues {
                 tallies[field.name, default: ValueTally()].merge(total)
             }
         }
         units = tallies.mapValues(\.unit)
         spacedFields = Set(tallies.filter { $0.value.spaced > 0 }.keys)
         guard let buckets = clause.buckets else { return }
-        for (item, groups) in zip(list.items, results) where item.condition.isEmpty && bucketTally.values == 0 {
+        for (item, groups) in zip(list.items, results)
+        where item.condition.isEmpty && bucketTally.values == 0 {
             bucketTally = groups.tally(of: buckets)
         }
         let unit = bucketUnit
         for scan in results.indices { results[scan].normalize(buckets, to: unit) }
     }
 
-    private var bucketUnit: StatsUnit { clause.buckets?.unit == .seconds ? .seconds : bucketTally.unit }
+    private var bucketUnit: StatsUnit {
+        clause.buckets?.unit == .seconds ? .seconds : bucketTally.unit
+    }
 
     private mutating func join() throws(QueryError) {
         // No lines are a count of zero.
@@ -102,10 +108,14 @@ struct JoinedScans {
     var lineCount: Int { totals[0][0].lines }
 
     /// The value of the group field with this index.
-    func label(_ index: Int, of group: Int) -> ArraySlice<UInt8> { results[0].label(labelNames[index], of: group) }
+    func label(_ index: Int, of group: Int) -> ArraySlice<UInt8> {
+        results[0].label(labelNames[index], of: group)
+    }
 
     func hasLines(_ group: Int) -> Bool {
-        results.indices.contains { scan in number(of: group, in: scan).map { results[scan].tally(of: $0).lines > 0 } == true }
+        results.indices.contains { scan in
+            number(of: group, in: scan).map { results[scan].tally(of: $0).lines > 0 } == true
+        }
     }
 
     func source(of aggregate: StatsAggregate) -> Source {
@@ -121,17 +131,21 @@ struct JoinedScans {
 
     func value(of source: Source, in group: Int) -> Double? {
         guard let own = number(of: group, in: source.scan) else { return nil }
-        return results[source.scan].value(of: source.aggregate, field: source.field, unit: source.unit, in: own, context)
+        return results[source.scan].value(
+            of: source.aggregate, field: source.field, unit: source.unit, in: own, context)
     }
 
     func steps(of source: Source, in group: Int) -> [Int: Double?] {
         guard let own = number(of: group, in: source.scan) else { return [:] }
-        return results[source.scan].steps(of: source.aggregate, field: source.field, unit: source.unit, in: own, context)
+        return results[source.scan].steps(
+            of: source.aggregate, field: source.field, unit: source.unit, in: own, context)
     }
 
     private func number(of group: Int, in scan: Int) -> Int? {
         if scan == 0 { return group }
-        guard group < ownNumbers[scan - 1].count, ownNumbers[scan - 1][group] >= 0 else { return nil }
+        guard group < ownNumbers[scan - 1].count, ownNumbers[scan - 1][group] >= 0 else {
+            return nil
+        }
         return ownNumbers[scan - 1][group]
     }
 
@@ -147,7 +161,9 @@ struct JoinedScans {
     func warnOfMissingValues() {
         guard lineCount > 0 else { return }
         for (index, group) in clause.groups.enumerated() {
-            let isPresent = (0..<groupCount).contains { !label(index, of: $0).isEmpty && hasLines($0) }
+            let isPresent = (0..<groupCount).contains {
+                !label(index, of: $0).isEmpty && hasLines($0)
+            }
             if !isPresent { context.warn("no matching line has the field `\(group.field)`") }
         }
         if let buckets = clause.buckets {
@@ -161,8 +177,12 @@ struct JoinedScans {
                 context.warn("no line matched \(DurationText.prometheus(aggregate.offset)) earlier")
             }
             guard let field = aggregate.field, total.lines > 0 else { continue }
-            if total.values == 0 && aggregate.offset == 0 { context.warn("no matching line has the field `\(field)`") }
-            if aggregate.function.readsNumbers { warnOfIgnored(total, of: field, unit: source.unit) }
+            if total.values == 0 && aggregate.offset == 0 {
+                context.warn("no matching line has the field `\(field)`")
+            }
+            if aggregate.function.readsNumbers {
+                warnOfIgnored(total, of: field, unit: source.unit)
+            }
         }
     }
 
@@ -171,7 +191,9 @@ struct JoinedScans {
     ) {
         let ignored = tally.values &- tally.count(of: unit)
         guard ignored > 0 else { return }
-        context.warn("ignored \(ignored) of \(tally.values) values of `\(field)`: expected \(unit.noun)\(remedy)")
+        context.warn(
+            "ignored \(ignored) of \(tally.values) values of `\(field)`: expected \(unit.noun)\(remedy)"
+        )
     }
 }
 

@@ -16,7 +16,9 @@ struct ScanList {
         fileprivate func field(for aggregate: StatsAggregate) -> Int? {
             guard hasLines(of: aggregate) else { return nil }
             guard let wanted = aggregate.field else { return 0 }
-            guard let index = scan.fields.firstIndex(where: { $0.name == wanted }) else { return nil }
+            guard let index = scan.fields.firstIndex(where: { $0.name == wanted }) else {
+                return nil
+            }
             let isDistinct = aggregate.function == .distinctCount
             let hasDetail = isDistinct == (scan.fields[index].detail == .distinctValues)
             return aggregate.function == .count || hasDetail ? index : nil
@@ -28,14 +30,19 @@ struct ScanList {
 
     init(_ clause: StatsClause) {
         let allLines = StatsAggregate(.count)
-        let needs = (clause.aggregates + [allLines]).map { (aggregate: $0, detail: Self.detail(for: $0)) }
+        let needs = (clause.aggregates + [allLines]).map {
+            (aggregate: $0, detail: Self.detail(for: $0))
+        }
         // A field also serves the aggregates that need less.
         for (aggregate, detail) in needs.sorted(by: { $0.detail.rawValue > $1.detail.rawValue }) {
             if items.contains(where: { $0.field(for: aggregate) != nil }) { continue }
-            let shared = items.firstIndex { $0.hasLines(of: aggregate) && $0.scan.hasRoom(for: aggregate.field ?? "") }
+            let shared = items.firstIndex {
+                $0.hasLines(of: aggregate) && $0.scan.hasRoom(for: aggregate.field ?? "")
+            }
             if shared == nil {
                 let scan = StatsScan(groups: clause.groups.map(\.field), buckets: clause.buckets)
-                items.append(Item(scan: scan, condition: aggregate.condition, offset: aggregate.offset))
+                items.append(
+                    Item(scan: scan, condition: aggregate.condition, offset: aggregate.offset))
             }
             guard let name = aggregate.field else { continue }
             items[shared ?? items.count - 1].scan.fields.append(StatsScan.Field(name, detail))

@@ -23,7 +23,9 @@ struct StatsEvaluator {
             scans = try await JoinedScans(request, ending: Self.revealing(hidden), context)
         }
         for name in hidden where scans.lineCount > 0 {
-            context.warn("`\(name)` is the field that the search has matched, not the label or metadata of that name")
+            context.warn(
+                "`\(name)` is the field that the search has matched, not the label or metadata of that name"
+            )
         }
         scans.warnOfMissingValues()
         try await UnmetConditions(request: request, context: context).explain(scans.unmetConditions)
@@ -36,10 +38,14 @@ struct StatsEvaluator {
     private func rowLimit() throws(QueryError) -> Int {
         let maximum = context.limits.series > 0 ? context.limits.series : .max
         let hasSeries = request.step != nil && request.clause.buckets == nil
-        guard let limit = request.clause.limit else { return min(maximum, hasSeries ? Self.defaultSeries : Self.defaultRows) }
+        guard let limit = request.clause.limit else {
+            return min(maximum, hasSeries ? Self.defaultSeries : Self.defaultRows)
+        }
         guard limit <= maximum else {
             throw QueryError(
-                .limit, "the limit of \(limit) rows exceeds the maximum of \(maximum): lower it, or raise limits.max_query_series")
+                .limit,
+                "the limit of \(limit) rows exceeds the maximum of \(maximum): lower it, or raise limits.max_query_series"
+            )
         }
         return limit
     }
@@ -58,7 +64,9 @@ struct StatsEvaluator {
             let isExtracted = request.clause.extractedFields.contains(name)
             guard searched.isTested || isExtracted else { continue }
             let values = try context.streamValues(of: name, in: request.query, request.time)
-            let meansLabel = !isExtracted && (0..<values.count).contains { values.withBytes($0, searched.isSought) }
+            let meansLabel =
+                !isExtracted
+                && (0..<values.count).contains { values.withBytes($0, searched.isSought) }
             if values.count > 0 && !meansLabel { names.append(name) }
         }
         return names
@@ -67,12 +75,14 @@ struct StatsEvaluator {
     /// The group fields with a value that the search excludes.
     private func fieldsBehindGroups(of scans: JoinedScans) throws(QueryError) -> [String] {
         var names: [String] = []
-        for (index, group) in request.clause.groups.enumerated() where group.field != request.clause.buckets?.field {
+        for (index, group) in request.clause.groups.enumerated()
+        where group.field != request.clause.buckets?.field {
             let searched = try SearchedName(group.field, in: request.query)
             guard searched.isTested else { continue }
             let isContradicted = (0..<scans.groupCount).contains { number in
                 let value = scans.label(index, of: number)
-                return !value.isEmpty && value.withUnsafeBytes(searched.excludes) && scans.hasLines(number)
+                return !value.isEmpty && value.withUnsafeBytes(searched.excludes)
+                    && scans.hasLines(number)
             }
             if isContradicted { names.append(group.field) }
         }

@@ -36,7 +36,9 @@ final class StatsRows {
         measures = clause.measures.map { Formula($0.expression, known: &aggregates) }
         filter = clause.filter.map { Formula($0, known: &aggregates) }
         sources = aggregates.map(scans.source)
-        hasCounts = clause.measures.flatMap(\.expression.aggregates).contains { !$0.function.readsNumbers }
+        hasCounts = clause.measures.flatMap(\.expression.aggregates).contains {
+            !$0.function.readsNumbers
+        }
         bucketed = clause.groups.firstIndex { $0.field == request.clause.buckets?.field }
     }
 
@@ -45,16 +47,23 @@ final class StatsRows {
         let (first, count) = try firstGroups(limit)
         let rows = try first.map { (rank) throws(QueryError) in try row(of: rank) }
         return StatsResult(
-            units: clause.measures.map { $0.expression.unit(given: scans.units) }, fieldUnits: scans.units,
-            rows: rows, groupCount: count, lineCount: scans.lineCount, limit: limit, step: request.step)
+            units: clause.measures.map { $0.expression.unit(given: scans.units) },
+            fieldUnits: scans.units,
+            rows: rows, groupCount: count, lineCount: scans.lineCount, limit: limit,
+            step: request.step)
     }
 
     private func warnOfMixedUnits() {
-        for case .binary(let operation, let left, let right) in clause.expressions.flatMap(\.parts) {
-            if operation.isSetOperation || operation == .multiply || operation == .divide { continue }
+        for case .binary(let operation, let left, let right) in clause.expressions.flatMap(\.parts)
+        {
+            if operation.isSetOperation || operation == .multiply || operation == .divide {
+                continue
+            }
             let (first, second) = (left.unit(given: scans.units), right.unit(given: scans.units))
             if first == second || Self.fits(right, first) || Self.fits(left, second) { continue }
-            context.warn("`\(operation.rawValue)` joins \(first.noun) and \(second.noun): give both the same unit")
+            context.warn(
+                "`\(operation.rawValue)` joins \(first.noun) and \(second.noun): give both the same unit"
+            )
         }
     }
 
@@ -72,16 +81,21 @@ final class StatsRows {
 
     private func row(of rank: Rank) throws(QueryError) -> StatsResult.Row {
         let group = rank.group
-        var labels = clause.groups.indices.map { String(decoding: scans.label($0, of: group), as: UTF8.self) }
+        var labels = clause.groups.indices.map {
+            String(decoding: scans.label($0, of: group), as: UTF8.self)
+        }
         try context.reserve(labels.reduce(0) { $0 + Self.valueBytes + 4 * $1.utf8.count })
         let bucket = bucket(of: group)
         if let bucketed, let bucket { labels[bucketed] = bucket.from }
-        let totals = sources.indices.map { $0 == sortedSource ? rank.number : scans.value(of: sources[$0], in: group) }
+        let totals = sources.indices.map {
+            $0 == sortedSource ? rank.number : scans.value(of: sources[$0], in: group)
+        }
         var row = StatsResult.Row(group: labels, bucket: bucket, values: try values { totals[$0] })
         guard let length = request.step else { return row }
         let steps = sources.map { scans.steps(of: $0, in: group) }
         for step in Set(steps.flatMap(\.keys)).sorted() {
-            row.points.append((request.origin + Int64(step) * length, try values { steps[$0][step] ?? nil }))
+            row.points.append(
+                (request.origin + Int64(step) * length, try values { steps[$0][step] ?? nil }))
         }
         return row
     }
@@ -102,16 +116,23 @@ final class StatsRows {
     private func bucket(of group: Int) -> (from: String, to: String)? {
         guard let bucketed, case let lower = quantity(bucketed, of: group) else { return nil }
         func text(_ number: Double) -> String {
-            guard let whole = Int64(exactly: number) else { return "\(number)".replacing("e+", with: "e") }
+            guard let whole = Int64(exactly: number) else {
+                return "\(number)".replacing("e+", with: "e")
+            }
             if lower.kind == .duration { return DurationText.go(whole) }
-            return lower.kind == .size && whole >= 0 ? ByteSizeText.literal(UInt64(whole)) : "\(whole)"
+            return lower.kind == .size && whole >= 0
+                ? ByteSizeText.literal(UInt64(whole)) : "\(whole)"
         }
-        return clause.buckets?.range(around: lower).map { (text($0.lowerBound), text($0.upperBound)) }
+        return clause.buckets?.range(around: lower).map {
+            (text($0.lowerBound), text($0.upperBound))
+        }
     }
 
     /// The value of a group field, or the lower bound of its bucket.
     private func quantity(_ index: Int, of group: Int) -> MeasuredValue {
-        scans.label(index, of: group).withUnsafeBytes { BucketLabel.lowerBound(in: $0) ?? MeasuredValue(reading: $0) }
+        scans.label(index, of: group).withUnsafeBytes {
+            BucketLabel.lowerBound(in: $0) ?? MeasuredValue(reading: $0)
+        }
     }
 
     // MARK: Order
@@ -141,8 +162,11 @@ final class StatsRows {
     private func isListed(_ group: Int) -> Bool {
         let isTotal = clause.groups.isEmpty && request.step == nil
         guard isTotal || scans.hasLines(group) else { return false }
-        guard hasCounts || sources.dropFirst().contains(where: { scans.hasNumbers($0, in: group) }) else { return false }
-        if let bucketed, [.absent, .text].contains(quantity(bucketed, of: group).kind) { return false }
+        guard hasCounts || sources.dropFirst().contains(where: { scans.hasNumbers($0, in: group) })
+        else { return false }
+        if let bucketed, [.absent, .text].contains(quantity(bucketed, of: group).kind) {
+            return false
+        }
         return filter.map { value(of: $0, in: group) == 1 } ?? true
     }
 
@@ -157,15 +181,20 @@ final class StatsRows {
             return Rank(number: number, isMissing: number == nil, group: group)
         case .group(let index):
             let value = quantity(index, of: group)
-            return Rank(number: value.kind == .text ? nil : value.number, isMissing: value.kind == .absent, group: group)
+            return Rank(
+                number: value.kind == .text ? nil : value.number, isMissing: value.kind == .absent,
+                group: group)
         }
     }
 
     private func precedes(_ a: Rank, _ b: Rank) -> Bool {
         if a.isMissing != b.isMissing { return b.isMissing }
         if (a.number == nil) != (b.number == nil) { return b.number == nil }
-        if let first = a.number, let second = b.number, first != second { return (first < second) != clause.isDescending }
-        if case .group(let index) = clause.sortColumn, let isLess = isLess(index, a.group, b.group) {
+        if let first = a.number, let second = b.number, first != second {
+            return (first < second) != clause.isDescending
+        }
+        if case .group(let index) = clause.sortColumn, let isLess = isLess(index, a.group, b.group)
+        {
             return isLess != clause.isDescending
         }
         for index in clause.groups.indices {
@@ -178,7 +207,9 @@ final class StatsRows {
     private func isLess(_ index: Int, _ a: Int, _ b: Int) -> Bool? {
         let (first, second) = (scans.label(index, of: a), scans.label(index, of: b))
         if first == second { return nil }
-        if index == bucketed { return quantity(index, of: a).number < quantity(index, of: b).number }
+        if index == bucketed {
+            return quantity(index, of: a).number < quantity(index, of: b).number
+        }
         return first.lexicographicallyPrecedes(second)
     }
 }

@@ -14,15 +14,21 @@ struct UnmetConditions {
     func explain(_ stages: [Stage]) async throws(QueryError) {
         var checked = Set<String>()
         for case .search(let search) in stages where checked.count < Self.fieldsMax {
-            guard let (name, filter) = Self.onlyField(of: search), checked.insert(name).inserted else { continue }
+            guard let (name, filter) = Self.onlyField(of: search), checked.insert(name).inserted
+            else { continue }
             var hasField = search
             hasField.alternatives = [search.alternatives[0]]
-            hasField.alternatives[0].test = .field(name: name, .string(Matcher(name, .matches, ".+")))
+            hasField.alternatives[0].test = .field(
+                name: name, .string(Matcher(name, .matches, ".+")))
             let tally = try await tally(of: name, after: .search(hasField))
             if tally.lines == 0 {
                 context.warn("no matching line has the field `\(name)`")
-            } else if let unit = Self.unit(of: filter), tally.count(of: unit) < tally.count(of: tally.unit) {
-                context.warn("`\(name)` is \(tally.unit.noun), but a condition compares it with \(unit.noun)")
+            } else if let unit = Self.unit(of: filter),
+                tally.count(of: unit) < tally.count(of: tally.unit)
+            {
+                context.warn(
+                    "`\(name)` is \(tally.unit.noun), but a condition compares it with \(unit.noun)"
+                )
             }
         }
     }
@@ -34,7 +40,8 @@ struct UnmetConditions {
         scan.fields = [StatsScan.Field(field, .sums)]
         var log = request.query
         log.stages.append(stage)
-        let groups = try await StatsGroups(scan, of: log, in: request.time, steps: nil, exactSamplesMax: 0, context)
+        let groups = try await StatsGroups(
+            scan, of: log, in: request.time, steps: nil, exactSamplesMax: 0, context)
         return groups.count == 0 ? ValueTally() : groups.tally(of: 0)
     }
 
@@ -42,7 +49,9 @@ struct UnmetConditions {
     private static func onlyField(of search: TextSearch) -> (name: String, filter: LabelFilter)? {
         guard case .field(let name, let filter) = search.alternatives[0].test else { return nil }
         for alternative in search.alternatives {
-            guard case .field(name, _) = alternative.test, !alternative.isNegative else { return nil }
+            guard case .field(name, _) = alternative.test, !alternative.isNegative else {
+                return nil
+            }
         }
         return (name, filter)
     }

@@ -26,12 +26,17 @@ struct ErrorHistory {
         of keys: Set<ErrorKey>, in time: TimeRange, needsOnlyLast: Bool = false
     ) async throws(QueryError) -> ErrorTable.Spans {
         var scanOfAll: ErrorScan?
-        return try await search(for: keys, in: time, kind: "errors", stopsEarly: needsOnlyLast) { (period, only) async throws(QueryError) in
+        return try await search(for: keys, in: time, kind: "errors", stopsEarly: needsOnlyLast) {
+            (period, only) async throws(QueryError) in
             if let only {
                 let query = LogQuery(matchers: matchers + [Matcher(services: only.map(\.service))])
-                return try await table(of: try ErrorScan(query, context: context), in: period, needing: only)
+                return try await table(
+                    of: try ErrorScan(query, context: context), in: period, needing: only)
             }
-            let scan = if let scanOfAll { scanOfAll } else { try ErrorScan(LogQuery(matchers: matchers), context: context) }
+            let scan =
+                if let scanOfAll { scanOfAll } else {
+                    try ErrorScan(LogQuery(matchers: matchers), context: context)
+                }
             scanOfAll = scan
             return try await table(of: scan, in: period, needing: keys)
         }
@@ -61,13 +66,18 @@ struct ErrorHistory {
     ) async throws(QueryError) -> Set<String> {
         let keys = Set(names.map { ErrorKey(service: $0, fingerprint: "") })
         let time = TimeRange(start: .min, end: end)
-        let found = try await search(for: keys, in: time, kind: "services", stopsEarly: true) { (period, _) async throws(QueryError) in
+        let found = try await search(for: keys, in: time, kind: "services", stopsEarly: true) {
+            (period, _) async throws(QueryError) in
             var values = DistinctLabels(.values(of: ErrorLabel.service))
             let matching = try PipelinePlan(LogQuery(matchers: matchers), passes: []).matching
-            do throws(StorageError) { try context.snapshot.collectLabels(into: &values, matching: matching, in: period) } catch {
+            do throws(StorageError) {
+                try context.snapshot.collectLabels(into: &values, matching: matching, in: period)
+            } catch {
                 throw context.failure(error)
             }
-            let keys = (0..<values.texts.count).map { ErrorKey(service: values.texts.string($0), fingerprint: "") }
+            let keys = (0..<values.texts.count).map {
+                ErrorKey(service: values.texts.string($0), fingerprint: "")
+            }
             return ErrorTable(spans: Dictionary(keys.map { ($0, ErrorSpan()) }) { $1 })
         }
         return Set(found.keys.map(\.service))
@@ -79,27 +89,37 @@ struct ErrorHistory {
         of wanted: Set<ErrorsSince>, passing plan: RangePlan, before end: Timestamp
     ) async throws(QueryError) -> Firsts {
         let stages = plan.aggregation.log.stages
-        let cache = Cache(plan.isCacheable ? "first \(LogQuery(matchers: matchers, stages: stages))" : nil, context)
+        let cache = Cache(
+            plan.isCacheable ? "first \(LogQuery(matchers: matchers, stages: stages))" : nil,
+            context)
         var firsts = Firsts()
         let byKey = Dictionary(grouping: wanted, by: \.key)
         for (period, table) in cache.unchangedTables() where period.end <= end {
-            for errors in table.spans.keys.flatMap({ byKey[$0] ?? [] }) where period.contains(errors.start) {
+            for errors in table.spans.keys.flatMap({ byKey[$0] ?? [] })
+            where period.contains(errors.start) {
                 firsts[errors] = period.end - 1
             }
         }
         let missing = Dictionary(grouping: wanted.subtracting(firsts.keys), by: \.key)
         if let start = missing.values.joined().map(\.start).min() {
-            let query = LogQuery(matchers: matchers + [Matcher(services: missing.keys.map(\.service))], stages: stages)
-            try await ErrorScan(query, context: context).forEach(in: TimeRange(start: start, end: end)) { key, _, _, times in
+            let query = LogQuery(
+                matchers: matchers + [Matcher(services: missing.keys.map(\.service))],
+                stages: stages)
+            try await ErrorScan(query, context: context).forEach(
+                in: TimeRange(start: start, end: end)
+            ) { key, _, _, times in
                 for errors in missing[key] ?? [] {
-                    guard let next = times[times.partition { $0 < errors.start }...].first else { continue }
+                    guard let next = times[times.partition { $0 < errors.start }...].first else {
+                        continue
+                    }
                     firsts[errors] = min(firsts[errors] ?? .max, next)
                 }
             }
         }
         var tables: [TimeRange: ErrorTable] = [:]
         for (errors, time) in firsts {
-            tables[TimeRange(first: errors.start, last: time), default: ErrorTable()].spans[errors.key] = ErrorSpan()
+            tables[TimeRange(first: errors.start, last: time), default: ErrorTable()].spans[
+                errors.key] = ErrorSpan()
         }
         cache.keep(tables)
         return firsts
@@ -118,7 +138,9 @@ struct ErrorHistory {
         let pieces = periods(of: time, changing: changing)
         let edges = Set(pieces.map(\.start) + [time.end])
         let cache = Cache("\(kind) \(LogQuery(matchers: matchers))", context)
-        let known = cache.unchangedTables().filter { edges.isSuperset(of: [$0.key.start, $0.key.end]) }
+        let known = cache.unchangedTables().filter {
+            edges.isSuperset(of: [$0.key.start, $0.key.end])
+        }
         let covered = known.keys.sorted { $0.start < $1.start }
         let unread = pieces.filter { !covered.cover($0) }
         var keptCount = pieces.count - unread.count
@@ -127,7 +149,8 @@ struct ErrorHistory {
         var found = ErrorTable()
         for period in (covered + unread).sorted(by: { $0.start > $1.start }) {
             if stopsEarly && found.spans.count == keys.count { break }
-            var table = if let cached = known[period] { cached } else { try await read(period, nil) }
+            var table =
+                if let cached = known[period] { cached } else { try await read(period, nil) }
             var isChanged = known[period] == nil
             if let asked = table.asked {
                 let needed = stopsEarly ? keys.subtracting(found.spans.keys) : keys
@@ -141,7 +164,9 @@ struct ErrorHistory {
             context.resetScanned()
             found.merge(table.spans.filter { keys.contains($0.key) })
             guard isChanged else { continue }
-            if tables.byteCount + table.byteCount > cacheBytesMax / 2 { tables.compact(around: changing) }
+            if tables.byteCount + table.byteCount > cacheBytesMax / 2 {
+                tables.compact(around: changing)
+            }
             guard tables.byteCount + table.byteCount <= cacheBytesMax else { continue }
             guard tables.updateValue(table, forKey: period) == nil else { continue }
             context.noteProgress(Double(keptCount) / Double(pieces.count))
@@ -157,9 +182,11 @@ struct ErrorHistory {
         let days = Set(extents.flatMap { [UTCDay.number($0.first), UTCDay.number($0.last)] })
         var cuts = Set(days.flatMap { [UTCDay.start($0), UTCDay.end($0)] })
         for edge in changing where days.contains(UTCDay.number(edge)) {
-            cuts.formUnion((1..<24).map { UTCDay.start(UTCDay.number(edge)).saturatingAdd($0 * Self.hour) })
+            cuts.formUnion(
+                (1..<24).map { UTCDay.start(UTCDay.number(edge)).saturatingAdd($0 * Self.hour) })
         }
-        let edges = [time.start] + cuts.filter { $0 > time.start && $0 < time.end }.sorted() + [time.end]
+        let edges =
+            [time.start] + cuts.filter { $0 > time.start && $0 < time.end }.sorted() + [time.end]
         return zip(edges, edges.dropFirst()).map { TimeRange(start: $0, end: $1) }
     }
 }
@@ -167,11 +194,14 @@ struct ErrorHistory {
 extension ErrorHistory {
     /// One entry of the result cache.
     private struct Cache {
-        private var entry: (parts: KeptParts, question: KeptParts.Question, history: SnapshotHistory)?
+        private var entry:
+            (parts: KeptParts, question: KeptParts.Question, history: SnapshotHistory)?
 
         /// - Parameter text: nil bypasses the cache.
         init(_ text: String?, _ context: QueryContext) {
-            guard let text, context.passes.contains(.cacheResults), let parts = context.parts, let history = context.snapshot.history else {
+            guard let text, context.passes.contains(.cacheResults), let parts = context.parts,
+                let history = context.snapshot.history
+            else {
                 return
             }
             var question = KeptParts.Question(kind: .errors, history, text: text)
@@ -180,21 +210,27 @@ extension ErrorHistory {
         }
 
         func unchangedTables() -> [TimeRange: ErrorTable] {
-            guard let entry, case .errors(let kept)? = entry.parts.value(entry.question) else { return [:] }
+            guard let entry, case .errors(let kept)? = entry.parts.value(entry.question) else {
+                return [:]
+            }
             let unchanged = entry.history.unchanged(since: kept.version)
             return kept.tables.filter { unchanged.cover($0.key) }
         }
 
         func keep(_ tables: [TimeRange: ErrorTable]) {
             guard let entry else { return }
-            entry.parts.keep(.errors(KeptErrors(tables: tables, version: entry.history.version)), for: entry.question)
+            entry.parts.keep(
+                .errors(KeptErrors(tables: tables, version: entry.history.version)),
+                for: entry.question)
         }
     }
 }
 
 extension Matcher {
     init(services: some Sequence<String>) {
-        let names = Set(services).sorted().map { #"\Q\#($0.replacing(#"\E"#, with: #"\E\\E\Q"#))\E"# }
+        let names = Set(services).sorted().map {
+            #"\Q\#($0.replacing(#"\E"#, with: #"\E\\E\Q"#))\E"#
+        }
         self.init(ErrorLabel.service, .matches, names.joined(separator: "|"))
     }
 }

@@ -52,13 +52,16 @@ struct ErrorScan {
     init(_ query: LogQuery, context: QueryContext) throws(QueryError) {
         let errors = query.withoutSort.errors
         plan = try PipelinePlan(errors, for: ErrorSink.demand, passes: context.passes)
-        indexed = try IndexedErrors(errors, reading: [], for: .rows(readsLine: false), passes: context.passes)
+        indexed = try IndexedErrors(
+            errors, reading: [], for: .rows(readsLine: false), passes: context.passes)
         self.context = context
     }
 
     /// Calls `body` with all occurrences, some of one group and version at a time.
     func forEach(
-        in time: TimeRange, _ body: (ErrorKey, _ title: String, _ version: String, ArraySlice<Timestamp>) throws(QueryError) -> Void
+        in time: TimeRange,
+        _ body: (ErrorKey, _ title: String, _ version: String, ArraySlice<Timestamp>)
+            throws(QueryError) -> Void
     ) async throws(QueryError) {
         let plan = try await context.resolved(plan, in: time)
         var hints = plan.scanHints
@@ -68,14 +71,20 @@ struct ErrorScan {
             func visit(_ index: ErrorIndex) throws(QueryError) {
                 var service = (stream: -1, name: "")
                 for entry in index.entries {
-                    if entry.stream != service.stream { service = (entry.stream, scan.streams[entry.stream][ErrorLabel.service] ?? "") }
+                    if entry.stream != service.stream {
+                        service = (
+                            entry.stream, scan.streams[entry.stream][ErrorLabel.service] ?? ""
+                        )
+                    }
                     let group = index.groups[entry.group]
                     let key = ErrorKey(service: service.name, fingerprint: group.fingerprint)
                     try body(key, group.title, index.versions[entry.version], entry.times)
                 }
                 try context.check()
             }
-            for index in scan.indexedErrors { try visit(try indexed?.passing(index, in: scan.streams) ?? index) }
+            for index in scan.indexedErrors {
+                try visit(try indexed?.passing(index, in: scan.streams) ?? index)
+            }
             if scan.units.isEmpty { continue }
             for worker in try await read(scan, plan) {
                 context.add(worker.pipeline, passed: worker.state.passed)

@@ -6,7 +6,8 @@ import LogScan
 /// Collects the rows that pass ``LogQuery/errors``.
 struct ErrorSink: RowSink {
     static let demand = PipelinePlan.Demand.rows(
-        labels: NameSet([ErrorLabel.fingerprint, ErrorLabel.title] + ApplicationVersion.labels).withError)
+        labels: NameSet([ErrorLabel.fingerprint, ErrorLabel.title] + ApplicationVersion.labels)
+            .withError)
 
     var builder = ErrorIndexBuilder()
     private(set) var passed = 0
@@ -43,7 +44,10 @@ struct ErrorSink: RowSink {
         let group = fingerprint.withValue(in: labels) { [title] digits in
             // A later stage may have dropped the label.
             digits.isEmpty
-                ? nil : builder.group(fingerprint: digits) { title.withValue(in: labels) { String(decoding: $0, as: UTF8.self) } }
+                ? nil
+                : builder.group(fingerprint: digits) {
+                    title.withValue(in: labels) { String(decoding: $0, as: UTF8.self) }
+                }
         }
         guard let group else { return }
         let stream = runs[runs.partition { $0.rows.upperBound <= row }].stream
@@ -54,21 +58,29 @@ struct ErrorSink: RowSink {
 
     private mutating func version(_ labels: borrowing RowLabels, _ line: RowLine) -> Int {
         func number(_ text: Slice<UnsafeRawBufferPointer>) -> Int {
-            builder.version(UnsafeRawBufferPointer(rebasing: text.prefix(ApplicationVersion.bytesMax)))
+            builder.version(
+                UnsafeRawBufferPointer(rebasing: text.prefix(ApplicationVersion.bytesMax)))
         }
-        func value(of field: RowField) -> Int? { field.withValue(in: labels) { $0.isEmpty ? nil : number($0[...]) } }
+        func value(of field: RowField) -> Int? {
+            field.withValue(in: labels) { $0.isEmpty ? nil : number($0[...]) }
+        }
         for field in versions.dropLast() {
             if let found = value(of: field) { return found }
         }
-        if let own = line.withBytes({ bytes in ApplicationVersion.withValue(in: bytes, number) }) { return own }
-        return value(of: versions[versions.count - 1]) ?? builder.version(UnsafeRawBufferPointer(start: nil, count: 0))
+        if let own = line.withBytes({ bytes in ApplicationVersion.withValue(in: bytes, number) }) {
+            return own
+        }
+        return value(of: versions[versions.count - 1])
+            ?? builder.version(UnsafeRawBufferPointer(start: nil, count: 0))
     }
 }
 
 extension ErrorIndex {
     /// Reads all errors of a snapshot on the calling thread. Returns nil if they are too many.
     public static func build(from snapshot: any LogSnapshot) throws -> ErrorIndex? {
-        var plan = try PipelinePlan(LogQuery(matchers: []).errors, for: ErrorSink.demand, passes: PlanPass.passes(plain: false))
+        var plan = try PipelinePlan(
+            LogQuery(matchers: []).errors, for: ErrorSink.demand,
+            passes: PlanPass.passes(plain: false))
         var sink = ErrorSink(names: &plan.names)
         var pipeline = RowPipeline(plan)
         try snapshot.forEachBatch(plan.request(.all), plan.scanHints) { batch, streams in

@@ -15,7 +15,8 @@ struct IndexedErrors: Sendable {
     ///
     /// - Parameter names: the labels that the consumer reads.
     init?(
-        _ query: LogQuery, reading names: [String], for demand: PipelinePlan.Demand, passes: Set<PlanPass>
+        _ query: LogQuery, reading names: [String], for demand: PipelinePlan.Demand,
+        passes: Set<PlanPass>
     ) throws(QueryError) {
         let stages = query.withoutSort.stages
         let others = stages.filter { $0.filteredNames == nil }
@@ -26,11 +27,14 @@ struct IndexedErrors: Sendable {
         let readBefore = stages.prefix { $0 != .fingerprint }.flatMap { $0.filteredNames ?? [] }
         guard !readBefore.contains(where: made.contains) else { return nil }
         streamLabels = Set(names + stages.flatMap { $0.filteredNames ?? [] }).subtracting(made)
-        let rest = LogQuery(matchers: query.matchers, stages: stages.filter { $0.filteredNames != nil })
+        let rest = LogQuery(
+            matchers: query.matchers, stages: stages.filter { $0.filteredNames != nil })
         filters = try PipelinePlan(rest, for: demand, passes: passes)
     }
 
-    var accepts: @Sendable (Labels, TimeRange) -> Bool { { [streamLabels] stream, _ in streamLabels.allSatisfy(stream.has) } }
+    var accepts: @Sendable (Labels, TimeRange) -> Bool {
+        { [streamLabels] stream, _ in streamLabels.allSatisfy(stream.has) }
+    }
 
     /// Returns a run of rows without lines for each entry. Its stream has the labels of its group too.
     func rows(
@@ -44,7 +48,9 @@ struct IndexedErrors: Sendable {
                 labels[ErrorLabel.fingerprint] = index.groups[entry.group].fingerprint
                 labels[ErrorLabel.title] = index.groups[entry.group].title
             }
-            batch.runs.append(LogBatch.Run(stream: labelled.count, rows: batch.count..<batch.count + entry.times.count))
+            batch.runs.append(
+                LogBatch.Run(
+                    stream: labelled.count, rows: batch.count..<batch.count + entry.times.count))
             batch.timestamps += entry.times
             labelled.append(labels)
         }
@@ -55,15 +61,21 @@ struct IndexedErrors: Sendable {
     func passing(_ index: ErrorIndex, in streams: StreamList) throws(QueryError) -> ErrorIndex {
         if filters.query.stages.isEmpty { return index }
         var passing = index
-        for number in index.entries.indices { passing.entries[number].times = index.entries[number].times.prefix(1) }
+        for number in index.entries.indices {
+            passing.entries[number].times = index.entries[number].times.prefix(1)
+        }
         let (batch, streams) = rows(of: passing, in: streams)
         var pipeline = RowPipeline(filters)
-        passing.entries = try pipeline.passingRows(of: batch, streams: streams).map { index.entries[Int($0)] }
+        passing.entries = try pipeline.passingRows(of: batch, streams: streams).map {
+            index.entries[Int($0)]
+        }
         return passing
     }
 }
 
 extension Stage {
     /// Nil unless it is a label filter.
-    fileprivate var filteredNames: [String]? { if case .labelFilter(let filter) = self { filter.names } else { nil } }
+    fileprivate var filteredNames: [String]? {
+        if case .labelFilter(let filter) = self { filter.names } else { nil }
+    }
 }

@@ -41,14 +41,17 @@ extension [TimeRange: ErrorTable] {
     mutating func compact(around changing: [Timestamp]) {
         let lengthPerDistance: Int64 = 8
         var previous: TimeRange?
-        for (period, table) in sorted(by: { $0.key.start < $1.key.start }) where table.asked == nil {
-            guard let earlier = exchange(&previous, with: period), earlier.end == period.start else {
+        for (period, table) in sorted(by: { $0.key.start < $1.key.start }) where table.asked == nil
+        {
+            guard let earlier = exchange(&previous, with: period), earlier.end == period.start
+            else {
                 continue
             }
             let joined = TimeRange(start: earlier.start, end: period.end)
             let margin = joined.end.saturatingSubtract(joined.start) / lengthPerDistance
             let surroundings = TimeRange(
-                start: joined.start.saturatingSubtract(margin), end: joined.end.saturatingAdd(margin))
+                start: joined.start.saturatingSubtract(margin),
+                end: joined.end.saturatingAdd(margin))
             if changing.contains(where: { surroundings.contains($0) }) { continue }
             var merged = removeValue(forKey: earlier) ?? ErrorTable()
             merged.merge(table.spans)

@@ -44,7 +44,9 @@ struct NewErrors {
         let young = try await youngServices(events)
         var results = events.map { event in
             var labels = event.counts.labels
-            if event.isReturn { labels[ErrorLabel.resolved] = event.resolved.map(RFC3339.shortestText) }
+            if event.isReturn {
+                labels[ErrorLabel.resolved] = event.resolved.map(RFC3339.shortestText)
+            }
             return StepSeries(labels: labels)
         }
         for point in 0..<grid.count {
@@ -56,13 +58,18 @@ struct NewErrors {
                 return window.contains(event.time) && event.counts[point] != nil && !isResolved
             }
             var ranked: [(rank: Int, count: Double, number: Int)] = []
-            for (service, numbers) in Dictionary(grouping: current, by: { events[$0].key.service }) {
+            for (service, numbers) in Dictionary(grouping: current, by: { events[$0].key.service })
+            {
                 let begun = numbers.map { events[$0] }.filter { !$0.isReturn }
                 let burstStart = window.end.saturatingSubtract(Self.burstTime)
                 let earlierCount = begun.count { $0.time < burstStart }
                 let countMin = Double(earlierCount) / Self.errorsPerRepetition
-                let isNotable = young.test(service, begun: begun.map { ($0.time, $0.counts[point] ?? 0) }, at: point, window)
-                let counted: [(count: Double, number: Int)] = numbers.map { (events[$0].counts[point] ?? 0, $0) }
+                let isNotable = young.test(
+                    service, begun: begun.map { ($0.time, $0.counts[point] ?? 0) }, at: point,
+                    window)
+                let counted: [(count: Double, number: Int)] = numbers.map {
+                    (events[$0].counts[point] ?? 0, $0)
+                }
                 let passing = counted.filter { count, number in
                     let event = events[number]
                     if event.isReturn { return true }
@@ -90,27 +97,43 @@ struct NewErrors {
     private func events(_ counts: [StepSeries]) async throws(QueryError) -> [Event] {
         let time = aggregation.times(start: grid.start, end: grid.end)
         let groups = MetricAnswer.sorted(counts).map { series in
-            let key = ErrorKey(service: series.labels[ErrorLabel.service] ?? "", fingerprint: series.labels[ErrorLabel.fingerprint] ?? "")
+            let key = ErrorKey(
+                service: series.labels[ErrorLabel.service] ?? "",
+                fingerprint: series.labels[ErrorLabel.fingerprint] ?? "")
             return (key: key, counts: series)
         }
         let history = ErrorHistory(matchers: aggregation.log.matchers, context: context)
-        let earlier = try await history.spans(of: Set(groups.map(\.key)), in: TimeRange(start: .min, end: time.start), needsOnlyLast: true)
+        let earlier = try await history.spans(
+            of: Set(groups.map(\.key)), in: TimeRange(start: .min, end: time.start),
+            needsOnlyLast: true)
         let resolutions = context.resolutions()
-        let candidates = groups.filter { key, _ in earlier[key].map { $0.last <= resolutions[key] ?? .min } ?? true }
+        let candidates = groups.filter { key, _ in
+            earlier[key].map { $0.last <= resolutions[key] ?? .min } ?? true
+        }
         if candidates.isEmpty { return [] }
 
-        func beginning(_ key: ErrorKey) -> ErrorsSince? { earlier[key] == nil ? ErrorsSince(key: key, start: time.start) : nil }
-        func comeback(_ key: ErrorKey) -> ErrorsSince? {
-            resolutions[key].map { ErrorsSince(key: key, start: max(time.start, $0.saturatingAdd(1))) }
+        func beginning(_ key: ErrorKey) -> ErrorsSince? {
+            earlier[key] == nil ? ErrorsSince(key: key, start: time.start) : nil
         }
-        let wanted = Set(candidates.flatMap { [beginning($0.key), comeback($0.key)].compactMap(\.self) })
+        func comeback(_ key: ErrorKey) -> ErrorsSince? {
+            resolutions[key].map {
+                ErrorsSince(key: key, start: max(time.start, $0.saturatingAdd(1)))
+            }
+        }
+        let wanted = Set(
+            candidates.flatMap { [beginning($0.key), comeback($0.key)].compactMap(\.self) })
         let times = try await history.firstTimes(of: wanted, passing: plan, before: time.end)
         return candidates.flatMap { key, counts in
             let began = beginning(key).flatMap { times[$0] }
             let returned = comeback(key).flatMap { times[$0] }
             // A group whose earlier lines have expired has returned, and is not new as well.
-            return [(began == returned ? nil : began, false), (returned, true)].compactMap { time, isReturn in
-                time.map { Event(key: key, counts: counts, time: $0, resolved: resolutions[key], isReturn: isReturn) }
+            return [(began == returned ? nil : began, false), (returned, true)].compactMap {
+                time, isReturn in
+                time.map {
+                    Event(
+                        key: key, counts: counts, time: $0, resolved: resolutions[key],
+                        isReturn: isReturn)
+                }
             }
         }
     }
@@ -127,7 +150,8 @@ struct NewErrors {
             let unknown = Set(begun.map(\.key.service)).subtracting(established)
             established.formUnion(try await history.services(among: unknown, before: end))
             for event in begun where !established.contains(event.key.service) {
-                youngUntil[event.key.service] = max(youngUntil[event.key.service] ?? .min, event.time)
+                youngUntil[event.key.service] = max(
+                    youngUntil[event.key.service] ?? .min, event.time)
             }
         }
         return try await YoungServices(until: youngUntil, aggregation, grid: grid, context: context)

@@ -20,7 +20,8 @@ struct YoungServices {
 
     /// - Parameter until: by service, the last beginning of an error at which it was young.
     init(
-        until: [String: Timestamp], _ errors: RangeAggregation, grid: StepGrid, context: QueryContext
+        until: [String: Timestamp], _ errors: RangeAggregation, grid: StepGrid,
+        context: QueryContext
     ) async throws(QueryError) {
         self.until = until
         if until.isEmpty { return }
@@ -29,8 +30,10 @@ struct YoungServices {
         func count(
             _ log: LogQuery, over range: Int64, by names: [String]
         ) async throws(QueryError) -> [String: [StepSeries]] {
-            let aggregation = RangeAggregation(operation: .countOverTime, log: log, range: range, offset: errors.offset)
-            let plan = try RangePlan(aggregation, by: [ErrorLabel.service] + names, passes: context.passes)
+            let aggregation = RangeAggregation(
+                operation: .countOverTime, log: log, range: range, offset: errors.offset)
+            let plan = try RangePlan(
+                aggregation, by: [ErrorLabel.service] + names, passes: context.passes)
             let series = try await MetricEvaluator(grid: grid, context: helper).series(.range(plan))
             return Dictionary(grouping: series) { $0.labels[ErrorLabel.service] ?? "" }
         }
@@ -42,7 +45,9 @@ struct YoungServices {
         context.addToTotal(helper.statistics)
     }
 
-    func includes(_ service: String, at time: Timestamp) -> Bool { until[service].map { time <= $0 } ?? false }
+    func includes(_ service: String, at time: Timestamp) -> Bool {
+        until[service].map { time <= $0 } ?? false
+    }
 
     /// Returns whether an error with this beginning and count is notable.
     ///
@@ -51,17 +56,27 @@ struct YoungServices {
     ///
     /// - Parameter begun: the service's new errors in the window.
     func test(
-        _ service: String, begun: [(time: Timestamp, count: Double)], at point: Int, _ window: TimeRange
+        _ service: String, begun: [(time: Timestamp, count: Double)], at point: Int,
+        _ window: TimeRange
     ) -> (_ time: Timestamp, _ count: Double) -> Bool {
-        func values(_ series: [String: [StepSeries]]) -> [Double] { series[service]?.compactMap { $0[point] } ?? [] }
+        func values(_ series: [String: [StepSeries]]) -> [Double] {
+            series[service]?.compactMap { $0[point] } ?? []
+        }
         let all = values(dayLines).first ?? 0
         let groups = values(dayErrors)
-        if groups.count <= Self.firstGroupsMax && groups.reduce(0, +) == all { return { _, _ in true } }
-        let windows = [(window.end.saturatingSubtract(Self.recentRange), recentLines), (window.start, rangeLines)]
+        if groups.count <= Self.firstGroupsMax && groups.reduce(0, +) == all {
+            return { _, _ in true }
+        }
+        let windows = [
+            (window.end.saturatingSubtract(Self.recentRange), recentLines),
+            (window.start, rangeLines),
+        ]
         let shares = windows.map { start, lines in
             let new = begun.reduce(0) { $0 + ($1.time >= start ? $1.count : 0) }
             return (start: start, share: ((values(lines).first ?? 0) - new + 1) / (all - new + 1))
         }
-        return { time, count in shares.contains { time >= $0.start && pow($0.share, count) <= Self.chanceMax } }
+        return { time, count in
+            shares.contains { time >= $0.start && pow($0.share, count) <= Self.chanceMax }
+        }
     }
 }

@@ -28,13 +28,15 @@ struct AutoParser: Sendable {
     }
 
     func parse(
-        _ line: UnsafeRawBufferPointer, names: inout LabelNameTable, into found: inout ExtractedLabels
+        _ line: UnsafeRawBufferPointer, names: inout LabelNameTable,
+        into found: inout ExtractedLabels
     ) {
         if names.neededCount > 0 { parse(line, mayBeWrapper: true, &names, &found) }
     }
 
     private func parse(
-        _ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
+        _ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable,
+        _ found: inout ExtractedLabels
     ) {
         if LineStructure(line).isObject || Bytes.find(Self.colorStart, in: line) == nil {
             return parseUncolored(line, mayBeWrapper: mayBeWrapper, &names, &found)
@@ -43,13 +45,16 @@ struct AutoParser: Sendable {
         // The stored line then spells out every word of a value, which indexes rely on.
         Decolorizer.strip(line, into: &text, separating: Self.joinsWords)
         text.withUnsafeBytes { text in
-            found.copyValues(from: text) { parseUncolored(text, mayBeWrapper: mayBeWrapper, &names, &$0) }
+            found.copyValues(from: text) {
+                parseUncolored(text, mayBeWrapper: mayBeWrapper, &names, &$0)
+            }
         }
         found.giveBack(text)
     }
 
     private func parseUncolored(
-        _ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
+        _ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable,
+        _ found: inout ExtractedLabels
     ) {
         let structure = LineStructure(line)
         var request: Request?
@@ -64,27 +69,39 @@ struct AutoParser: Sendable {
             object = parseText(line, &names, &found)
         }
         if isComplete(names, found) { return }
-        if request == nil, wantsRequest(names, found), let request = Request(fieldsOf: structure) { add(request, line, names, &found) }
+        if request == nil, wantsRequest(names, found), let request = Request(fieldsOf: structure) {
+            add(request, line, names, &found)
+        }
         guard let object else { return }
         if mayBeWrapper, let string = structure.wrappedLine(in: object) {
-            Self.withDecoded(string, of: line, &found) { parse($0, mayBeWrapper: false, &names, &$1) }
+            Self.withDecoded(string, of: line, &found) {
+                parse($0, mayBeWrapper: false, &names, &$1)
+            }
         }
         parseMessage(structure, of: object, &names, &found)
-        if wantsRequest(names, found) { parseRequestInMessage(structure, of: object, names, &found) }
+        if wantsRequest(names, found) {
+            parseRequestInMessage(structure, of: object, names, &found)
+        }
     }
 
     /// Whether a JSON string may have a quoted request line.
     static func mayHoldRequest(_ string: UnsafeRawBufferPointer) -> Bool {
-        string.position(of: UInt8(ascii: "\\"), in: string.indices) != nil && Bytes.find(protocolName, in: string) != nil
+        string.position(of: UInt8(ascii: "\\"), in: string.indices) != nil
+            && Bytes.find(protocolName, in: string) != nil
     }
 
     /// An access log that has passed through a JSON logger, as morgan's does through winston.
     private func parseRequestInMessage(
-        _ structure: LineStructure, of object: Range<Int>, _ names: borrowing LabelNameTable, _ found: inout ExtractedLabels
+        _ structure: LineStructure, of object: Range<Int>, _ names: borrowing LabelNameTable,
+        _ found: inout ExtractedLabels
     ) {
         let line = structure.line
-        guard Self.mayHoldRequest(line), let message = structure.messageValue(in: object) else { return }
-        guard message.kind == .string, Self.mayHoldRequest(line[message.range].buffer) else { return }
+        guard Self.mayHoldRequest(line), let message = structure.messageValue(in: object) else {
+            return
+        }
+        guard message.kind == .string, Self.mayHoldRequest(line[message.range].buffer) else {
+            return
+        }
         Self.withDecoded(message.range, of: line, &found) { text, found in
             guard !LineStructure(text).isObject, let request = Request(text: text) else { return }
             add(request, text, names, &found)
@@ -93,7 +110,8 @@ struct AutoParser: Sendable {
 
     /// Returns the first object.
     private func parseText(
-        _ line: UnsafeRawBufferPointer, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
+        _ line: UnsafeRawBufferPointer, _ names: inout LabelNameTable,
+        _ found: inout ExtractedLabels
     ) -> Range<Int>? {
         var first: Range<Int>?
         var parts = TextParts(line)
@@ -106,7 +124,9 @@ struct AutoParser: Sendable {
                 if pair.value.isEmpty { continue }
                 guard let name = names.id(of: line[pair.key].buffer) else { continue }
                 guard names.isWanted(name), found.isFirst(name) else { continue }
-                Self.add(pair.value, mayHaveEscapes: pair.quote == UInt8(ascii: "\""), of: line, as: name, &found)
+                Self.add(
+                    pair.value, mayHaveEscapes: pair.quote == UInt8(ascii: "\""), of: line,
+                    as: name, &found)
                 if isComplete(names, found) { return first }
             }
         }
@@ -114,23 +134,29 @@ struct AutoParser: Sendable {
     }
 
     private func parseMessage(
-        _ structure: LineStructure, of object: Range<Int>, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
+        _ structure: LineStructure, of object: Range<Int>, _ names: inout LabelNameTable,
+        _ found: inout ExtractedLabels
     ) {
         let line = structure.line
-        guard line.position(of: UInt8(ascii: "{"), in: object.dropFirst()) != nil, let message = structure.messageValue(in: object) else {
+        guard line.position(of: UInt8(ascii: "{"), in: object.dropFirst()) != nil,
+            let message = structure.messageValue(in: object)
+        else {
             return
         }
         if message.kind == .object {
             _ = json.parse(line, in: message.range, names: &names, into: &found)
         } else if Bytes.find(Self.escapedObjectStart, in: line[message.range].buffer) != nil {
             Self.withDecoded(message.range, of: line, &found) { text, found in
-                if let inner = LineStructure(text).object { _ = json.parse(text, in: inner, names: &names, into: &found) }
+                if let inner = LineStructure(text).object {
+                    _ = json.parse(text, in: inner, names: &names, into: &found)
+                }
             }
         }
     }
 
     private func add(
-        _ request: Request, _ line: UnsafeRawBufferPointer, _ names: borrowing LabelNameTable, _ found: inout ExtractedLabels
+        _ request: Request, _ line: UnsafeRawBufferPointer, _ names: borrowing LabelNameTable,
+        _ found: inout ExtractedLabels
     ) {
         for (field, name) in requestNames where names.isWanted(name) {
             let source = field.source(in: request)
@@ -141,24 +167,34 @@ struct AutoParser: Sendable {
             guard let source, !source.isEmpty else { continue }
             if request.format == .fields && line[source].equals("null") { continue }
             if field.isVerbatim(in: request) {
-                Self.add(source, mayHaveEscapes: request.format == .fields, of: line, as: name, &found)
+                Self.add(
+                    source, mayHaveEscapes: request.format == .fields, of: line, as: name, &found)
                 continue
             }
             var text = found.takeBuffer()
-            if request.format == .fields { LogfmtScanner.decode(line, source, into: &text) } else { text += line[source] }
+            if request.format == .fields {
+                LogfmtScanner.decode(line, source, into: &text)
+            } else {
+                text += line[source]
+            }
             found.appendDecoded(name, from: source) { value in
                 text.withUnsafeBytes { field.write(from: $0[...], of: request.format, to: &value) }
             }
-            if found.fields.last?.range.isEmpty == true { found.truncate(to: found.fields.count - 1) }
+            if found.fields.last?.range.isEmpty == true {
+                found.truncate(to: found.fields.count - 1)
+            }
             found.giveBack(text)
         }
     }
 
     /// A value with an invalid escape, such as `C:\data`, stays as it is written.
     private static func add(
-        _ value: Range<Int>, mayHaveEscapes: Bool, of line: UnsafeRawBufferPointer, as name: Int, _ found: inout ExtractedLabels
+        _ value: Range<Int>, mayHaveEscapes: Bool, of line: UnsafeRawBufferPointer, as name: Int,
+        _ found: inout ExtractedLabels
     ) {
-        guard mayHaveEscapes, line.position(of: UInt8(ascii: "\\"), in: value) != nil, LogfmtScanner.hasValidEscapes(line, value) else {
+        guard mayHaveEscapes, line.position(of: UInt8(ascii: "\\"), in: value) != nil,
+            LogfmtScanner.hasValidEscapes(line, value)
+        else {
             return found.append(name, value)
         }
         found.appendDecoded(name, from: value) { LogfmtScanner.decode(line, value, into: &$0) }
@@ -192,5 +228,7 @@ struct AutoParser: Sendable {
         return left <= 0
     }
 
-    private static func joinsWords(_ byte: UInt8) -> Bool { ValueLiteral.isAllowed(byte) || byte == UInt8(ascii: "\\") }
+    private static func joinsWords(_ byte: UInt8) -> Bool {
+        ValueLiteral.isAllowed(byte) || byte == UInt8(ascii: "\\")
+    }
 }

@@ -20,18 +20,24 @@ public struct JSONParser: Sendable {
 
     /// - Returns: nil, or the fault; fields before it are in `found`.
     public func parse(
-        _ line: UnsafeRawBufferPointer, in range: Range<Int>? = nil, names: inout LabelNameTable, into found: inout ExtractedLabels
+        _ line: UnsafeRawBufferPointer, in range: Range<Int>? = nil, names: inout LabelNameTable,
+        into found: inout ExtractedLabels
     ) -> ParseFailure? {
         var left = names.neededCount
         if left == 0 { return nil }
         let range = range ?? line.indices
-        guard let fault = object(line, range.lowerBound, range.upperBound, parent: -1, depth: 0, &left, &names, &found) else { return nil }
+        guard
+            let fault = object(
+                line, range.lowerBound, range.upperBound, parent: -1, depth: 0, &left, &names,
+                &found)
+        else { return nil }
         return ParseFailure(.json, fault.rawValue)
     }
 
     /// - Parameter left: needed names not found so far; at 0 all reading ends.
     private func object(
-        _ line: UnsafeRawBufferPointer, _ from: Int, _ end: Int, parent: Int, depth: Int, isInArray: Bool = false, _ left: inout Int,
+        _ line: UnsafeRawBufferPointer, _ from: Int, _ end: Int, parent: Int, depth: Int,
+        isInArray: Bool = false, _ left: inout Int,
         _ names: inout LabelNameTable, _ found: inout ExtractedLabels
     ) -> JSONScan.Fault? {
         var members = JSONMembers(line, from, end)
@@ -47,11 +53,17 @@ public struct JSONParser: Sendable {
             let value = member.value
             switch value.kind {
             case .null: break
-            case .array: if readsArrays, let name { elements(line, value.range, name: name, depth: depth + 1, &left, &names, &found) }
+            case .array:
+                if readsArrays, let name {
+                    elements(line, value.range, name: name, depth: depth + 1, &left, &names, &found)
+                }
             case .object:
-                guard depth < Self.depthMax, name.map({ names.mayHoldNeeded($0) }) ?? true else { break }
+                guard depth < Self.depthMax, name.map({ names.mayHoldNeeded($0) }) ?? true else {
+                    break
+                }
                 let inner = object(
-                    line, value.range.lowerBound, value.range.upperBound, parent: name ?? parent, depth: depth + 1, isInArray: isInArray,
+                    line, value.range.lowerBound, value.range.upperBound, parent: name ?? parent,
+                    depth: depth + 1, isInArray: isInArray,
                     &left, &names, &found)
                 if let inner { return inner }
                 if left == 0 { return nil }
@@ -70,26 +82,34 @@ public struct JSONParser: Sendable {
     }
 
     private func elements(
-        _ line: UnsafeRawBufferPointer, _ array: Range<Int>, name: Int, depth: Int, _ left: inout Int, _ names: inout LabelNameTable,
+        _ line: UnsafeRawBufferPointer, _ array: Range<Int>, name: Int, depth: Int,
+        _ left: inout Int, _ names: inout LabelNameTable,
         _ found: inout ExtractedLabels
     ) {
-        guard depth < Self.depthMax, names.isWanted(name) || names.mayHoldNeeded(name) else { return }
+        guard depth < Self.depthMax, names.isWanted(name) || names.mayHoldNeeded(name) else {
+            return
+        }
         var elements = JSONElements(line, array)
         while let value = elements.next() {
             let range = value.range
             switch value.kind {
             case .null: break
-            case .array: self.elements(line, range, name: name, depth: depth + 1, &left, &names, &found)
+            case .array:
+                self.elements(line, range, name: name, depth: depth + 1, &left, &names, &found)
             case .object:
-                _ = object(line, range.lowerBound, range.upperBound, parent: name, depth: depth + 1, isInArray: true, &left, &names, &found)
-            case .string, .number, .boolean: if names.isWanted(name) { addElement(line, value, name: name, &found) }
+                _ = object(
+                    line, range.lowerBound, range.upperBound, parent: name, depth: depth + 1,
+                    isInArray: true, &left, &names, &found)
+            case .string, .number, .boolean:
+                if names.isWanted(name) { addElement(line, value, name: name, &found) }
             }
         }
     }
 
     /// Elements after a label of their name do not count, since reading may have ended there.
     private func addElement(
-        _ line: UnsafeRawBufferPointer, _ value: JSONScan.Value, name: Int, _ found: inout ExtractedLabels
+        _ line: UnsafeRawBufferPointer, _ value: JSONScan.Value, name: Int,
+        _ found: inout ExtractedLabels
     ) {
         if found.has(name) { return }
         add(line, value, name: name, &found)
@@ -98,7 +118,8 @@ public struct JSONParser: Sendable {
 
     @inline(__always)
     private func add(
-        _ line: UnsafeRawBufferPointer, _ value: JSONScan.Value, name: Int, _ found: inout ExtractedLabels
+        _ line: UnsafeRawBufferPointer, _ value: JSONScan.Value, name: Int,
+        _ found: inout ExtractedLabels
     ) {
         guard value.isEscaped else { return found.append(name, value.range) }
         found.appendDecoded(name, from: value.range) { out in

@@ -20,7 +20,9 @@ public struct LineDescriber {
             let message = structure.message
             if let message {
                 JSONText.append(",\"message\":", to: &out)
-                JSONText.append(string: Self.wrappedMessageKey(of: structure) ?? Self.key(of: message, in: line), to: &out)
+                JSONText.append(
+                    string: Self.wrappedMessageKey(of: structure)
+                        ?? Self.key(of: message, in: line), to: &out)
             }
             let saysNothingElse = message.map { Request.isGeneric(message: line[$0.text]) } ?? true
             if saysNothingElse, let request = structure.request, request.level(in: line) != nil {
@@ -36,12 +38,16 @@ public struct LineDescriber {
     }
 
     private static func key(of message: LineMessage, in line: UnsafeRawBufferPointer) -> [UInt8] {
-        line[message.member.lowerBound..<message.text.lowerBound].filter { !$0.isOne(of: "\"\\:= ") }
+        line[message.member.lowerBound..<message.text.lowerBound].filter {
+            !$0.isOne(of: "\"\\:= ")
+        }
     }
 
     private static func wrappedMessageKey(of structure: LineStructure) -> [UInt8]? {
         var inner: [UInt8] = []
-        guard let string = structure.object.flatMap(structure.wrappedLine), JSONEscapes.decode(structure.line, string, into: &inner) else {
+        guard let string = structure.object.flatMap(structure.wrappedLine),
+            JSONEscapes.decode(structure.line, string, into: &inner)
+        else {
             return nil
         }
         return inner.withUnsafeBytes { line in LineMessage(line).map { key(of: $0, in: line) } }

@@ -33,7 +33,8 @@ enum RequestField: String, CaseIterable {
         case .route, .forwardedFor: false
         case .clientIP: request.format != .loadBalancer && request.format != .haproxy
         case .method: request.requestLine == nil
-        case .path: request.requestLine == nil && request.format != .words && request.format != .fields
+        case .path:
+            request.requestLine == nil && request.format != .words && request.format != .fields
         default: true
         }
     }
@@ -43,7 +44,8 @@ enum RequestField: String, CaseIterable {
         switch self {
         case .route: Request.writeRoute(of: source, placeholder: ":id") { value += $0 }
         case .forwardedFor: value += Request.firstAddress(in: source) ?? source.prefix(0)
-        case .clientIP: value += source[..<(source.lastIndex(of: UInt8(ascii: ":")) ?? source.endIndex)]
+        case .clientIP:
+            value += source[..<(source.lastIndex(of: UInt8(ascii: ":")) ?? source.endIndex)]
         case .path where format != .common && format != .quoted: value += Request.path(of: source)
         default: value += source
         }
@@ -70,7 +72,11 @@ enum RequestField: String, CaseIterable {
                 return end
             }
             output.append(line[...method.upperBound], at: &end)
-            if keepsRoute { Request.writeRoute(of: line[target], placeholder: "0") { output.append($0[...], at: &end) } }
+            if keepsRoute {
+                Request.writeRoute(of: line[target], placeholder: "0") {
+                    output.append($0[...], at: &end)
+                }
+            }
             guard end == target.lowerBound else { return end }
             output[end] = UInt8(ascii: "0")
             return end + 1

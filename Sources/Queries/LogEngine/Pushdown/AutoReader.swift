@@ -21,7 +21,9 @@ final class AutoReader: Sendable {
     }
 
     init?() {
-        guard var json = TemplateReader(.json([])), let logfmt = TemplateReader(.logfmt(LogfmtStage())) else { return nil }
+        guard var json = TemplateReader(.json([])),
+            let logfmt = TemplateReader(.logfmt(LogfmtStage()))
+        else { return nil }
         json.readsArrays = true
         self.json = json
         self.logfmt = logfmt
@@ -62,15 +64,20 @@ final class AutoReader: Sendable {
             var objects = [line.indices]
             var hasRequest = false
             if structure.isObject {
-                guard readObject(line.indices, &found, &view, isWritten: isWritten) else { return nil }
+                guard readObject(line.indices, &found, &view, isWritten: isWritten) else {
+                    return nil
+                }
             } else {
                 if line.contains(AutoParser.escape) { return nil }
                 if !view.isNested { view.exclude(Self.color) }
                 guard let isRequest = found.readRequest(inText: line, &view) else { return nil }
-                if isRequest && found.isComplete { return TemplateReader.Reading(values: found.values) }
+                if isRequest && found.isComplete {
+                    return TemplateReader.Reading(values: found.values)
+                }
                 guard
                     let ranges = TextTemplate(view.text).read(
-                        line, &found, &view, object: { readObject($0, &$1, &$2, isWritten: isWritten) })
+                        line, &found, &view,
+                        object: { readObject($0, &$1, &$2, isWritten: isWritten) })
                 else { return nil }
                 objects = ranges
                 hasRequest = isRequest
@@ -78,7 +85,11 @@ final class AutoReader: Sendable {
             if !hasRequest { found.readRequest(inFieldsOf: structure, &view) }
             let textWriter: TemplateReader? = objects.isEmpty ? logfmt : nil
             let writer: TemplateReader? = structure.isObject ? json : textWriter
-            if let object = objects.first, !readNested(structure, object, &found, &view, isWritten: isWritten) { return nil }
+            if let object = objects.first,
+                !readNested(structure, object, &found, &view, isWritten: isWritten)
+            {
+                return nil
+            }
             guard !found.isAmbiguous else { return nil }
             let isWritable = !hasRequest && found.isWritable && !labels.contains(Self.wrapperLabel)
             return TemplateReader.Reading(values: found.values, writer: isWritable ? writer : nil)
@@ -88,38 +99,52 @@ final class AutoReader: Sendable {
     private func readObject(
         _ range: Range<Int>, _ found: inout FoundValues, _ view: inout LineView, isWritten: Bool
     ) -> Bool {
-        guard let reading = json.read(Array(view.text[range]), found.labels, isWritten: isWritten) else { return false }
+        guard let reading = json.read(Array(view.text[range]), found.labels, isWritten: isWritten)
+        else { return false }
         let first = view.text[..<range.lowerBound].count { $0 == 0 }
         for (slot, rule) in reading.rules.enumerated() { view.require(rule, of: first + slot) }
-        for value in reading.values { found.add(value.shifted(by: view.slots.lowerBound + first), isJSON: true, &view) }
+        for value in reading.values {
+            found.add(value.shifted(by: view.slots.lowerBound + first), isJSON: true, &view)
+        }
         return true
     }
 
     /// Reads the wrapped line, or the object in the message.
     private func readNested(
-        _ structure: LineStructure, _ object: Range<Int>, _ found: inout FoundValues, _ view: inout LineView, isWritten: Bool
+        _ structure: LineStructure, _ object: Range<Int>, _ found: inout FoundValues,
+        _ view: inout LineView, isWritten: Bool
     ) -> Bool {
         let wrapped = view.isNested ? nil : structure.wrappedLine(in: object)
         var message = structure.messageValue(in: object)
         if found.isSettled { return true }
         if let value = message, value.kind == .string, view.text[value.range] == [0] {
-            let rule = RequestField.all(in: found.labels).isEmpty ? Self.withoutObject : Self.withoutObjectOrRequest
+            let rule =
+                RequestField.all(in: found.labels).isEmpty
+                ? Self.withoutObject : Self.withoutObjectOrRequest
             view.require(.each(rule), of: view.text[..<value.range.lowerBound].count { $0 == 0 })
             message = nil
         }
         guard let range = wrapped ?? message?.range else { return true }
-        guard wrapped == nil || message == nil, !found.labels.contains(Self.wrapperLabel) else { return false }
+        guard wrapped == nil || message == nil, !found.labels.contains(Self.wrapperLabel) else {
+            return false
+        }
         found.isWritable = false
-        if message?.kind == .object { return readObject(range, &found, &view, isWritten: isWritten) }
+        if message?.kind == .object {
+            return readObject(range, &found, &view, isWritten: isWritten)
+        }
         found.requireValues(&view)
         if found.missing.isEmpty { return true }
         var inner = view
         guard !view.isNested, inner.enter(range) else { return false }
-        let isObject = TemplateReader.example(of: inner.text).withUnsafeBytes { LineStructure($0).isObject }
+        let isObject = TemplateReader.example(of: inner.text).withUnsafeBytes {
+            LineStructure($0).isObject
+        }
         // Excluded in the stored line: in the inner one, every `\u00` would count as a possible color.
         if !isObject { view.exclude(.some([Self.color, Self.escapedColor])) }
         guard view.enter(range) else { return false }
-        if wrapped == nil { return isObject && readObject(view.text.indices, &found, &view, isWritten: isWritten) }
+        if wrapped == nil {
+            return isObject && readObject(view.text.indices, &found, &view, isWritten: isWritten)
+        }
         guard let reading = read(&view, found.missing, isWritten: isWritten) else { return false }
         found.append(reading.values)
         return true

@@ -36,7 +36,8 @@ struct FoundValues {
     var isAmbiguous: Bool { values.contains { $0.isElement && !missing.contains($0.label) } }
 
     func value(_ label: String, at range: Range<Int>, isVerbatim: Bool) -> Value {
-        Value(label, at: range, in: text, slots: places, isVerbatim: isVerbatim).shifted(by: firstSlot)
+        Value(label, at: range, in: text, slots: places, isVerbatim: isVerbatim).shifted(
+            by: firstSlot)
     }
 
     mutating func append(_ others: [Value]) { values += others }
@@ -47,7 +48,9 @@ struct FoundValues {
         values.append(value)
         if value.isElement || isJSON && value.isQuoted { return }
         let slots = value.slots.lowerBound - firstSlot..<value.slots.upperBound - firstSlot
-        presence[value.label] = (slots, isJSON ? .scalar(orNull: false) : .unescaped(orEmpty: false))
+        presence[value.label] = (
+            slots, isJSON ? .scalar(orNull: false) : .unescaped(orEmpty: false)
+        )
     }
 
     mutating func requireValues(_ view: inout LineView) {
@@ -85,14 +88,20 @@ struct FoundValues {
             if request.numbers.contains(place) {
                 view.require(.scalar(orNull: false), of: slot)
             } else {
-                view.require(place < opening ? .both(.word, .unescaped(orEmpty: true)) : .closed, of: slot)
+                view.require(
+                    place < opening ? .both(.word, .unescaped(orEmpty: true)) : .closed, of: slot)
             }
         }
         for field in fields {
             let isPart = field.isInRequestLine && request.requestLine != nil
-            guard let range = isPart ? request.requestLine : field.source(in: request) else { continue }
+            guard let range = isPart ? request.requestLine : field.source(in: request) else {
+                continue
+            }
             var value = value(field.rawValue, at: range, isVerbatim: field.isVerbatim(in: request))
-            if isPart && field != .path { value.excerpt = field == .method ? RequestField.Excerpt.method : RequestField.Excerpt.route }
+            if isPart && field != .path {
+                value.excerpt =
+                    field == .method ? RequestField.Excerpt.method : RequestField.Excerpt.route
+            }
             values.append(value)
         }
         return true
@@ -101,11 +110,15 @@ struct FoundValues {
     mutating func readRequest(inFieldsOf structure: LineStructure, _ view: inout LineView) {
         let fields = RequestField.all(in: labels)
         // Under their labels' names, other keys could become those of a request.
-        if !Set(fields.map(\.rawValue)).isDisjoint(with: missing) && values.count > 1 { isWritable = false }
+        if !Set(fields.map(\.rawValue)).isDisjoint(with: missing) && values.count > 1 {
+            isWritable = false
+        }
         guard !fields.isEmpty, let request = Request(fieldsOf: structure) else { return }
         var candidates: [(role: Request.Role, value: Range<Int>)] = []
         structure.forEachField { field in
-            if let role = Request.role(ofKey: structure.line[field.key]) { candidates.append((role, field.value)) }
+            if let role = Request.role(ofKey: structure.line[field.key]) {
+                candidates.append((role, field.value))
+            }
         }
         for field in fields {
             let sources = candidates.filter { field.roles.contains($0.role) }
@@ -113,22 +126,30 @@ struct FoundValues {
             guard missing.contains(field.rawValue) else {
                 // A missing value would come from another key.
                 let own = values.first { $0.label == field.rawValue }?.slots
-                if sources.contains(where: { value("", at: $0.value, isVerbatim: false).slots != own }) {
+                if sources.contains(where: {
+                    value("", at: $0.value, isVerbatim: false).slots != own
+                }) {
                     requireValue(of: field.rawValue, &view)
                 }
                 continue
             }
             isWritable = false
-            let isVerbatim = sources.count == 1 && sources[0].role != .requestLine && field.isVerbatim(in: request)
+            let isVerbatim =
+                sources.count == 1 && sources[0].role != .requestLine
+                && field.isVerbatim(in: request)
             values += sources.map {
-                value(field.rawValue, at: $0.value, isVerbatim: isVerbatim && !text[$0.value].contains(UInt8(ascii: "\\")))
+                value(
+                    field.rawValue, at: $0.value,
+                    isVerbatim: isVerbatim && !text[$0.value].contains(UInt8(ascii: "\\")))
             }
         }
     }
 }
 
 extension RequestField {
-    static func all(in labels: Set<String>) -> [RequestField] { allCases.filter { labels.contains($0.rawValue) } }
+    static func all(in labels: Set<String>) -> [RequestField] {
+        allCases.filter { labels.contains($0.rawValue) }
+    }
 
     /// The fields of a structured line that it may be taken from.
     fileprivate var roles: [Request.Role] {

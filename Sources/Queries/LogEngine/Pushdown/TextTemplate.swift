@@ -17,7 +17,9 @@ struct TextTemplate {
     private static let whole = ValueRule(sufficient: plainASCII) { TextParts.isWholeValue($0) }
     /// Any other must have no pair in it, and begin no quoted text.
     private static let withoutPairs = ValueRule(sufficient: .plain(orEmpty: true)) { value in
-        let isInert = value.first?.isOne(of: "'>") != true && value.allSatisfy { $0 > 0x20 && $0 != quote && $0 != equalsSign }
+        let isInert =
+            value.first?.isOne(of: "'>") != true
+            && value.allSatisfy { $0 > 0x20 && $0 != quote && $0 != equalsSign }
         return isInert || TextParts.isWholeValue(value)
     }
     private static let withoutApostrophe = ValueRule(sufficient: .plain(orEmpty: true)) { value in
@@ -50,31 +52,42 @@ struct TextTemplate {
                 objects.append(range)
             case .pair(let pair):
                 if pair.quote == Self.apostrophe { singleQuoted.append(pair.value) }
-                guard read(pair, in: line, hasProse: parts.hasProse, &found, &view) else { return nil }
+                guard read(pair, in: line, hasProse: parts.hasProse, &found, &view) else {
+                    return nil
+                }
             }
         }
         return requireInert(outside: objects, singleQuoted: singleQuoted, &view) ? objects : nil
     }
 
     private func read(
-        _ pair: TextParts.Pair, in line: UnsafeRawBufferPointer, hasProse: Bool, _ found: inout FoundValues, _ view: inout LineView
+        _ pair: TextParts.Pair, in line: UnsafeRawBufferPointer, hasProse: Bool,
+        _ found: inout FoundValues, _ view: inout LineView
     ) -> Bool {
         let value = text[pair.value]
         // A slot could change the key, or close the quote.
         if text[pair.key].contains(0) { return false }
         if pair.quote == nil && value.first == Self.apostrophe { return false }
         if pair.quote == Self.apostrophe && value.contains(Self.quote) { return false }
-        let label = String(decoding: Sanitizer.labelName(parent: nil, key: line[pair.key].buffer), as: UTF8.self)
+        let label = String(
+            decoding: Sanitizer.labelName(parent: nil, key: line[pair.key].buffer), as: UTF8.self)
         guard found.labels.contains(label), !value.isEmpty else { return true }
         let slots = value.count { $0 == 0 }
         if pair.quote == nil {
-            guard slots <= 1, !value.contains(where: { $0.isOne(of: "([{<,;|&") }) else { return false }
+            guard slots <= 1, !value.contains(where: { $0.isOne(of: "([{<,;|&") }) else {
+                return false
+            }
             let slot = text[..<value.startIndex].count { $0 == 0 }
             if slots == 1 { view.require(.each(Self.whole), of: slot) }
-            if slots == 1 && hasProse { view.require(.both(.notEnding(UInt8(ascii: ".")), .notEnding(UInt8(ascii: ":"))), of: slot) }
+            if slots == 1 && hasProse {
+                view.require(
+                    .both(.notEnding(UInt8(ascii: ".")), .notEnding(UInt8(ascii: ":"))), of: slot)
+            }
         }
         if pair.quote == Self.apostrophe { found.isWritable = false }
-        found.add(found.value(label, at: pair.value, isVerbatim: !value.contains(UInt8(ascii: "\\"))), isJSON: false, &view)
+        found.add(
+            found.value(label, at: pair.value, isVerbatim: !value.contains(UInt8(ascii: "\\"))),
+            isJSON: false, &view)
         return true
     }
 

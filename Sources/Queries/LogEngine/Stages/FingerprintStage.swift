@@ -4,7 +4,8 @@ import LogQL
 /// `fingerprint`: sets the labels that identify and describe the error in the line.
 struct FingerprintStage: PipelineStage {
     let effects = StageEffects(
-        reads: NameSet(ErrorFingerprint.Attribute.allCases.map(\.rawValue)), changes: NameSet([ErrorLabel.fingerprint, ErrorLabel.title]),
+        reads: NameSet(ErrorFingerprint.Attribute.allCases.map(\.rawValue)),
+        changes: NameSet([ErrorLabel.fingerprint, ErrorLabel.title]),
         readsLine: true)
     private let attributes: [(attribute: ErrorFingerprint.Attribute, name: Int32)]
     private let fingerprintName: Int32
@@ -28,7 +29,10 @@ struct FingerprintStage: PipelineStage {
     ) {
         for (attribute, name) in attributes {
             // The line's own fields count whether or not a parser has made labels of them.
-            guard let item = labels.items.first(where: { $0.name == name && $0.category == .metadata }) else { continue }
+            guard
+                let item = labels.items.first(where: { $0.name == name && $0.category == .metadata }
+                )
+            else { continue }
             labels.withValue(item) { fingerprint.add(attribute, $0) }
         }
         line.withBytes { fingerprint.read($0) }

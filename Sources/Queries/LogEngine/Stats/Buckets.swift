@@ -3,7 +3,9 @@ import LogQL
 
 extension StatsClause.Buckets {
     private static let roundBounds: [Double] = {
-        let positive = (-6...19).flatMap { power in [1, 2, 5].compactMap { Double("\($0)e\(power)") } }
+        let positive = (-6...19).flatMap { power in
+            [1, 2, 5].compactMap { Double("\($0)e\(power)") }
+        }
         return positive.reversed().map(-) + [0] + positive
     }()
 
@@ -66,7 +68,9 @@ package struct BucketLabel {
         replacing(in: keys) { text in
             if let known = Self.lowerBound(in: text) { return known }
             let value = MeasuredValue(reading: text)
-            guard let lower = buckets.range(around: value)?.lowerBound else { return MeasuredValue(.text) }
+            guard let lower = buckets.range(around: value)?.lowerBound else {
+                return MeasuredValue(.text)
+            }
             let isSmall = value.kind == .number && lower == 0 && value.number != 0
             return MeasuredValue(value.kind, isSmall ? Self.smallNumber : lower)
         }
@@ -84,7 +88,9 @@ package struct BucketLabel {
             case .number, .ratio: .number
             }
         return replacing(in: keys) { text in
-            guard let lower = Self.lowerBound(in: text), lower.fits(unit) else { return MeasuredValue(.text) }
+            guard let lower = Self.lowerBound(in: text), lower.fits(unit) else {
+                return MeasuredValue(.text)
+            }
             let number = lower.number == Self.smallNumber ? 0 : lower.number
             return MeasuredValue(kind, kind == .size ? number.rounded(.down) : number)
         }
@@ -103,7 +109,8 @@ package struct BucketLabel {
                     key += encoded
                     return
                 }
-                let sample = lowerBound(UnsafeRawBufferPointer(rebasing: encoded[range.value])).sample
+                let sample = lowerBound(UnsafeRawBufferPointer(rebasing: encoded[range.value]))
+                    .sample
                 key += encoded[..<range.lengthStart]
                 key.append(UInt8(Self.valueBytes))
                 key.append(Self.marker)

@@ -13,14 +13,18 @@ final class FieldSamples {
 
     init(_ scan: StatsScan, stored: LabelColumns, names: inout RowNames) {
         fields = scan.fields.map { (RowField($0.name, names: &names), $0.rowMeasure) }
-        storedMeasures = scan.fields.map { field in stored.operands.firstIndex { $0.name == field.name } }
+        storedMeasures = scan.fields.map { field in
+            stored.operands.firstIndex { $0.name == field.name }
+        }
     }
 
     var isFull: Bool { values.count > Self.valuesMax }
 
     func sample(of field: Int, in labels: borrowing RowLabels) -> Double {
         let (label, measure) = fields[field]
-        return label.withValue(in: labels) { $0.isEmpty ? MeasuredValue(.absent).sample : measure.value(of: $0) }
+        return label.withValue(in: labels) {
+            $0.isEmpty ? MeasuredValue(.absent).sample : measure.value(of: $0)
+        }
     }
 
     /// Returns the place of the first field's sample in ``values``.

@@ -92,7 +92,9 @@ struct SumAndExtremes: UnitState, BitwiseCopyable {
 
     var isEmpty: Bool { total.isEmpty }
 
-    mutating func add(_ samples: UnsafeBufferPointer<Sample>) { for sample in samples { add(sample.value) } }
+    mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
+        for sample in samples { add(sample.value) }
+    }
 
     @inline(__always)
     mutating func add(_ number: Double) {
@@ -116,7 +118,8 @@ struct SumAndExtremes: UnitState, BitwiseCopyable {
         case .mean: total.sum / Double(total.count)
         case .minimum: extremes.least
         case .maximum: extremes.greatest
-        case .count, .distinctCount, .quantile: preconditionFailure("the scan has not gathered \(function)")
+        case .count, .distinctCount, .quantile:
+            preconditionFailure("the scan has not gathered \(function)")
         }
     }
 }
@@ -138,7 +141,9 @@ struct Distribution: UnitState {
     var isEmpty: Bool { samples.isEmpty && summary.isEmpty }
     var heapBytes: Int { samples.heapBytes }
 
-    mutating func add(_ samples: UnsafeBufferPointer<Sample>) { for sample in samples { add(sample.value) } }
+    mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
+        for sample in samples { add(sample.value) }
+    }
 
     @inline(__always)
     mutating func add(_ number: Double) {
@@ -164,8 +169,12 @@ struct Distribution: UnitState {
     }
 
     func value(of function: StatsAggregate.Function, _ context: QueryContext) -> Double? {
-        guard case .quantile(let rank) = function else { return summary.value(of: function, context) }
-        if !samples.weights.isEmpty { context.warn("percentiles of so many lines are approximate, within 1 %") }
+        guard case .quantile(let rank) = function else {
+            return summary.value(of: function, context)
+        }
+        if !samples.weights.isEmpty {
+            context.warn("percentiles of so many lines are approximate, within 1 %")
+        }
         let all = samples.filledWithZeros(to: summary.total.count)
         if all.isEmpty { return nil }
         let quantile = all.quantile(rank, of: all.values.indices)
@@ -180,5 +189,7 @@ extension DistinctSketch: UnitState {
 
     mutating func addZeros(_ count: Int) {}
 
-    func value(of function: StatsAggregate.Function, _ context: QueryContext) -> Double? { estimate }
+    func value(of function: StatsAggregate.Function, _ context: QueryContext) -> Double? {
+        estimate
+    }
 }

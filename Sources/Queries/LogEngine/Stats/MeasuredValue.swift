@@ -64,7 +64,9 @@ extension MeasuredValue {
         case .absent: Self.absentSample
         case .text: Self.textSample
         case .number: number.magnitude < Self.numberMin ? 0 : number
-        case .duration: (number == 0 ? Self.scaledZero : number) * (isSpaced ? Self.spacedScale : Self.durationScale)
+        case .duration:
+            (number == 0 ? Self.scaledZero : number)
+                * (isSpaced ? Self.spacedScale : Self.durationScale)
         case .size: (number == 0 ? Self.scaledZero : number) * Self.sizeScale
         }
     }
@@ -92,7 +94,9 @@ struct QuantityMeasure: RowMeasure {
 
     func values(of operands: [[ScaledInteger]], units: [[UInt8]]) -> [Double]? {
         let (numbers, suffix) = (operands[0], units[0])
-        guard let last = suffix.last else { return numbers.map { ValueText.number($0.digits, $0.scale) ?? .nan } }
+        guard let last = suffix.last else {
+            return numbers.map { ValueText.number($0.digits, $0.scale) ?? .nan }
+        }
         if last | 0x20 == UInt8(ascii: "b") {
             guard let unit = ValueText.byteUnit(suffix) else { return nil }
             return numbers.map { number in

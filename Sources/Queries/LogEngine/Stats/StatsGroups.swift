@@ -12,14 +12,16 @@ package struct StatsGroups: Sendable {
 
     /// - Parameter exactSamplesMax: the rows beyond which percentiles are approximated.
     package init(
-        _ scan: StatsScan, of log: LogQuery, in time: TimeRange, steps: Steps?, exactSamplesMax: Int,
+        _ scan: StatsScan, of log: LogQuery, in time: TimeRange, steps: Steps?,
+        exactSamplesMax: Int,
         _ context: QueryContext
     ) async throws(QueryError) {
         // The windows of the engine are closed at their end, and those of `stats` at their start.
         var grid = StepGrid(at: time.end - 1)
         if let steps {
             let count = max(1, (time.end - steps.origin).ceilDivided(by: steps.length))
-            grid = StepGrid(start: steps.origin + steps.length - 1, step: steps.length, count: Int(count))
+            grid = StepGrid(
+                start: steps.origin + steps.length - 1, step: steps.length, count: Int(count))
         }
         let range = steps?.length ?? max(1, time.end - time.start)
         context.beginPipeline()
@@ -51,10 +53,14 @@ package struct StatsGroups: Sendable {
     }
 
     /// Adds the groups that it lacks, without lines, and returns its own number for each of the other's.
-    package mutating func join(_ other: StatsGroups) -> [Int] { table.numbers(of: other.table.encodedLabels) }
+    package mutating func join(_ other: StatsGroups) -> [Int] {
+        table.numbers(of: other.table.encodedLabels)
+    }
 
     /// Adds the group without labels.
-    package mutating func addTotal() { _ = table.number(of: UnsafeRawBufferPointer(start: nil, count: 0)) }
+    package mutating func addTotal() {
+        _ = table.number(of: UnsafeRawBufferPointer(start: nil, count: 0))
+    }
 
     /// Counts the lines by the kinds of their buckets.
     package func tally(of buckets: StatsClause.Buckets) -> ValueTally {
@@ -74,18 +80,22 @@ package struct StatsGroups: Sendable {
     }
 
     /// - Parameter field: an index of ``StatsScan/fields``. Each has all lines.
-    package func tally(of group: Int, field: Int = 0) -> ValueTally { states[field].tally(of: group) }
+    package func tally(of group: Int, field: Int = 0) -> ValueTally {
+        states[field].tally(of: group)
+    }
 
     /// The value over the whole time, in seconds for durations.
     package func value(
-        of aggregate: StatsAggregate, field: Int, unit: StatsUnit, in group: Int, _ context: QueryContext
+        of aggregate: StatsAggregate, field: Int, unit: StatsUnit, in group: Int,
+        _ context: QueryContext
     ) -> Double? {
         states[field].value(of: aggregate, unit: unit, in: group, context)
     }
 
     /// The same for each step that has lines, by its number.
     package func steps(
-        of aggregate: StatsAggregate, field: Int, unit: StatsUnit, in group: Int, _ context: QueryContext
+        of aggregate: StatsAggregate, field: Int, unit: StatsUnit, in group: Int,
+        _ context: QueryContext
     ) -> [Int: Double?] {
         states[field].steps(of: aggregate, unit: unit, in: group, context)
     }
@@ -103,9 +113,15 @@ protocol StatsStates: Sendable {
 }
 
 extension RowCountStates: StatsStates {}
-struct FieldSumStates: SpecializedStates, StatsStates { var panes: PaneStates<FieldState<SumAndExtremes>> }
-struct FieldSampleStates: SpecializedStates, StatsStates { var panes: PaneStates<FieldState<Distribution>> }
-struct FieldSketchStates: SpecializedStates, StatsStates { var panes: PaneStates<FieldState<DistinctSketch>> }
+struct FieldSumStates: SpecializedStates, StatsStates {
+    var panes: PaneStates<FieldState<SumAndExtremes>>
+}
+struct FieldSampleStates: SpecializedStates, StatsStates {
+    var panes: PaneStates<FieldState<Distribution>>
+}
+struct FieldSketchStates: SpecializedStates, StatsStates {
+    var panes: PaneStates<FieldState<DistinctSketch>>
+}
 
 extension SpecializedStates where State: StatsState {
     func tally(of group: Int) -> ValueTally {
@@ -136,8 +152,12 @@ extension StatsState {
     fileprivate func value(
         of aggregate: StatsAggregate, unit: StatsUnit, _ context: QueryContext
     ) -> Double? {
-        if case .count = aggregate.function { return Double(aggregate.field == nil ? tally.lines : tally.values) }
-        guard let value = value(of: aggregate.function, unit: unit, context), value.isFinite else { return nil }
+        if case .count = aggregate.function {
+            return Double(aggregate.field == nil ? tally.lines : tally.values)
+        }
+        guard let value = value(of: aggregate.function, unit: unit, context), value.isFinite else {
+            return nil
+        }
         return unit == .seconds ? value / 1e9 : value
     }
 }

@@ -18,7 +18,9 @@ package struct StatsScan: Equatable, Sendable {
             self.detail = detail
         }
 
-        var rowMeasure: any RowMeasure { detail == .distinctValues ? HashMeasure() : QuantityMeasure() }
+        var rowMeasure: any RowMeasure {
+            detail == .distinctValues ? HashMeasure() : QuantityMeasure()
+        }
     }
 
     /// Bounds the values that a worker holds for a block.
@@ -77,6 +79,8 @@ extension RangePlan {
         _ scan: StatsScan, of log: LogQuery, range: Int64, passes: Set<PlanPass>
     ) throws(QueryError) {
         let counts = RangeAggregation(operation: .countOverTime, log: log, range: range)
-        try self.init(counts, grouping: .by(scan.groups), kept: .all, named: scan.groups, passes: passes, stats: scan)
+        try self.init(
+            counts, grouping: .by(scan.groups), kept: .all, named: scan.groups, passes: passes,
+            stats: scan)
     }
 }

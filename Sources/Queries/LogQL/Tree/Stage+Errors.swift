@@ -21,7 +21,9 @@ extension LogQuery {
 
 extension RangeAggregation {
     /// The counts among which `new_errors` chooses.
-    public var errorCounts: RangeAggregation { RangeAggregation(operation: .countOverTime, log: log.errors, range: range, offset: offset) }
+    public var errorCounts: RangeAggregation {
+        RangeAggregation(operation: .countOverTime, log: log.errors, range: range, offset: offset)
+    }
 }
 
 extension Stage {
@@ -37,30 +39,40 @@ extension Stage {
     private static let levelName = "detected_level"
     /// A label keeps the names that detection does not translate.
     private static let harmlessLevels = "(?i)trace|debug|info|informational|notice"
-    private static let errorLevels = "(?i)error|eror|severe|critical|crit|fatal|emerg|emergency|alert|panic"
+    private static let errorLevels =
+        "(?i)error|eror|severe|critical|crit|fatal|emerg|emergency|alert|panic"
 
     /// Returns the stages that test levels and words in place of `errors`. A line is an error if
     /// its level is not harmless, and it has an error's level or one of the words.
     ///
     /// - Parameter words: a regular expression.
     public func replacingErrors(words: String) -> [Stage] {
-        guard case .search(let search) = self, let index = search.alternatives.firstIndex(where: { $0.test == .errors }) else {
+        guard case .search(let search) = self,
+            let index = search.alternatives.firstIndex(where: { $0.test == .errors })
+        else {
             return [self]
         }
         let replaced = search.alternatives[index]
         let others = search.alternatives.filter { $0 != replaced }
         func stage(_ tests: (TextSearch.Test, isNegative: Bool)...) -> [Stage] {
-            let alternatives = tests.map { TextSearch.Alternative(test: $0.0, isNegative: $0.isNegative) }
-            return Stage.search(TextSearch(alternatives: alternatives + others)).replacingErrors(words: words)
+            let alternatives = tests.map {
+                TextSearch.Alternative(test: $0.0, isNegative: $0.isNegative)
+            }
+            return Stage.search(TextSearch(alternatives: alternatives + others)).replacingErrors(
+                words: words)
         }
         func level(_ pattern: String) -> TextSearch.Test {
             .field(name: Self.levelName, .string(Matcher(Self.levelName, .matches, pattern)))
         }
         let harmless = level(Self.harmlessLevels)
         let severe = level(Self.errorLevels)
-        if replaced.isNegative { return stage((harmless, false), (severe, true)) + stage((harmless, false), (.text(words), true)) }
+        if replaced.isNegative {
+            return stage((harmless, false), (severe, true))
+                + stage((harmless, false), (.text(words), true))
+        }
         // Storage prunes by a negative label filter, but not by a negative alternative.
-        let filter = Stage.labelFilter(.string(Matcher(Self.levelName, .notMatches, Self.harmlessLevels)))
+        let filter = Stage.labelFilter(
+            .string(Matcher(Self.levelName, .notMatches, Self.harmlessLevels)))
         let notHarmless: [Stage] = others.isEmpty ? [filter] : stage((harmless, true))
         return notHarmless + stage((severe, false), (.text(words), false))
     }

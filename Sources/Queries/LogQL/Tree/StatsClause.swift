@@ -65,7 +65,9 @@ public struct StatsClause: Sendable, Equatable {
     public init() {}
 
     /// The measures and the filter.
-    public var expressions: [StatsExpression] { measures.map(\.expression) + [filter].compactMap(\.self) }
+    public var expressions: [StatsExpression] {
+        measures.map(\.expression) + [filter].compactMap(\.self)
+    }
 
     public var aggregates: [StatsAggregate] { expressions.flatMap(\.aggregates) }
 
@@ -73,7 +75,9 @@ public struct StatsClause: Sendable, Equatable {
     public var offsets: [Int64] { Set([0] + aggregates.map(\.offset)).sorted() }
 
     /// The fields that it measures or groups by.
-    public var fields: [String] { Set(aggregates.compactMap(\.field) + groups.map(\.field)).sorted() }
+    public var fields: [String] {
+        Set(aggregates.compactMap(\.field) + groups.map(\.field)).sorted()
+    }
 }
 
 /// The unit of a measure's values.

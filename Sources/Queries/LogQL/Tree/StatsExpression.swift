@@ -74,11 +74,15 @@ public indirect enum StatsExpression: Sendable, Equatable {
         case .number(_, let unit):
             return unit
         case .aggregate(let aggregate):
-            guard aggregate.function.readsNumbers, let field = aggregate.field else { return .number }
+            guard aggregate.function.readsNumbers, let field = aggregate.field else {
+                return .number
+            }
             return fields[field] ?? .number
         case .binary(let operation, let left, let right):
             let (first, second) = (left.unit(given: fields), right.unit(given: fields))
-            if operation == .add || operation == .subtract { return first == .number ? second : first }
+            if operation == .add || operation == .subtract {
+                return first == .number ? second : first
+            }
             // A factor converts the unit, as in `sum(size) / 1024`.
             let isScaled = left.aggregates.isEmpty || right.aggregates.isEmpty
             guard operation == .divide && !isScaled else { return .number }
@@ -95,7 +99,8 @@ public indirect enum StatsExpression: Sendable, Equatable {
             case .number: false
             case .binary(let operation, _, _): operation == .add || operation == .subtract
             case .aggregate(let other):
-                other.function == first.function && (other.function == .count || other.field == first.field)
+                other.function == first.function
+                    && (other.function == .count || other.field == first.field)
             }
         }
     }

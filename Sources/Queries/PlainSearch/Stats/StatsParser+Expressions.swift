@@ -8,12 +8,14 @@ extension StatsParser {
     static let offsetMax = 3660 * UTCDay.nanoseconds
     private static let partsMax = 64
     private static let depthMax = 8
-    private static let tooComplex = SyntaxError(.query, "an expression of `stats` is too large: use fewer operators")
+    private static let tooComplex = SyntaxError(
+        .query, "an expression of `stats` is too large: use fewer operators")
     private static let measureNames =
         "count(), count(CONDITION), or sum, avg, min, max, median, p95 or count_distinct of a field; `as NAME` names a column"
     private static let functions: [String: StatsAggregate.Function] = [
         "count": .count, "sum": .sum, "avg": .mean, "mean": .mean, "min": .minimum, "max": .maximum,
-        "median": .quantile(0.5), "count_distinct": .distinctCount, "count_uniq": .distinctCount, "dc": .distinctCount,
+        "median": .quantile(0.5), "count_distinct": .distinctCount, "count_uniq": .distinctCount,
+        "dc": .distinctCount,
     ]
     /// From the loosest to the tightest. The longer signs come first, since the first that fits is
     /// taken.
@@ -26,17 +28,24 @@ extension StatsParser {
         let start = scanner
         let expression = try expression()
         if expression.aggregates.isEmpty { throw start.expected(Self.measureNames) }
-        if expression.isCondition { throw start.expected("a measure; compare it after the groups, as in `| filter count() > 10`") }
+        if expression.isCondition {
+            throw start.expected(
+                "a measure; compare it after the groups, as in `| filter count() > 10`")
+        }
         var name = scanner.text(since: start)
         // One function of a field has one spelling.
-        if case .aggregate(let only) = expression, only.condition.isEmpty && only.offset == 0 { name = lastCall }
+        if case .aggregate(let only) = expression, only.condition.isEmpty && only.offset == 0 {
+            name = lastCall
+        }
         if scanner.take("as") { name = try scanner.name("the name of the column") }
         return StatsClause.Measure(name: name, expression)
     }
 
     mutating func filter() throws(SyntaxError) -> StatsExpression {
         let condition = try expression()
-        guard condition.isCondition else { throw scanner.expected("a comparison, as in `| filter count() > 10`") }
+        guard condition.isCondition else {
+            throw scanner.expected("a comparison, as in `| filter count() > 10`")
+        }
         guard let earlier = result.filter else { return condition }
         return try joined(earlier, .and, condition)
     }
@@ -64,11 +73,14 @@ extension StatsParser {
     ) throws(SyntaxError) -> StatsExpression {
         let whole = StatsExpression.binary(operation, left, right)
         guard whole.parts.count <= Self.partsMax else { throw Self.tooComplex }
-        let hasRightOperands = left.isCondition == operation.isSetOperation && right.isCondition == operation.isSetOperation
+        let hasRightOperands =
+            left.isCondition == operation.isSetOperation
+            && right.isCondition == operation.isSetOperation
         let comparesNothing = whole.isCondition && whole.aggregates.isEmpty
         guard hasRightOperands && !comparesNothing else {
             let operands = operation.isSetOperation ? "comparisons" : "measures"
-            throw SyntaxError(.query, "invalid `stats`: expected \(operands) around `\(operation.rawValue)`")
+            throw SyntaxError(
+                .query, "invalid `stats`: expected \(operands) around `\(operation.rawValue)`")
         }
         return whole
     }
@@ -81,9 +93,13 @@ extension StatsParser {
             return inner
         }
         let isNegative = scanner.take("-")
-        if let (value, unit) = scanner.quantity() { return .number(isNegative ? -value : value, unit) }
+        if let (value, unit) = scanner.quantity() {
+            return .number(isNegative ? -value : value, unit)
+        }
         if isNegative { throw scanner.expected("a number") }
-        guard !scanner.isAtCall, let named = result.measures.first(where: { $0.name == scanner.word }) else {
+        guard !scanner.isAtCall,
+            let named = result.measures.first(where: { $0.name == scanner.word })
+        else {
             return .aggregate(try aggregate())
         }
         scanner.skip(named.name)
@@ -93,7 +109,10 @@ extension StatsParser {
     private mutating func aggregate() throws(SyntaxError) -> StatsAggregate {
         let word = scanner.word.lowercased()
         guard let function = Self.function(named: word) else {
-            throw scanner.expected(hasColumns ? "a measure or its name; filters on fields go before `| stats`" : Self.measureNames)
+            throw scanner.expected(
+                hasColumns
+                    ? "a measure or its name; filters on fields go before `| stats`"
+                    : Self.measureNames)
         }
         scanner.skip(word)
         var aggregate = StatsAggregate(function)
@@ -101,7 +120,9 @@ extension StatsParser {
         if function != .count {
             try scanner.require("(")
             key = try scanner.name("a field, as in \(word)(took)")
-            guard scanner.take(")") else { throw scanner.expected("`)`; conditions are written as in count(status>=500)") }
+            guard scanner.take(")") else {
+                throw scanner.expected("`)`; conditions are written as in count(status>=500)")
+            }
         } else if scanner.take("(") {
             let argument = try enclosed()
             if StatsScanner(argument[...]).word == argument {
@@ -121,7 +142,8 @@ extension StatsParser {
     }
 
     mutating func offset() throws(SyntaxError) -> Int64 {
-        try scanner.duration("a duration of at most ten years, such as 1d or 1w", atMost: Self.offsetMax)
+        try scanner.duration(
+            "a duration of at most ten years, such as 1d or 1w", atMost: Self.offsetMax)
     }
 
     private mutating func enclosed() throws(SyntaxError) -> String {

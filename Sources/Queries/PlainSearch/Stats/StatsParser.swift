@@ -6,7 +6,8 @@ import LogQL
 struct StatsParser {
     private static let columnsMax = 16
     private static let aggregatesMax = 64
-    private static let tooManyColumns = SyntaxError(.query, "`stats` exceeds the maximum of \(columnsMax) columns: remove some")
+    private static let tooManyColumns = SyntaxError(
+        .query, "`stats` exceeds the maximum of \(columnsMax) columns: remove some")
     private static let widthMin = 1e-6
 
     let hasServiceNames: Bool
@@ -29,12 +30,16 @@ struct StatsParser {
         if scanner.take("by") { try groups() }
         // In LogsQL, the groups come first.
         if result.measures.isEmpty { try measures() }
-        if result.measures.isEmpty { result.measures = [.init(name: "count()", .aggregate(StatsAggregate(.count)))] }
+        if result.measures.isEmpty {
+            result.measures = [.init(name: "count()", .aggregate(StatsAggregate(.count)))]
+        }
         try checkColumns()
         hasColumns = true
         try laterStages()
         guard result.aggregates.count <= Self.aggregatesMax else {
-            throw SyntaxError(.query, "`stats` exceeds the maximum of \(Self.aggregatesMax) functions: remove some")
+            throw SyntaxError(
+                .query,
+                "`stats` exceeds the maximum of \(Self.aggregatesMax) functions: remove some")
         }
         return result
     }
@@ -42,7 +47,8 @@ struct StatsParser {
     /// The label that a name stands for.
     func field(_ name: String) -> String {
         if name == "service" && hasServiceNames { return PlainSearch.serviceName }
-        return name == "level" ? LevelClass.label : PlainSearch.fieldName(String(name.trimmingPrefix("@")))
+        return name == "level"
+            ? LevelClass.label : PlainSearch.fieldName(String(name.trimmingPrefix("@")))
     }
 
     private var names: [String] { result.groups.map(\.name) + result.measures.map(\.name) }
@@ -51,10 +57,14 @@ struct StatsParser {
         let names = (result.isOverTime ? ["time"] : []) + names
         guard names.count <= Self.columnsMax else { throw Self.tooManyColumns }
         if let repeated = names.first(where: { name in names.count { $0 == name } > 1 }) {
-            throw SyntaxError(.query, "invalid `stats`: expected the column \(GoQuote.quoted(repeated)) only once")
+            throw SyntaxError(
+                .query, "invalid `stats`: expected the column \(GoQuote.quoted(repeated)) only once"
+            )
         }
-        if let field = result.buckets?.field, result.groups.count(where: { $0.field == field }) > 1 {
-            throw SyntaxError(.query, "invalid `stats`: expected either the values of `\(field)` or its buckets")
+        if let field = result.buckets?.field, result.groups.count(where: { $0.field == field }) > 1
+        {
+            throw SyntaxError(
+                .query, "invalid `stats`: expected either the values of `\(field)` or its buckets")
         }
     }
 
@@ -82,9 +92,12 @@ struct StatsParser {
     /// `by path limit 3` must not group by a field `limit`.
     private func rejectStageWithoutBar() throws(SyntaxError) {
         var ahead = scanner
-        let keywords = ["head", "limit", "sort", "order", "filter", "where", "having", "compare", "as"]
+        let keywords = [
+            "head", "limit", "sort", "order", "filter", "where", "having", "compare", "as",
+        ]
         guard keywords.contains(where: { ahead.take($0) }), !ahead.word.isEmpty else { return }
-        throw scanner.expected("a comma before another field, or `| filter`, `| compare`, `| sort` or `| head`")
+        throw scanner.expected(
+            "a comma before another field, or `| filter`, `| compare`, `| sort` or `| head`")
     }
 
     private mutating func group() throws(SyntaxError) {
@@ -101,7 +114,8 @@ struct StatsParser {
         result.buckets = buckets
         result.sortColumn = .group(result.groups.count)
         result.isDescending = false
-        result.groups.append(StatsClause.GroupField(name: scanner.text(since: start), field: buckets.field))
+        result.groups.append(
+            StatsClause.GroupField(name: scanner.text(since: start), field: buckets.field))
     }
 
     private mutating func step() throws(SyntaxError) {
@@ -112,10 +126,13 @@ struct StatsParser {
     }
 
     private mutating func buckets() throws(SyntaxError) -> StatsClause.Buckets {
-        var buckets = StatsClause.Buckets(field: field(try scanner.name("a field, as in bucket(took)")))
+        var buckets = StatsClause.Buckets(
+            field: field(try scanner.name("a field, as in bucket(took)")))
         if scanner.take(",") {
-            let invalid = scanner.expected("a width of at least 0.000001, such as 100, 250ms or 1MB")
-            guard let (width, unit) = scanner.quantity(), width >= Self.widthMin, unit != .ratio else { throw invalid }
+            let invalid = scanner.expected(
+                "a width of at least 0.000001, such as 100, 250ms or 1MB")
+            guard let (width, unit) = scanner.quantity(), width >= Self.widthMin, unit != .ratio
+            else { throw invalid }
             buckets.width = width
             buckets.unit = unit
         }
@@ -139,7 +156,8 @@ struct StatsParser {
             } else if isOpen && sorting == nil && scanner.take("sort") {
                 sorting = scanner.text(upTo: "|")
             } else if !isOpen {
-                throw scanner.expected("the end: `| head` is the last stage, and filters go before it")
+                throw scanner.expected(
+                    "the end: `| head` is the last stage, and filters go before it")
             } else {
                 throw scanner.expected("\(stages); other filters go before `| stats`")
             }
@@ -154,7 +172,8 @@ struct StatsParser {
         let offset = try offset()
         for (index, measure) in result.measures.enumerated() where measure.present == nil {
             let earlier = measure.expression.earlier(by: offset)
-            result.measures.append(.init(name: "\(measure.name) \(typed) ago", earlier, present: index))
+            result.measures.append(
+                .init(name: "\(measure.name) \(typed) ago", earlier, present: index))
         }
         try checkColumns()
     }
@@ -177,7 +196,8 @@ struct StatsParser {
 
     private mutating func column(_ text: Substring) throws(SyntaxError) -> StatsClause.Column {
         if let index = names.firstIndex(of: String(text)) {
-            return index < result.groups.count ? .group(index) : .measure(index - result.groups.count)
+            return index < result.groups.count
+                ? .group(index) : .measure(index - result.groups.count)
         }
         scanner = StatsScanner(text)
         let unknown = scanner.expected("one of the columns " + names.joined(separator: ", "))
@@ -190,7 +210,9 @@ struct StatsParser {
     private mutating func limit() throws(SyntaxError) {
         var limit = 10
         if !scanner.isAtStageEnd {
-            guard let given = Int(scanner.word), given > 0 else { throw scanner.expected("a number of rows above 0") }
+            guard let given = Int(scanner.word), given > 0 else {
+                throw scanner.expected("a number of rows above 0")
+            }
             scanner.skip(scanner.word)
             limit = given
         }

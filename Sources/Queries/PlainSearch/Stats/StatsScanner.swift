@@ -26,7 +26,9 @@ struct StatsScanner {
         return String(text)
     }
 
-    mutating func skip(_ text: some StringProtocol) { self = StatsScanner(rest.dropFirst(text.count)) }
+    mutating func skip(_ text: some StringProtocol) {
+        self = StatsScanner(rest.dropFirst(text.count))
+    }
 
     /// Consumes a sign, or a keyword in any case, if it comes next.
     mutating func take(_ text: String) -> Bool {
@@ -57,7 +59,9 @@ struct StatsScanner {
         case .size: return (try? ByteSizeText.parse(text)).map { (Double($0), .bytes) }
         case .number:
             let isPercent = take("%")
-            guard let value = Double(isPercent ? text + "e-2" : text), value.isFinite else { return nil }
+            guard let value = Double(isPercent ? text + "e-2" : text), value.isFinite else {
+                return nil
+            }
             return (value, isPercent ? .ratio : .number)
         }
     }
@@ -67,7 +71,8 @@ struct StatsScanner {
         _ what: String, atMost maximum: Int64 = .max
     ) throws(SyntaxError) -> Int64 {
         let millisecond: Int64 = 1_000_000
-        guard let length = DurationText.parse(String(word)), (millisecond...maximum).contains(length),
+        guard let length = DurationText.parse(String(word)),
+            (millisecond...maximum).contains(length),
             length % millisecond == 0
         else { throw expected(what) }
         skip(word)
@@ -98,7 +103,9 @@ struct StatsScanner {
 
     func expected(_ what: String) -> SyntaxError {
         let token = rest.prefix(40).prefix { !$0.isWhitespace && !"(),|".contains($0) }
-        let place = rest.isEmpty ? "its end" : GoQuote.quoted(String(token.isEmpty ? rest.prefix(1) : token))
+        let place =
+            rest.isEmpty
+            ? "its end" : GoQuote.quoted(String(token.isEmpty ? rest.prefix(1) : token))
         return SyntaxError(.query, "invalid `stats` at \(place): expected \(what)")
     }
 }

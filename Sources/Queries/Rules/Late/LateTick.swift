@@ -28,16 +28,21 @@ struct LateTick: Sendable {
         self.source = source
         self.evaluation = evaluation
         group = run.group
-        let rules = run.rules.map(\.compiled).filter { $0.rule.kind == .alert && !$0.selectors.isEmpty }
+        let rules = run.rules.map(\.compiled).filter {
+            $0.rule.kind == .alert && !$0.selectors.isEmpty
+        }
         for (kinds, rules) in Dictionary(grouping: rules, by: Self.kinds) {
             var seen: Set<[Matcher]> = []
             let selectors = rules.flatMap(\.selectors).filter { seen.insert($0).inserted }
-            let demand = RowDemand(selections: selectors.map { RowDemand.Selection($0) }, in: .all, .lengths)
+            let demand = RowDemand(
+                selections: selectors.map { RowDemand.Selection($0) }, in: .all, .lengths)
             watched[kinds] = (demand, await source.data.history(demand))
         }
     }
 
-    private static func kinds(of rule: CompiledRule) -> Kinds { Set(rule.selectors.map(InternalStream.selected)) }
+    private static func kinds(of rule: CompiledRule) -> Kinds {
+        Set(rule.selectors.map(InternalStream.selected))
+    }
 
     /// The same with the ``history`` of what a rule reads.
     func watching(_ rule: CompiledRule) -> LateTick {
@@ -52,10 +57,14 @@ struct LateTick: Sendable {
     ///
     /// - Parameter oldest: the rule reads no earlier lines.
     func historicSteps(readingFrom oldest: Timestamp) async -> ClosedRange<Timestamp> {
-        let history = if let demand = watched[kinds]?.demand { await source.data.history(demand) } else { SnapshotHistory?.none }
+        let history =
+            if let demand = watched[kinds]?.demand { await source.data.history(demand) } else {
+                SnapshotHistory?.none
+            }
         let changes = history?.changes(sinceMark: source.startMark) ?? [.all]
         let oldestArrival = changes.filter { $0.end > oldest }.map(\.start).min() ?? .max
-        let firstChanged = oldestArrival == .min ? time : oldestArrival.saturatingAdd(group.queryOffset)
+        let firstChanged =
+            oldestArrival == .min ? time : oldestArrival.saturatingAdd(group.queryOffset)
         return .min...min(time, firstChanged) - 1
     }
 }

@@ -39,7 +39,8 @@ public struct DirectReceiver: Sendable {
     /// Returns nil without `group_by`.
     func groupLabels(of labels: Labels) -> Labels? {
         guard let groupBy else { return nil }
-        return groupBy == [Self.allLabels] ? labels : Labels(labels.pairs.filter { groupBy.contains($0.name) })
+        return groupBy == [Self.allLabels]
+            ? labels : Labels(labels.pairs.filter { groupBy.contains($0.name) })
     }
 }
 
@@ -65,7 +66,9 @@ public struct AlertRoutes: Sendable {
     public func receivers(of labels: Labels) -> [String] {
         let labels = outgoing(labels)
         let all = alertmanagers + direct.map(\.name)
-        guard labels["alertname"] == SelfAlertCondition.receiverFailing, let failing = labels["receiver"] else {
+        guard labels["alertname"] == SelfAlertCondition.receiverFailing,
+            let failing = labels["receiver"]
+        else {
             return select(from: all, labels)
         }
         // A failing receiver is not told about itself, which must not leave its failure unreported.
@@ -83,7 +86,9 @@ public struct AlertRoutes: Sendable {
         }
     }
 
-    func sends(_ labels: Labels, to name: String) -> Bool { byName.isEmpty || receivers(of: labels).contains(name) }
+    func sends(_ labels: Labels, to name: String) -> Bool {
+        byName.isEmpty || receivers(of: labels).contains(name)
+    }
 
     /// See ``RuleEvaluation/testedLabels``. Each costs a query of a rule that is over the series
     /// limit, so there are few.
@@ -99,7 +104,9 @@ public struct AlertRoutes: Sendable {
     /// Whether an alert wakes somebody: by its severity, or because a pager's matchers select it.
     func pages(_ labels: Labels) -> Bool {
         if ["page", "critical"].contains(labels["severity"]?.lowercased()) { return true }
-        return direct.contains { $0.hasIncidents && byName[$0.name]?.matching?.matches(outgoing(labels)) == true }
+        return direct.contains {
+            $0.hasIncidents && byName[$0.name]?.matching?.matches(outgoing(labels)) == true
+        }
     }
 
     /// Returns the labels of the firing alerts and self-alerts that no receiver takes, except
@@ -107,6 +114,8 @@ public struct AlertRoutes: Sendable {
     public func unrouted(in run: GroupRun, at time: Timestamp, silences: [Silence]) -> [Labels] {
         if byName.isEmpty { return [] }
         let firing = run.allAlerts.filter { $0.state == .firing }.map(\.labels)
-        return firing.filter { receivers(of: $0).isEmpty && !silences.cover(outgoing($0), at: time) }
+        return firing.filter {
+            receivers(of: $0).isEmpty && !silences.cover(outgoing($0), at: time)
+        }
     }
 }

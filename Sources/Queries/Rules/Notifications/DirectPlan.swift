@@ -39,7 +39,9 @@ struct DirectPlan {
             (order[$0.source] ?? -1, $0.alert.labels) < (order[$1.source] ?? -1, $1.alert.labels)
         }
         let open = run.sources.flatMap { source in
-            let alerts = run.alerts(of: source) { $0.state == .firing && $0.lastSentAt[record] != nil }
+            let alerts = run.alerts(of: source) {
+                $0.state == .firing && $0.lastSentAt[record] != nil
+            }
             return alerts.map { Item(source: source, alert: $0, isRepeat: true) }
         }
         let dueByBatch = Dictionary(grouping: sorted, by: batch)
@@ -81,7 +83,9 @@ struct DirectPlan {
     private func sendResolved(in run: inout GroupRun) -> [Item] {
         let abandoned = Set(run.abandoned.map(\.name)).sorted().map(AlertSource.abandoned)
         let ended = (abandoned + run.sources).flatMap { source in
-            let alerts = before.alerts(of: source) { $0.state == .resolved && isUnresolvedThere($0, source) }
+            let alerts = before.alerts(of: source) {
+                $0.state == .resolved && isUnresolvedThere($0, source)
+            }
             return alerts.map { Item(source: source, alert: $0) }
         }
         if ended.isEmpty { return [] }
@@ -93,7 +97,8 @@ struct DirectPlan {
             let alert = item.alert
             let key = self.key(of: alert)
             let canWait = !abandoned.contains(item.source)
-            let isClosed = alert.isResolutionDeferred && others[key].closedAt >= alert.resolvedAt ?? .max
+            let isClosed =
+                alert.isResolutionDeferred && others[key].closedAt >= alert.resolvedAt ?? .max
             let isHandedOver = own[key].isOpen || !canWait && others[key].isOpen
             let staysClosed = isClosed && !others[key].isFiring
             if isHandedOver || staysClosed || !decided.insert(key).inserted {
@@ -110,7 +115,9 @@ struct DirectPlan {
 
     private func isUnresolvedThere(_ alert: Alert, _ source: AlertSource) -> Bool {
         // An alert can be abandoned in the instant in which it was sent.
-        if case .abandoned = source, !alert.isResolutionDeferred { return alert.lastSentAt[record] != nil }
+        if case .abandoned = source, !alert.isResolutionDeferred {
+            return alert.lastSentAt[record] != nil
+        }
         return planner.isDue(alert, for: receiver)
     }
 
@@ -121,14 +128,16 @@ struct DirectPlan {
     // MARK: notifications
 
     private func batch(of item: Item) -> Batch {
-        receiver.groupLabels(of: routes.outgoing(item.alert.labels)).map(Batch.group) ?? .source(item.source)
+        receiver.groupLabels(of: routes.outgoing(item.alert.labels)).map(Batch.group)
+            ?? .source(item.source)
     }
 
     /// - Parameter open: the batch's firing alerts that the receiver has been sent, now or before.
     private func notification(_ batch: Batch, due: [Item], open: [Item]) -> Notification {
         var notification = Notification(receivers: [receiver.name], notices: [])
         if case .group(let labels) = batch { notification.groupLabels = labels }
-        notification.notices = receiver.hasIncidents ? incidentNotices(due, open: open) : due.map(notice)
+        notification.notices =
+            receiver.hasIncidents ? incidentNotices(due, open: open) : due.map(notice)
         guard receiver.wantsContext else { return notification }
         let changed = Set(due.map(\.alert.labels))
         let unchanged = open.filter { !changed.contains($0.alert.labels) }
@@ -149,7 +158,8 @@ struct DirectPlan {
     }
 
     private func bareNotice(_ item: Item) -> AlertNotice {
-        var notice = AlertNotice(item.alert, externalLabels: routes.externalLabels, validUntil: planner.time)
+        var notice = AlertNotice(
+            item.alert, externalLabels: routes.externalLabels, validUntil: planner.time)
         notice.isRepeat = item.isRepeat
         notice.incident = item.alert.incidents[record]
         notice.link = routes.links.pageURL
@@ -161,7 +171,8 @@ struct DirectPlan {
         guard let rule = item.source.rule,
             let lines = AlertLines(before.rules[rule].compiled, series: item.alert.series)
         else { return notice }
-        let time = (item.alert.valueAt ?? notice.endsAt).saturatingSubtract(before.group.queryOffset)
+        let time = (item.alert.valueAt ?? notice.endsAt).saturatingSubtract(
+            before.group.queryOffset)
         notice.link = routes.links.link(to: lines, at: time)
         if lines.isExact && !notice.isResolved {
             notice.lineQuery = AlertNotice.LineQuery(lines: lines, time: time)

@@ -65,14 +65,20 @@ extension AlertNotice {
     init(summarizing notices: [AlertNotice], link: String) {
         let labels = Labels(notices.common(\.labels.pairs))
         let examples = notices.prefix(Self.examplesMax).map { notice in
-            let own = Labels(notice.labels.pairs.filter { !labels.has($0.name) && $0.name != "alertname" })
-            let parts = [labels.has("alertname") ? nil : notice.name, own.isEmpty ? nil : own.description, notice.summary]
+            let own = Labels(
+                notice.labels.pairs.filter { !labels.has($0.name) && $0.name != "alertname" })
+            let parts = [
+                labels.has("alertname") ? nil : notice.name, own.isEmpty ? nil : own.description,
+                notice.summary,
+            ]
             return parts.compactMap(\.self).joined(separator: " ").cut(to: 180)
         }
-        let summary = "\(notices.count) alerts are firing, such as " + examples.joined(separator: "; ")
+        let summary =
+            "\(notices.count) alerts are firing, such as " + examples.joined(separator: "; ")
         self.init(
             labels: labels, annotations: [Label("summary", summary)], value: Double(notices.count),
-            startsAt: notices.map(\.startsAt).min() ?? 0, endsAt: notices[0].endsAt, isResolved: false)
+            startsAt: notices.map(\.startsAt).min() ?? 0, endsAt: notices[0].endsAt,
+            isResolved: false)
         self.link = link
         incident = notices[0].incident
     }

@@ -59,7 +59,9 @@ public struct NotificationPlanner {
     /// its route has changed.
     func isDue(_ alert: Alert, for receiver: DirectReceiver) -> Bool {
         let key = AlertReceiver.direct(receiver.name)
-        guard alert.isDue(for: key, at: time, resendDelay: routes.directResendDelay) else { return false }
+        guard alert.isDue(for: key, at: time, resendDelay: routes.directResendDelay) else {
+            return false
+        }
         if alert.state == .resolved { return true }
         if alert.isKnown(to: key) && !wantsRepeats(receiver.name) { return false }
         let isSilenced = silences.cover(routes.outgoing(alert.labels), at: now)
@@ -95,10 +97,13 @@ public struct NotificationPlanner {
         for source in run.sources {
             let query = source.rule.map { run.rules[$0].compiled.shownQuery }
             let link = query.map(routes.links.explore) ?? routes.links.pageURL
-            let due = run.alerts(of: source) { isDueForAlertmanagers($0, isSelfAlert: query == nil) }
+            let due = run.alerts(of: source) {
+                isDueForAlertmanagers($0, isSelfAlert: query == nil)
+            }
             for alert in due where repeats || !alert.isKnown(to: .alertmanager) {
                 let validUntil = time.saturatingAdd(validity)
-                var notice = AlertNotice(alert, externalLabels: routes.externalLabels, validUntil: validUntil)
+                var notice = AlertNotice(
+                    alert, externalLabels: routes.externalLabels, validUntil: validUntil)
                 notice.isRepeat = alert.isKnown(to: .alertmanager)
                 notice.link = link
                 notices.append(notice)
@@ -107,7 +112,9 @@ public struct NotificationPlanner {
         }
         return routes.alertmanagers.map { name in
             let repeats = wantsRepeats(name)
-            let routed = notices.filter { (repeats || !$0.isRepeat) && routes.sends($0.labels, to: name) }
+            let routed = notices.filter {
+                (repeats || !$0.isRepeat) && routes.sends($0.labels, to: name)
+            }
             var notification = Notification(receivers: [name], notices: routed)
             notification.validity = validity
             return notification
@@ -115,9 +122,12 @@ public struct NotificationPlanner {
     }
 
     private func isDueForAlertmanagers(_ alert: Alert, isSelfAlert: Bool) -> Bool {
-        guard alert.isDue(for: .alertmanager, at: time, resendDelay: routes.resendDelay) else { return false }
+        guard alert.isDue(for: .alertmanager, at: time, resendDelay: routes.resendDelay) else {
+            return false
+        }
         guard isSelfAlert && alert.lastSentAt[.alertmanager] == nil else { return true }
-        let isEarly = !alert.isUrgent && time.saturatingSubtract(alert.activeAt) <= Self.selfAlertDelay
+        let isEarly =
+            !alert.isUrgent && time.saturatingSubtract(alert.activeAt) <= Self.selfAlertDelay
         return !isEarly && alert.state != .resolved
     }
 }

@@ -43,7 +43,9 @@ public struct SelfAlertCondition: Sendable {
 
     /// Whether it is worth an alert. The stand-in for the alerts of a failing rule is so only if
     /// that rule pages.
-    public func isReported(to routes: AlertRoutes) -> Bool { labels[RuleFailure.label] != RuleFailure.failing || routes.pages(labels) }
+    public func isReported(to routes: AlertRoutes) -> Bool {
+        labels[RuleFailure.label] != RuleFailure.failing || routes.pages(labels)
+    }
 
     var alert: Alert {
         let annotations = ([Label("summary", summary ?? "")] + details).sorted()
@@ -66,7 +68,9 @@ extension Alert {
 
 extension AlertNotice {
     /// A failing receiver is not told about itself.
-    func isAboutFailure(of receiver: String) -> Bool { name == SelfAlertCondition.receiverFailing && labels["receiver"] == receiver }
+    func isAboutFailure(of receiver: String) -> Bool {
+        name == SelfAlertCondition.receiverFailing && labels["receiver"] == receiver
+    }
 }
 
 extension GroupRun {
@@ -78,30 +82,42 @@ extension GroupRun {
         for run in rules where run.health == .err {
             let name = run.rule.name
             let pairs = [
-                ("alertname", SelfAlertCondition.ruleFailing), ("namespace", namespace), ("rule_group", group.name), ("rule", name),
+                ("alertname", SelfAlertCondition.ruleFailing), ("namespace", namespace),
+                ("rule_group", group.name), ("rule", name),
             ]
             let summary = "Rule \(name) cannot be evaluated: \(run.lastError.cut(to: 1000))"
-            var condition = SelfAlertCondition(Labels(pairs.map { Label($0, $1) }), summary: summary, state: .pending, since: time)
+            var condition = SelfAlertCondition(
+                Labels(pairs.map { Label($0, $1) }), summary: summary, state: .pending, since: time)
             // Errors that differ only in a count or a position have the same cause.
-            condition.cause = run.isUnavailable ? "unavailable" : run.lastError.cut(to: 200).filter { !$0.isNumber }
+            condition.cause =
+                run.isUnavailable
+                ? "unavailable" : run.lastError.cut(to: 200).filter { !$0.isNumber }
             let overflows = run.failure?.overflows ?? []
-            condition.incident = overflows.isEmpty ? "failing " + condition.cause : Incidents.overflow(of: name)
+            condition.incident =
+                overflows.isEmpty ? "failing " + condition.cause : Incidents.overflow(of: name)
             found.append(condition.alert)
             guard let labels = run.failure?.labels else { continue }
-            condition.labels = Labels(labels.pairs + [Label(RuleFailure.label, RuleFailure.failing)])
+            condition.labels = Labels(
+                labels.pairs + [Label(RuleFailure.label, RuleFailure.failing)])
             if overflows.isEmpty { found.append(condition.alert) }
             for overflow in overflows {
-                condition.labels = Labels(overflow.labels.pairs + labels.pairs + [Label(RuleFailure.label, RuleFailure.overflowing)])
+                condition.labels = Labels(
+                    overflow.labels.pairs + labels.pairs + [
+                        Label(RuleFailure.label, RuleFailure.overflowing)
+                    ])
                 condition.summary = overflow.summary
                 condition.cause = Incidents.overflow(of: name)
                 overflowing[condition.labels] = run.wasFiring ? 0 : run.rule.pendingTime
                 found.append(condition.alert)
             }
         }
-        _ = failures.take(found, at: time, pendingTime: interval.saturatingMultiply(by: 2), keepFiringTime: 0)
+        _ = failures.take(
+            found, at: time, pendingTime: interval.saturatingMultiply(by: 2), keepFiringTime: 0)
         for (labels, pendingTime) in overflowing {
             failures.update(labels) { alert in
-                guard alert.state == .pending, time.saturatingSubtract(alert.activeAt) >= pendingTime else { return }
+                guard alert.state == .pending,
+                    time.saturatingSubtract(alert.activeAt) >= pendingTime
+                else { return }
                 alert.state = .firing
                 alert.firedAt = time
             }
@@ -115,7 +131,8 @@ extension GroupRun {
             // 0.3.0 announced these from the group, which therefore also resolves them.
             if !alert.lastSentAt.isEmpty { state = .observed }
             var condition = SelfAlertCondition(
-                alert.labels, summary: alert.annotation("summary") ?? "", state: state, since: alert.activeAt)
+                alert.labels, summary: alert.annotation("summary") ?? "", state: state,
+                since: alert.activeAt)
             condition.details = alert.annotations.filter { $0.name != "summary" }
             condition.cause = alert.cause
             condition.incident = alert.sharedIncident

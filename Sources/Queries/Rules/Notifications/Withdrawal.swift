@@ -34,7 +34,9 @@ public struct Withdrawal: Sendable {
         remaining = remaining.filter { notice in
             if notice.isResolved { return true }
             let alerts = members[notice.incidentKey]?.map(\.labels) ?? [notice.labels]
-            guard alerts.allSatisfy({ silences.cover(routes.outgoing($0), at: now) }) else { return true }
+            guard alerts.allSatisfy({ silences.cover(routes.outgoing($0), at: now) }) else {
+                return true
+            }
             if !notice.isRepeat { silenced.formUnion(alerts) }
             return false
         }
@@ -44,7 +46,9 @@ public struct Withdrawal: Sendable {
 
     /// The record of an earlier send stays, because an attempt that has timed out may have arrived.
     public func apply(to run: inout GroupRun) {
-        for source in run.rules.indices.map(AlertSource.rule) + run.sources.filter({ $0.rule == nil }) {
+        for source in run.rules.indices.map(AlertSource.rule)
+            + run.sources.filter({ $0.rule == nil })
+        {
             for alert in run.alerts(of: source, where: { silenced.contains($0.labels) }) {
                 guard let firedAt = alert.firedAt, alert.lastSentAt[record] != nil else { continue }
                 guard alert.state == .firing else { continue }
@@ -63,7 +67,8 @@ extension GroupRun {
         }
         return rules.lazy.map(\.rule).contains { rule in
             let labels = rule.labels.filter { $0.name != "alertname" && !$0.value.isEmpty }
-            return rule.kind == .alert && fits(Label("alertname", rule.name)) && labels.allSatisfy(fits)
+            return rule.kind == .alert && fits(Label("alertname", rule.name))
+                && labels.allSatisfy(fits)
         }
     }
 }

@@ -43,7 +43,8 @@ extension CompiledRule {
         // Missing lines make such an alert fire, and not resolve.
         let counting = aggregations.filter { $0.operation != .absentOverTime }
         guard !ending.isEmpty, let findGaps = evaluation.gaps, !counting.isEmpty else { return [:] }
-        let lookback = min(counting.map { $0.range.saturatingAdd($0.offset) }.max() ?? 0, Self.holdMax)
+        let lookback = min(
+            counting.map { $0.range.saturatingAdd($0.offset) }.max() ?? 0, Self.holdMax)
         let gaps = await findGaps(time.saturatingSubtract(lookback))
         // An invalid pattern has failed the query.
         let matchings = counting.compactMap { try? LabelMatching($0.log.matchers) }
@@ -54,7 +55,8 @@ extension CompiledRule {
         for alert in ending {
             let own = selected.lazy.filter { $0.affects(alert, range: lookback) }
             if let reason = own.compactMap(\.reason).first {
-                held[alert.labels] = "its lines may be missing, because the server has rejected pushes: \(reason)"
+                held[alert.labels] =
+                    "its lines may be missing, because the server has rejected pushes: \(reason)"
             } else if !own.isEmpty {
                 held[alert.labels] = alert.annotation(Alert.heldAnnotation)
             }

@@ -33,11 +33,15 @@ struct RuleFailure: Sendable {
         var examples: [RuleSample] = []
         var known: [Label] = []
         if case .metric(let query) = rule.query {
-            known = query.resultMatchers.filter { $0.operation == .equal }.map { Label($0.name, $0.value) }
+            known = query.resultMatchers.filter { $0.operation == .equal }.map {
+                Label($0.name, $0.value)
+            }
             if isOverLimit {
-                let top = VectorAggregation(operation: .topk, parameter: Self.examplesMax, inner: query)
+                let top = VectorAggregation(
+                    operation: .topk, parameter: Self.examplesMax, inner: query)
                 examples = await evaluation.query(.vector(top), time).samples
-                overflows = await Self.overflows(of: query, examples: examples, at: time, evaluation)
+                overflows = await Self.overflows(
+                    of: query, examples: examples, at: time, evaluation)
             }
         }
         if let previous {
@@ -59,7 +63,8 @@ struct RuleFailure: Sendable {
     /// Counts the series by the labels that routes and silences test, as far as those have few values.
     /// Other labels are kept if they divide no further, for the routes of an Alertmanager.
     private static func overflows(
-        of query: MetricQuery, examples: [RuleSample], at time: Timestamp, _ evaluation: RuleEvaluation
+        of query: MetricQuery, examples: [RuleSample], at time: Timestamp,
+        _ evaluation: RuleEvaluation
     ) async -> [Overflow] {
         func count(by names: [String]) async -> [RuleSample] {
             let grouping = names.isEmpty ? nil : Grouping(without: false, labels: names)
@@ -68,9 +73,12 @@ struct RuleFailure: Sendable {
         }
         var names: [String] = []
         var counts = await count(by: [])
-        let tested = evaluation.testedLabels().filter { name in examples.contains { $0.labels.has(name) } }
+        let tested = evaluation.testedLabels().filter { name in
+            examples.contains { $0.labels.has(name) }
+        }
         let shared = (examples.first?.labels.pairs ?? []).filter { label in
-            !tested.contains(label.name) && examples.allSatisfy { $0.labels[label.name] == label.value }
+            !tested.contains(label.name)
+                && examples.allSatisfy { $0.labels[label.name] == label.value }
         }
         for name in tested + shared.prefix(8).map(\.name) {
             let finer = await count(by: names + [name])
@@ -79,12 +87,18 @@ struct RuleFailure: Sendable {
             names.append(name)
             counts = finer
         }
-        if counts.isEmpty { return [Overflow(labels: Labels(), summary: "The condition holds for too many series")] }
+        if counts.isEmpty {
+            return [Overflow(labels: Labels(), summary: "The condition holds for too many series")]
+        }
         return counts.map { group in
-            let own = examples.filter { example in names.allSatisfy { example.labels[$0] == group.labels[$0] } }
+            let own = examples.filter { example in
+                names.allSatisfy { example.labels[$0] == group.labels[$0] }
+            }
             let named = own.map { $0.labels.description.cut(to: 200) }.joined(separator: ", ")
-            let summary = "The condition holds for \(GoNumber.general(group.value, limit: 21)) series"
-            return Overflow(labels: group.labels, summary: summary + (own.isEmpty ? "" : ", such as \(named)"))
+            let summary =
+                "The condition holds for \(GoNumber.general(group.value, limit: 21)) series"
+            return Overflow(
+                labels: group.labels, summary: summary + (own.isEmpty ? "" : ", such as \(named)"))
         }
     }
 }
@@ -112,5 +126,7 @@ extension RuleRun {
 }
 
 extension RuleAnswer {
-    fileprivate var samples: [RuleSample] { if case .samples(let samples) = self { samples } else { [] } }
+    fileprivate var samples: [RuleSample] {
+        if case .samples(let samples) = self { samples } else { [] }
+    }
 }

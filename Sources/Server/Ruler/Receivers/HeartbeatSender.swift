@@ -11,7 +11,8 @@ final class HeartbeatSender: Sendable {
         var healthyAt: Int64?
     }
 
-    static let request = ReceiverRequest(tenant: TenantHeader.withoutAuthentication, body: Array("{}".utf8))
+    static let request = ReceiverRequest(
+        tenant: TenantHeader.withoutAuthentication, body: Array("{}".utf8))
 
     private static let pollInterval: Int64 = 250_000_000
     /// The health check runs every second. One that hangs, such as on a disk, confirms nothing.
@@ -43,7 +44,8 @@ final class HeartbeatSender: Sendable {
             guard now - healthyAt <= Self.healthAgeMax else { continue }
             let pause = last?.hasFailed == true ? min(interval, Self.retryInterval) : interval
             if let last, now - last.time < pause { continue }
-            let response = channel.record(endpoint.post(Self.request), tenant: Self.request.tenant, lane: "")
+            let response = channel.record(
+                endpoint.post(Self.request), tenant: Self.request.tenant, lane: "")
             last = (now, response.kind != .accepted)
         }
     }

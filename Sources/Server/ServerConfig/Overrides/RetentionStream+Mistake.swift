@@ -5,14 +5,16 @@ import LokiAPI
 extension RetentionStream {
     /// Names that the server stores as structured metadata.
     static let metadataNames: Set = [
-        "detected_level", "severity_text", "severity_number", "trace_id", "span_id", Sampler.rateName,
+        "detected_level", "severity_text", "severity_number", "trace_id", "span_id",
+        Sampler.rateName,
     ]
 
     /// Why the rule cannot select what its author means, with the remedy; nil if it can.
     var mistake: String? {
         let rule = "the retention_stream rule `\(selector)`"
         if let name = matchers.map(\.name).first(where: Self.metadataNames.contains) {
-            return "\(rule) cannot select by \(name), which is structured metadata and not a stream "
+            return
+                "\(rule) cannot select by \(name), which is structured metadata and not a stream "
                 + "label: set the longest period, and remove the other lines earlier with an ingest "
                 + "rule that has `action: drop` and `after`"
         }

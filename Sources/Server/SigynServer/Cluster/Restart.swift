@@ -23,7 +23,8 @@ public enum Restart {
         pthread_sigmask(SIG_SETMASK, &signals, nil)
 
         let arguments = CommandLine.arguments.map { strdup($0) }
-        var variables = Array(sequence(first: environ) { $0 + 1 }.prefix { $0.pointee != nil }.map(\.pointee))
+        var variables = Array(
+            sequence(first: environ) { $0 + 1 }.prefix { $0.pointee != nil }.map(\.pointee))
         if getenv(marker) == nil { variables.append(strdup(marker + "=1")) }
         execve("/proc/self/exe", arguments + [nil], variables + [nil])
         // A supervisor starts it.

@@ -16,7 +16,9 @@ struct DiskForecast: Sendable {
     /// Whether it has seen enough to find the slowest decline that fills the disk within a day.
     var isSettled: Bool { samples.count > 180 }
 
-    func isDue(at time: Int64) -> Bool { samples.last.map { time - $0.time >= Self.sampleInterval } ?? true }
+    func isDue(at time: Int64) -> Bool {
+        samples.last.map { time - $0.time >= Self.sampleInterval } ?? true
+    }
 
     /// - Parameters:
     ///   - bytes: what pushes can still use.

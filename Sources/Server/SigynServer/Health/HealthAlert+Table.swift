@@ -99,7 +99,8 @@ extension HealthAlert {
             "max by (job) (sigyn_retention_held_bytes) > 0",
             "A shorter retention will delete lines when its grace period ends."),
         HealthAlert(
-            "SigynRetentionSizeLimitExceeded", .page, .released(\.sizeLimit, as: "SigynSizeLimitExceeded"),
+            "SigynRetentionSizeLimitExceeded", .page,
+            .released(\.sizeLimit, as: "SigynSizeLimitExceeded"),
             "max by (job) (sigyn_retention_size_limit_exceeded) == 1",
             "Lines that are kept forever exceed retention.size_max, so pushes are rejected."),
         HealthAlert(
@@ -111,7 +112,8 @@ extension HealthAlert {
             "sigyn_delete_requests_overdue > 0",
             "A delete request is stuck; sigyn doctor has the reason."),
         HealthAlert(
-            "SigynSegmentsNotDeleted", .warning, .covered(by: "SigynGarbageCollectionFailing"), pending: "2h",
+            "SigynSegmentsNotDeleted", .warning, .covered(by: "SigynGarbageCollectionFailing"),
+            pending: "2h",
             "sigyn_retired_segments > sigyn_retired_segments offset 3h and resets(sigyn_retired_segments[3h]) == 0",
             "Obsolete segments are not being deleted."),
         HealthAlert(
@@ -193,11 +195,13 @@ extension HealthAlert {
             "increase(sigyn_audit_dropped_total[10m]) > 0",
             "Audit records were dropped."),
         HealthAlert(
-            "SigynTenantQuotaLow", .warning, .ofTenants(\.tenantsNearQuota, releasedAs: "SigynTenantNearQuota"),
+            "SigynTenantQuotaLow", .warning,
+            .ofTenants(\.tenantsNearQuota, releasedAs: "SigynTenantNearQuota"),
             "max by (job, tenant) (sigyn_tenant_quota_used_bytes / sigyn_tenant_quota_bytes) >= 0.8",
             "A tenant has used 80% of its daily quota."),
         HealthAlert(
-            "SigynTenantStorageLow", .warning, .ofTenants(\.tenantsNearSizeLimit, releasedAs: "SigynTenantNearSizeLimit"),
+            "SigynTenantStorageLow", .warning,
+            .ofTenants(\.tenantsNearSizeLimit, releasedAs: "SigynTenantNearSizeLimit"),
             "max by (job, tenant) (sigyn_tenant_stored_bytes / sigyn_tenant_stored_limit_bytes) >= 0.8",
             "A tenant has used 80% of its size limit, beyond which its oldest lines are deleted."),
         HealthAlert(
@@ -232,7 +236,8 @@ extension HealthAlert {
             "increase(sigyn_rule_state_failures_total[10m]) > 0",
             "Alert state cannot be saved, so a restart can repeat or lose notifications."),
         HealthAlert(
-            "SigynRuleFilesInvalid", .warning, .ruler(SelfAlertCondition.ruleFileInvalid), pending: "5m",
+            "SigynRuleFilesInvalid", .warning, .ruler(SelfAlertCondition.ruleFileInvalid),
+            pending: "5m",
             "sigyn_rule_files_wrong > 0",
             "A file of ruler.directory is invalid."),
         HealthAlert(

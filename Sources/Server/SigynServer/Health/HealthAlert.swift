@@ -90,12 +90,16 @@ public struct HealthAlert: Sendable {
         switch selfAlert {
         case .check(let check, let stops): return ofServer(check, labels, stopsHeartbeat: stops)
         case .storage(let check):
-            return ofServer(check, labels, stopsHeartbeat: severity == .page || reading.lacksSharedCatalog)
+            return ofServer(
+                check, labels, stopsHeartbeat: severity == .page || reading.lacksSharedCatalog)
         case .released(let check, _): return ofServer(check, bare, stopsHeartbeat: false)
         case .ofTenants(let check, let released):
             return reading[keyPath: check].compactMap { tenant, status in
-                let own = Labels((released == nil ? labels : bare).pairs + [Label("tenant", tenant)])
-                return status.condition(own, at: reading.now).map { ServerCondition($0, tenant: tenant) }
+                let own = Labels(
+                    (released == nil ? labels : bare).pairs + [Label("tenant", tenant)])
+                return status.condition(own, at: reading.now).map {
+                    ServerCondition($0, tenant: tenant)
+                }
             }
         case .ruler, .heartbeat, .covered, .alertsPage, .noLoss: return []
         }
@@ -112,7 +116,8 @@ public struct HealthAlert: Sendable {
 
             """
         let texts = groups.map { group in
-            let lines = ["  - name: \(group.name)", "    rules:"] + group.alerts.flatMap(\.ruleLines)
+            let lines =
+                ["  - name: \(group.name)", "    rules:"] + group.alerts.flatMap(\.ruleLines)
             return lines.joined(separator: "\n") + "\n"
         }
         return header + texts.joined(separator: "\n")
@@ -121,7 +126,9 @@ public struct HealthAlert: Sendable {
     private var ruleLines: [String] {
         let parts = expression.split(separator: "\n")
         var lines = ["# " + note, "- alert: \(name)"]
-        lines += parts.count == 1 ? ["  expr: \(expression)"] : ["  expr: |-"] + parts.map { "    \($0)" }
+        lines +=
+            parts.count == 1
+            ? ["  expr: \(expression)"] : ["  expr: |-"] + parts.map { "    \($0)" }
         if let pending { lines.append("  for: \(pending)") }
         lines.append("  labels: {severity: \(severity.rawValue)}")
         lines.append("  annotations: {summary: \(GoQuote.quoted(summary))}")

@@ -44,7 +44,9 @@ struct HealthReading {
     // MARK: pushes
 
     /// After a restart, an alert about pushes waits for one to be stored.
-    private var withoutRejections: HealthStatus { context.outages.isSettled(at: now) ? .passing : .unknown }
+    private var withoutRejections: HealthStatus {
+        context.outages.isSettled(at: now) ? .passing : .unknown
+    }
 
     var refusedPushes: HealthStatus {
         guard let episode = pushes.refused else { return withoutRejections }
@@ -58,8 +60,10 @@ struct HealthReading {
             let summary = "Pushes of tenant \(tenant) are rejected: \(episode.reason)"
             return episode.length >= FailureEpisode.patience ? .failing(summary) : .unknown
         }
-        for (tenant, episode) in pushes.invalid where episode.streak >= 3 * FailureEpisode.patience {
-            found[tenant] = .failing("Every push of tenant \(tenant) is rejected: \(episode.reason)")
+        for (tenant, episode) in pushes.invalid where episode.streak >= 3 * FailureEpisode.patience
+        {
+            found[tenant] = .failing(
+                "Every push of tenant \(tenant) is rejected: \(episode.reason)")
         }
         return found
     }
@@ -76,7 +80,9 @@ struct HealthReading {
         _ status: (String, FailureEpisode) -> HealthStatus
     ) -> [String: HealthStatus] {
         var found: [String: HealthStatus] = [:]
-        for tenant in firing.compactMap({ $0.labels["tenant"] }) { found[tenant] = withoutRejections }
+        for tenant in firing.compactMap({ $0.labels["tenant"] }) {
+            found[tenant] = withoutRejections
+        }
         for (tenant, episode) in pushes.limited { found[tenant] = status(tenant, episode) }
         return found
     }
@@ -101,7 +107,8 @@ struct HealthReading {
     }
 
     var earlyEviction: HealthStatus {
-        guard let eviction = store.retention.lastEarlyEviction(within: Self.evictionAlertPeriod) else { return .passing }
+        guard let eviction = store.retention.lastEarlyEviction(within: Self.evictionAlertPeriod)
+        else { return .passing }
         return .failing(
             "A size limit has deleted lines up to \(RFC3339.text(eviction.through)), before their retention period ended. "
                 + "Raise retention.size_max or limits.max_stored_bytes, or shorten the period")
@@ -110,51 +117,70 @@ struct HealthReading {
     var overdueDeletes: HealthStatus {
         let count = services.deletes.overdue.count
         guard count > 0 else { return .passing }
-        return .failing("\(count) delete requests are overdue: their lines are hidden, but not erased. Run `sigyn doctor`")
+        return .failing(
+            "\(count) delete requests are overdue: their lines are hidden, but not erased. Run `sigyn doctor`"
+        )
     }
 
     // MARK: configuration
 
     var credentialsFile: HealthStatus {
-        Self.reload(of: config.auth.credentialsFile, context.access.isCurrent, "revoked credentials stay valid")
+        Self.reload(
+            of: config.auth.credentialsFile, context.access.isCurrent,
+            "revoked credentials stay valid")
     }
 
     var rolesFile: HealthStatus {
-        Self.reload(of: config.oidc.rolesFile, context.access.signOn.isCurrent, "removed roles stay valid")
+        Self.reload(
+            of: config.oidc.rolesFile, context.access.signOn.isCurrent, "removed roles stay valid")
     }
 
     var overridesFile: HealthStatus {
-        Self.reload(of: config.limits.perTenantOverrideConfig, context.tenants.isCurrent, "the previous limits and rules apply")
+        Self.reload(
+            of: config.limits.perTenantOverrideConfig, context.tenants.isCurrent,
+            "the previous limits and rules apply")
     }
 
     var certificateFile: HealthStatus {
-        Self.reload(of: config.tls.certificateFile, context.tls?.isCurrent ?? true, "the previous certificate and client CAs apply")
+        Self.reload(
+            of: config.tls.certificateFile, context.tls?.isCurrent ?? true,
+            "the previous certificate and client CAs apply")
     }
 
     private static func reload(
         of path: String, _ isCurrent: Bool, _ effect: String
     ) -> HealthStatus {
-        isCurrent ? .passing : .failing("Cannot reload \(path), so \(effect). `sigyn check` names the error")
+        isCurrent
+            ? .passing
+            : .failing("Cannot reload \(path), so \(effect). `sigyn check` names the error")
     }
 
     var receiversFile: HealthStatus {
         if services.ruler.notifier.isCurrent { return .passing }
-        return .failing("Cannot reload \(config.ruler.receiversFile), so the previous receivers apply. The server's log has the cause")
+        return .failing(
+            "Cannot reload \(config.ruler.receiversFile), so the previous receivers apply. The server's log has the cause"
+        )
     }
 
     var certificateExpiry: HealthStatus {
         guard let expiry = context.tls?.expirySeconds else { return .passing }
-        guard expiry - Int(now / .nanosecondsPerSecond) < Self.certificateNotice else { return .passing }
+        guard expiry - Int(now / .nanosecondsPerSecond) < Self.certificateNotice else {
+            return .passing
+        }
         let time = RFC3339.text(Int64(expiry).saturatingMultiply(by: .nanosecondsPerSecond))
         return .failing(
-            "The certificate \(config.tls.certificateFile) is valid only until \(time), after which clients cannot push. Renew it")
+            "The certificate \(config.tls.certificateFile) is valid only until \(time), after which clients cannot push. Renew it"
+        )
     }
 
     // MARK: rules and cluster
 
     var stalledRules: HealthStatus {
         let count = services.ruler.stalledGroups
-        return count == 0 ? .passing : .failing("\(count) rule groups are minutes behind their interval, so their alerts are late")
+        return count == 0
+            ? .passing
+            : .failing(
+                "\(count) rule groups are minutes behind their interval, so their alerts are late")
     }
 
     var clockSkew: HealthStatus {

@@ -14,7 +14,8 @@ struct IngestGapFinder: Sendable {
     let clock: WallClock
 
     func gaps(of tenant: String, since: Timestamp) async -> [IngestGap] {
-        let general = await Blocking.run { () throws(Never) in reasons(of: tenant, since: since) }.get()
+        let general = await Blocking.run { () throws(Never) in reasons(of: tenant, since: since) }
+            .get()
         let own = outages.gaps(of: tenant, since: since, now: clock.now())
         return general.map { IngestGap(stream: nil, reason: $0) } + own
     }
@@ -22,7 +23,9 @@ struct IngestGapFinder: Sendable {
     /// Returns those that apply to all streams, and need no push to this process. Blocks.
     private func reasons(of tenant: String, since: Timestamp) -> [String] {
         if StorageWatch.lackOfSpace(in: store, config) != nil { return ["the disk is full"] }
-        if store.retention.sizeLimitExcess != nil { return ["the store exceeds retention.size_max"] }
+        if store.retention.sizeLimitExcess != nil {
+            return ["the store exceeds retention.size_max"]
+        }
         // A peer that does not respond fails the rule's query instead, or has left no rejections.
         let ofPeers = cluster?.rejections(in: store).rejections ?? []
         let recent = ofPeers.filter { $0.source.tenant == tenant && $0.last >= since }

@@ -64,9 +64,11 @@ struct StorageWatch {
         reading.diskFull = diskFull()
         reading.diskFilling = diskFilling()
         reading.wal = wal(metrics)
-        reading.flush = flush(metrics, isFiring: firing.contains { $0.labels["alertname"] == "SigynFlushFailing" })
+        reading.flush = flush(
+            metrics, isFiring: firing.contains { $0.labels["alertname"] == "SigynFlushFailing" })
         reading.merge = task("Merges or retention fail", metrics.maintenance[.compaction])
-        reading.collection = task("Obsolete objects cannot be deleted", metrics.maintenance[.collection])
+        reading.collection = task(
+            "Obsolete objects cannot be deleted", metrics.maintenance[.collection])
         reading.storeAccess = storeAccess(metrics)
         reading.damage = damage(metrics, firing: firing)
         reading.failover = failover(metrics)
@@ -76,7 +78,8 @@ struct StorageWatch {
 
     /// In a cluster, a summary names its node.
     private func located(_ summary: String) -> String {
-        (cluster.map { "Node \($0.session.address): " } ?? "") + Secret.redactingURLs(in: summary).cut(to: 1000)
+        (cluster.map { "Node \($0.session.address): " } ?? "")
+            + Secret.redactingURLs(in: summary).cut(to: 1000)
     }
 
     private mutating func lasting(_ check: String, _ summary: String?) -> HealthStatus {
@@ -84,7 +87,8 @@ struct StorageWatch {
         let since = summary == nil ? nil : failingSince[check] ?? now
         failingSince[check] = since
         guard let summary, let since else { return .passing }
-        return now - since >= FailureEpisode.patience ? .failing(located(summary)) : .pending(located(summary))
+        return now - since >= FailureEpisode.patience
+            ? .failing(located(summary)) : .pending(located(summary))
     }
 
     private mutating func task(_ title: String, _ health: TaskHealth?) -> HealthStatus {
@@ -135,23 +139,31 @@ struct StorageWatch {
 
     private mutating func wal(_ metrics: StorageMetrics) -> HealthStatus {
         let now = clock.monotonic()
-        if metrics.walFailures > previous.walFailures { FailureEpisode.fail(&walFailures, reason: "", at: now) }
+        if metrics.walFailures > previous.walFailures {
+            FailureEpisode.fail(&walFailures, reason: "", at: now)
+        }
         if metrics.appendedRecords > previous.appendedRecords { walFailures?.succeed() }
         if walFailures?.isOver(at: now) == true { walFailures = nil }
         let directory = config.storage.directory + "/wal"
         if config.keepsLog && access(directory, W_OK) != 0 {
-            return lasting("wal", "Cannot write to \(directory): \(String(cString: strerror(errno)))")
+            return lasting(
+                "wal", "Cannot write to \(directory): \(String(cString: strerror(errno)))")
         }
         // Writes to a deleted file succeed. A flush saves the entries from memory, and begins a new
         // file.
         let needsFiles = config.keepsLog && metrics.headEntries > 0
         if needsFiles && (try? SystemDisk().list(directory))?.isEmpty == true {
             store.requestFlush()
-            return lasting("wal", "The files in \(directory) were deleted, so a crash would lose acknowledged lines")
+            return lasting(
+                "wal",
+                "The files in \(directory) were deleted, so a crash would lose acknowledged lines")
         }
-        let summary = "WAL writes fail or hang, so pushes are rejected. The server's log has the cause"
+        let summary =
+            "WAL writes fail or hang, so pushes are rejected. The server's log has the cause"
         let status = lasting("wal", walFailures?.streakStart == nil ? nil : summary)
-        if store.isWALFailing || walFailures?.isLasting == true { return .failing(located(summary)) }
+        if store.isWALFailing || walFailures?.isLasting == true {
+            return .failing(located(summary))
+        }
         let isUncertain = walFailures != nil || metrics.appendedRecords == 0
         return status == .passing && isUncertain ? .unknown : status
     }
@@ -167,19 +179,27 @@ struct StorageWatch {
 
     private mutating func storeAccess(_ metrics: StorageMetrics) -> HealthStatus {
         let status = task("The bucket or the catalog cannot be used", metrics.maintenance[.catalog])
-        let problem = cluster?.health.problems.first { [.bucketRead, .bucketWrite, .catalog].contains($0) }
-        return problem.map { .failing(located("Cannot \($0.rawValue). The server's log has the cause")) } ?? status
+        let problem = cluster?.health.problems.first {
+            [.bucketRead, .bucketWrite, .catalog].contains($0)
+        }
+        return problem.map {
+            .failing(located("Cannot \($0.rawValue). The server's log has the cause"))
+        } ?? status
     }
 
     private func damage(_ metrics: StorageMetrics, firing: [Alert]) -> HealthStatus {
         let named = firing.compactMap { $0.annotation(Self.segmentsAnnotation) }
         store.damage.recall(named.flatMap { $0.split(separator: " ") }.compactMap { UInt64($0) })
-        guard metrics.damagedObjects > 0 else { return store.damage.isSettled ? .passing : .unknown }
-        let ids = store.damage.damagedSegments.sorted().prefix(Self.segmentsNamedMax).map(String.init)
+        guard metrics.damagedObjects > 0 else {
+            return store.damage.isSettled ? .passing : .unknown
+        }
+        let ids = store.damage.damagedSegments.sorted().prefix(Self.segmentsNamedMax).map(
+            String.init)
         let summary =
             "Stored data is corrupt or missing (\(plural(metrics.damagedObjects, "object"))), so queries fail or lack lines. "
             + "`sigyn check --deep` names it"
-        let details = ids.isEmpty ? [] : [Label(Self.segmentsAnnotation, ids.joined(separator: " "))]
+        let details =
+            ids.isEmpty ? [] : [Label(Self.segmentsAnnotation, ids.joined(separator: " "))]
         return .failing(summary, details: details)
     }
 
@@ -187,6 +207,7 @@ struct StorageWatch {
         let now = clock.monotonic()
         if metrics.logsTakenOver > previous.logsTakenOver { failoverAt = now }
         guard let failoverAt, now - failoverAt < 5 * Self.minute else { return .passing }
-        return .failing(located("Another node has died without a shutdown, and this one has recovered its WAL"))
+        return .failing(
+            located("Another node has died without a shutdown, and this one has recovered its WAL"))
     }
 }

@@ -38,7 +38,9 @@ final class PushOutages: Sendable {
     }
 
     private static let serverFaults: Set<RejectionReason> = [.unavailable, .overloaded]
-    private static let limits: Set<RejectionReason> = [.quota, .rateLimited, .streamRateLimited, .streamLimit]
+    private static let limits: Set<RejectionReason> = [
+        .quota, .rateLimited, .streamRateLimited, .streamLimit,
+    ]
     /// Beyond this number, a tenant's further gaps apply to all its streams.
     private static let gapsMax = 1000
     private static let tenantsMax = 1000
@@ -69,7 +71,9 @@ final class PushOutages: Sendable {
                 let text = reason.explanation + (tenant.isEmpty ? "" : " (tenant \(tenant))")
                 FailureEpisode.fail(&state.refused, reason: text, at: now)
             }
-            guard state.tenants[tenant] != nil || state.tenants.count < Self.tenantsMax else { return }
+            guard state.tenants[tenant] != nil || state.tenants.count < Self.tenantsMax else {
+                return
+            }
             var own = state.tenants.removeValue(forKey: tenant) ?? Tenant()
             if Self.limits.contains(reason) {
                 FailureEpisode.fail(&own.limited, reason: reason.explanation, at: now)
@@ -114,7 +118,8 @@ final class PushOutages: Sendable {
     func gaps(of tenant: String, since: Timestamp, now: Timestamp) -> [IngestGap] {
         let tenants = state.withLock { [$0.tenants[tenant], $0.tenants[""]] }.compactMap(\.self)
         let found = tenants.flatMap { own in
-            let ends = own.open.mapValues { Self.end(ofOpenGap: $0, now: now) }.merging(own.closed, uniquingKeysWith: max)
+            let ends = own.open.mapValues { Self.end(ofOpenGap: $0, now: now) }.merging(
+                own.closed, uniquingKeysWith: max)
             return ends.filter { $0.value >= since }.keys
         }
         let gaps = found.map { IngestGap(stream: $0.stream, reason: $0.reason.explanation) }
@@ -135,7 +140,8 @@ final class PushOutages: Sendable {
             }
             let tenants = state.tenants
             return Episodes(
-                refused: state.refused, limited: tenants.compactMapValues(\.limited), invalid: tenants.compactMapValues(\.invalid))
+                refused: state.refused, limited: tenants.compactMapValues(\.limited),
+                invalid: tenants.compactMapValues(\.invalid))
         }
     }
 }

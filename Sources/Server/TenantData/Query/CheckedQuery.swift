@@ -61,7 +61,8 @@ extension QueryService {
     ) throws(APIError) -> CheckedQuery<LogQueryRequest> {
         var checked = request
         let entries = isPaged ? nil : request.limit
-        let time = try apply(.log(request.query), text, over: request.time, entries: entries, origin)
+        let time = try apply(
+            .log(request.query), text, over: request.time, entries: entries, origin)
         checked.time = time ?? request.time
         checked.query = SeriesRewrite().rewritten(request.query)
         return try CheckedQuery(checked) { () throws(QueryError) in try QueryPlan(checked) }
@@ -72,8 +73,10 @@ extension QueryService {
     ) throws(APIError) -> CheckedQuery<MetricQueryRequest> {
         var checked = request
         let range = TimeRange(start: request.start, end: request.end)
-        checked.start = try apply(.metric(request.query), text, over: range, origin)?.start ?? range.start
-        return try planned(checked, request.query, isPlain: request.plain) { query throws(QueryError) in
+        checked.start =
+            try apply(.metric(request.query), text, over: range, origin)?.start ?? range.start
+        return try planned(checked, request.query, isPlain: request.plain) {
+            query throws(QueryError) in
             var rewritten = checked
             rewritten.query = query
             return try QueryPlan(rewritten)
@@ -84,7 +87,8 @@ extension QueryService {
         _ request: InstantQueryRequest, text: String? = nil, origin: QueryOrigin
     ) throws(APIError) -> CheckedQuery<InstantQueryRequest> {
         _ = try apply(.metric(request.query), text, over: nil, origin)
-        return try planned(request, request.query, isPlain: request.plain) { query throws(QueryError) in
+        return try planned(request, request.query, isPlain: request.plain) {
+            query throws(QueryError) in
             var rewritten = request
             rewritten.query = query
             return try QueryPlan(rewritten)

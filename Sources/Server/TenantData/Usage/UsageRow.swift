@@ -8,7 +8,9 @@ enum UsageRow {
 
     static func parse(_ text: String) throws(FormatError) -> JSONValue {
         let json = try JSONValue(parsing: text)
-        guard json["v"]?.integer == version else { throw FormatError(.unknownVersion(Int(json["v"]?.integer ?? 0)), at: 0) }
+        guard json["v"]?.integer == version else {
+            throw FormatError(.unknownVersion(Int(json["v"]?.integer ?? 0)), at: 0)
+        }
         return json
     }
 
@@ -16,7 +18,9 @@ enum UsageRow {
     static func numbers(_ names: [String], in text: String) throws(FormatError) -> [Int64] {
         let json = try parse(text)
         let numbers = names.compactMap { json[$0]?.integer }.filter { $0 >= 0 }
-        guard numbers.count == names.count else { throw FormatError(.invalid("expected \(names.joined(separator: " and "))"), at: 0) }
+        guard numbers.count == names.count else {
+            throw FormatError(.invalid("expected \(names.joined(separator: " and "))"), at: 0)
+        }
         return numbers
     }
 

@@ -5,5 +5,6 @@ public enum ErrorWords {
         #"(Exception|Error)([:;)\s]|$)|Traceback|\bpanic|[Ss]egfault|SIGSEGV|Segmentation fault|[Oo]ut of memory|oom-kill:"#
         + #"|OOMKilled("?[:=] ?[^f ]|"?[^":=]|"?$)"#
 
-    public static let any = crash + #"|\berr(or)?(": ?|=)"[^"]|[Ff]ailed(:| [a-z])|refused|timed out|<(error|fatal)>"#
+    public static let any =
+        crash + #"|\berr(or)?(": ?|=)"[^"]|[Ff]ailed(:| [a-z])|refused|timed out|<(error|fatal)>"#
 }

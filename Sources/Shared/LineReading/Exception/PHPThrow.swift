@@ -24,11 +24,15 @@ struct PHPThrow {
         view = text.cut(at: "(View: ")?.after.before(")") ?? view
         var place = text
         while let (_, after) = place.cut(at: " at ") ?? place.cut(at: " in ") { place = after }
-        guard place.startIndex > text.startIndex, let (file, _) = place.cut(at: ".php:") else { return }
+        guard place.startIndex > text.startIndex, let (file, _) = place.cut(at: ".php:") else {
+            return
+        }
         path = place[..<(file.endIndex + 4)]
         let heading = text[..<(place.startIndex - 4)]
         if message == nil {
-            message = heading.cut(at: "Exception: ")?.after ?? heading.cut(at: "Error: ")?.after ?? heading
+            message =
+                heading.cut(at: "Exception: ")?.after ?? heading.cut(at: "Error: ")?.after
+                ?? heading
         } else if message?.startIndex == text.startIndex {
             message = heading
         }
@@ -42,7 +46,8 @@ struct PHPThrow {
 
     /// The message without the template, the SQL and the causes that Laravel and Monolog append to it.
     var briefMessage: LineText? {
-        guard let text = message?.before(" (View: ").before(" (SQL: ").before(" (Connection: ") else { return nil }
+        guard let text = message?.before(" (View: ").before(" (SQL: ").before(" (Connection: ")
+        else { return nil }
         return text.cut(at: "(code: ") == nil ? text : text.before(" at ")
     }
 }

@@ -88,8 +88,12 @@ public struct StackTrace: Sendable {
             if line.isEmpty || isSuppressed { continue }
             // The other goroutines have nothing to do with the panic.
             if line.begins("goroutine ") && !frames.isEmpty { break }
-            if let frame = StackFrame.parse(line, isIndented: isIndented, after: previous) ?? php.topLevelFrame(line) {
-                if frames.isEmpty, let start = candidate?.name.startIndex, text[..<start].contains(0x0A) {
+            if let frame = StackFrame.parse(line, isIndented: isIndented, after: previous)
+                ?? php.topLevelFrame(line)
+            {
+                if frames.isEmpty, let start = candidate?.name.startIndex,
+                    text[..<start].contains(0x0A)
+                {
                     heading.append(contentsOf: text[start...].before("\n"))
                 }
                 add(frame, type: php.type ?? Self.rubyType(in: line) ?? candidate?.name)
@@ -111,14 +115,18 @@ public struct StackTrace: Sendable {
                 if isType { exceptions[exceptions.count - 1].type = addName(name) }
             } else {
                 php.read(line)
-                if let found = Self.typeCandidate(in: line), found.rank > candidate?.rank ?? 0 { candidate = found }
+                if let found = Self.typeCandidate(in: line), found.rank > candidate?.rank ?? 0 {
+                    candidate = found
+                }
             }
         }
         // Lambda's Python runtime prints the type first.
         let isOnlyPython = exceptions.count == 1 && exceptions[0].language == .python
         if isOnlyPython, exceptions[0].type.isEmpty, text.begins("[ERROR] ") {
             let name = text.dropFirst(8).prefix(while: Self.isTypeByte)
-            if text[name.endIndex...].first?.isOne(of: ":\r\n") == true { exceptions[0].type = addName(name) }
+            if text[name.endIndex...].first?.isOne(of: ":\r\n") == true {
+                exceptions[0].type = addName(name)
+            }
         }
         let hasOwnFrames = frames.contains { $0.origin == .application && !$0.isIncidental }
         let prefersOwnFrames = place?.isApplication == false && hasOwnFrames
@@ -141,7 +149,9 @@ public struct StackTrace: Sendable {
             let start = names.count
             StackFrame.appendFile(of: php.view ?? path, to: &names)
             let isTemplate = php.view != nil || StackFrame.isCompiledTemplate(path)
-            let isApplication = StackFrame(language: .php, function: frame.function, path: path).origin == .application
+            let isApplication =
+                StackFrame(language: .php, function: frame.function, path: path).origin
+                == .application
             // The wrapper of a cause may know the template.
             var file = start..<names.count
             if isTemplate, php.view == nil, let known = place?.file { file = known }
@@ -156,7 +166,8 @@ public struct StackTrace: Sendable {
         }
         guard place?.function.isEmpty == true, !frame.isErrorHandler else { return }
         let start = names.count
-        StackFrame(language: .php, function: frame.function, path: frame.path.prefix(0)).appendName(to: &names)
+        StackFrame(language: .php, function: frame.function, path: frame.path.prefix(0)).appendName(
+            to: &names)
         place?.function = start..<names.count
     }
 
@@ -167,22 +178,33 @@ public struct StackTrace: Sendable {
             frames.removeAll(keepingCapacity: true)
         }
         let isTyped = frame.language != .go && frame.language != .rust && frame.language != .python
-        let followsPythonType = exceptions.last.map { $0.language == .python && !$0.type.isEmpty } ?? false
+        let followsPythonType =
+            exceptions.last.map { $0.language == .python && !$0.type.isEmpty } ?? false
         let hasNewType = isTyped && type != nil
         if exceptions.isEmpty || followsPythonType || hasNewType {
             let name = isTyped ? type.map { addName($0) } : nil
-            exceptions.append(Exception(type: name ?? 0..<0, frames: frames.count..<frames.count, language: frame.language))
+            exceptions.append(
+                Exception(
+                    type: name ?? 0..<0, frames: frames.count..<frames.count,
+                    language: frame.language))
         }
         let start = names.count
         frame.appendName(to: &names)
-        var found = Frame(name: start..<names.count, origin: frame.origin, vendor: 0, isIncidental: false, isDispatcher: frame.isDispatcher)
+        var found = Frame(
+            name: start..<names.count, origin: frame.origin, vendor: 0, isIncidental: false,
+            isDispatcher: frame.isDispatcher)
         if found.origin == .application {
-            let callsByReflection = frames.last.map { names[$0.name].elementsEqual("java.lang.reflect.Method.invoke".utf8) } ?? false
+            let callsByReflection =
+                frames.last.map {
+                    names[$0.name].elementsEqual("java.lang.reflect.Method.invoke".utf8)
+                } ?? false
             found.evidentOrigin = frame.evidentOrigin ?? (callsByReflection ? .library : nil)
             found.vendor = Vocabulary.hash(frame.vendor)
-            found.isIncidental = frame.language == .php && frame.isIncidental || frame.isPythonStandardLibrary
+            found.isIncidental =
+                frame.language == .php && frame.isIncidental || frame.isPythonStandardLibrary
             if frame.isMiddleware, let called = frames.last {
-                found.passesOn = called.passesOn || names[called.name].starts(with: "Microsoft.AspNetCore.".utf8)
+                found.passesOn =
+                    called.passesOn || names[called.name].starts(with: "Microsoft.AspNetCore.".utf8)
             }
         }
         frames.append(found)
@@ -199,7 +221,9 @@ public struct StackTrace: Sendable {
     public mutating func describe(key: inout [UInt8], title: inout [UInt8]) {
         guard let first = exceptions.first, let last = exceptions.last else { return }
         func isOwn(_ frame: Frame) -> Bool { frame.origin == .application && !frame.passesOn }
-        let hasOwnFrames = frames[first.frames].contains(where: isOwn) || frames[last.frames].contains(where: isOwn)
+        let hasOwnFrames =
+            frames[first.frames].contains(where: isOwn)
+            || frames[last.frames].contains(where: isOwn)
         let origin: StackFrame.Origin = hasOwnFrames ? .application : .library
         var innermost = append(first, origin, to: &key)
         if exceptions.count > 1 { innermost = append(last, origin, to: &key) ?? innermost }
@@ -220,7 +244,9 @@ public struct StackTrace: Sendable {
     private func describe(_ place: Place) -> [UInt8] {
         let file = names[place.file]
         let function = names[place.function].split(separator: UInt8(ascii: "\\")).last ?? []
-        guard function.starts(with: file.prefix { $0 != UInt8(ascii: ".") }) else { return Array(file) }
+        guard function.starts(with: file.prefix { $0 != UInt8(ascii: ".") }) else {
+            return Array(file)
+        }
         return Array(function) + " (".utf8 + file + ")".utf8
     }
 
@@ -247,7 +273,11 @@ public struct StackTrace: Sendable {
             guard frame.origin == origin, place == nil || isEssential else { continue }
             if chosen.count >= Self.framesPerException {
                 let inner = chosen.prefix(Self.framesPerException)
-                if origin != .application || inner.contains(where: { $0.evidentOrigin == .application }) { break }
+                if origin != .application
+                    || inner.contains(where: { $0.evidentOrigin == .application })
+                {
+                    break
+                }
                 let earlier = chosen.count { $0.vendor == frame.vendor }
                 let isKnown = inner.contains { $0.vendor == frame.vendor }
                 let isLibrary = frame.evidentOrigin == .library
@@ -266,7 +296,9 @@ public struct StackTrace: Sendable {
         return innermost
     }
 
-    private static func isTypeByte(_ byte: UInt8) -> Bool { Bytes.isNameByte(byte) || byte.isOne(of: ".$\\") }
+    private static func isTypeByte(_ byte: UInt8) -> Bool {
+        Bytes.isNameByte(byte) || byte.isOne(of: ".$\\")
+    }
 
     /// `undefined method 'x' for nil (NoMethodError)`
     private static func rubyType(in line: LineText) -> LineText? {
@@ -278,29 +310,45 @@ public struct StackTrace: Sendable {
     }
 
     private static func typeCandidate(in line: LineText) -> TypeCandidate? {
-        if let name = rubyType(in: line), name.hasExceptionSuffix || name.contains(UInt8(ascii: ":")) {
+        if let name = rubyType(in: line),
+            name.hasExceptionSuffix || name.contains(UInt8(ascii: ":"))
+        {
             return TypeCandidate(name: name, rank: 3)
         }
         // .NET prints the inner exception after the outer one, and its frames first.
-        if let (_, inner) = line.cut(at: "---> ") { return TypeCandidate(name: typeName(at: inner), rank: 5) }
+        if let (_, inner) = line.cut(at: "---> ") {
+            return TypeCandidate(name: typeName(at: inner), rank: 5)
+        }
         var rest = line
-        if line.begins("Exception in thread "), let (_, after) = line.cut(at: "\" ") { rest = after }
+        if line.begins("Exception in thread "), let (_, after) = line.cut(at: "\" ") {
+            rest = after
+        }
         if line.begins("Caused by: ") { rest = line.dropFirst(11) }
         if let (_, after) = line.cut(at: " Uncaught ") { rest = after }
         let first = typeName(at: rest)
         let following = rest[first.endIndex...]
         let simpleName = first.afterLast { $0.isOne(of: ".\\:") }
-        let isDeclared = following.isEmpty || following.begins(":") || following.begins(" [") || following.begins(" (")
-        if isDeclared && simpleName.first?.isUppercase == true && simpleName.contains(where: \.isLowercase) {
+        let isDeclared =
+            following.isEmpty || following.begins(":") || following.begins(" [")
+            || following.begins(" (")
+        if isDeclared && simpleName.first?.isUppercase == true
+            && simpleName.contains(where: \.isLowercase)
+        {
             if isGeneric(first) { return TypeCandidate(name: first, rank: 2) }
-            if first.hasExceptionSuffix || simpleName.count < first.count { return TypeCandidate(name: first, rank: 4) }
+            if first.hasExceptionSuffix || simpleName.count < first.count {
+                return TypeCandidate(name: first, rank: 4)
+            }
         }
         var best: TypeCandidate?
         while !rest.isEmpty {
             let word = typeName(at: rest)
             rest = rest[word.endIndex...].dropFirst()
-            if word.hasExceptionSuffix && !isGeneric(word) { return TypeCandidate(name: word, rank: 3) }
-            let isCamelCase = word.first?.isUppercase == true && zip(word, word.dropFirst()).contains { $0.isLowercase && $1.isUppercase }
+            if word.hasExceptionSuffix && !isGeneric(word) {
+                return TypeCandidate(name: word, rank: 3)
+            }
+            let isCamelCase =
+                word.first?.isUppercase == true
+                && zip(word, word.dropFirst()).contains { $0.isLowercase && $1.isUppercase }
             // SQL Server's client prints `ClientConnectionId:…` between the frames.
             let after = line[word.endIndex...]
             guard after.begins(":") else { continue }
@@ -312,12 +360,16 @@ public struct StackTrace: Sendable {
         return best
     }
 
-    private static func isGeneric(_ name: LineText) -> Bool { name.equals("Error") || name.equals("Exception") }
+    private static func isGeneric(_ name: LineText) -> Bool {
+        name.equals("Error") || name.equals("Exception")
+    }
 
     /// The name at the start of the text, with Ruby's `::`.
     private static func typeName(at text: LineText) -> LineText {
         var end = text.prefix(while: isTypeByte).endIndex
-        while text[end...].begins("::") { end = text[(end + 2)...].prefix(while: isTypeByte).endIndex }
+        while text[end...].begins("::") {
+            end = text[(end + 2)...].prefix(while: isTypeByte).endIndex
+        }
         return text[..<end]
     }
 }

@@ -21,13 +21,17 @@ struct TraceLines {
         let end = rest.base.position(of: lineBreak, in: rest.startIndex..<rest.endIndex)
         var line = rest[..<(end ?? rest.endIndex)]
         rest = rest[line.endIndex...].dropFirst()
-        if hasPrefixes, !isFirst, let prefix = LinePrefix(line.buffer) { line = line.dropFirst(prefix.end) }
+        if hasPrefixes, !isFirst, let prefix = LinePrefix(line.buffer) {
+            line = line.dropFirst(prefix.end)
+        }
         isFirst = false
         // Python draws a margin beside the members of an exception group.
         if line.trimmed.begins("| ") { line = line.trimmed.dropFirst(2) }
         var text = line.trimmed
         // Lambda indents with no-break spaces.
-        while text.first == 0xC2 && text.dropFirst().first == 0xA0 { text = text.dropFirst(2).trimmed }
+        while text.first == 0xC2 && text.dropFirst().first == 0xA0 {
+            text = text.dropFirst(2).trimmed
+        }
         return (text, text.startIndex > line.startIndex)
     }
 }

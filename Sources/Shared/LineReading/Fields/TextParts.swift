@@ -86,12 +86,15 @@ public struct TextParts {
     }
 
     private mutating func takeObject() -> Range<Int>? {
-        guard !hasOpenObject, let key = JSONScan.token(line, at + 1, line.count), line[key] == Self.quote,
-            let keyEnd = stringEnd(opening: key), let colon = JSONScan.token(line, keyEnd + 1, line.count),
+        guard !hasOpenObject, let key = JSONScan.token(line, at + 1, line.count),
+            line[key] == Self.quote,
+            let keyEnd = stringEnd(opening: key),
+            let colon = JSONScan.token(line, keyEnd + 1, line.count),
             line[colon] == UInt8(ascii: ":")
         else { return nil }
         let start = at
-        let end = JSONScan.blockEnd(line, start, line.count, open: line[start], close: UInt8(ascii: "}"))
+        let end = JSONScan.blockEnd(
+            line, start, line.count, open: line[start], close: UInt8(ascii: "}"))
         hasOpenObject = end == nil
         at = end ?? start + 1
         keyFloor = at
@@ -114,7 +117,8 @@ public struct TextParts {
         // `==`, `=>`, `+=` and the like are operators.
         guard let last = key.last, !last.isOne(of: "!+-*~:") else { return nil }
         guard at == line.count || !line[at].isOne(of: "=>") else { return nil }
-        var pair = Pair(key: key.indices, value: at..<at, quote: nil, standsAlone: key.startIndex == wordStart)
+        var pair = Pair(
+            key: key.indices, value: at..<at, quote: nil, standsAlone: key.startIndex == wordStart)
         let end: Int
         if let closing = closingQuote() {
             pair.quote = line[at]
@@ -130,7 +134,9 @@ public struct TextParts {
             // Brackets may hold further pairs.
             at = bracket ?? (line.has("&", at: valueEnd) ? valueEnd + 1 : valueEnd)
         }
-        if pair.quote != Self.quote && end < line.count && line[end] > 0x20 { pair.standsAlone = false }
+        if pair.quote != Self.quote && end < line.count && line[end] > 0x20 {
+            pair.standsAlone = false
+        }
         return pair
     }
 
@@ -141,7 +147,9 @@ public struct TextParts {
         if start > keyFloor, line[start - 1].isOne(of: "])") {
             start = line[keyFloor..<start].lastIndex { $0.isOne(of: "[(") } ?? start
         }
-        while start > keyFloor, Self.isKeyByte(line[start - 1]) || mayHaveColon && line[start - 1] == UInt8(ascii: ":") {
+        while start > keyFloor,
+            Self.isKeyByte(line[start - 1]) || mayHaveColon && line[start - 1] == UInt8(ascii: ":")
+        {
             let wideStart = start - WidePunctuation.byteCount
             if line[start - 1] >= 0x80 && WidePunctuation(in: line, at: wideStart) != nil { break }
             start -= 1
@@ -198,7 +206,8 @@ public struct TextParts {
             case "\"":
                 guard depth > 0, let closing = stringEnd(opening: end) else { break scan }
                 end = closing
-            case ",", ";", "|": if depth == 0 && isSeparator(at: end, ofValueAt: start) { break scan }
+            case ",", ";", "|":
+                if depth == 0 && isSeparator(at: end, ofValueAt: start) { break scan }
             case "&": if depth == 0 && !isURL && precedesKey(end) { break scan }
             case "/", "?": isURL = true
             case "<": hasAngle = true
@@ -233,7 +242,8 @@ public struct TextParts {
     }
 
     private func endsWord(_ position: Int) -> Bool {
-        position + 1 == line.count || line[position + 1] <= 0x20 || line[position + 1].isOne(of: "\",)]}>")
+        position + 1 == line.count || line[position + 1] <= 0x20
+            || line[position + 1].isOne(of: "\",)]}>")
     }
 
     private func precedesKey(_ position: Int) -> Bool {

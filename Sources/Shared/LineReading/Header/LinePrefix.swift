@@ -43,7 +43,9 @@ public struct LinePrefix {
 
     /// A time, a host and a tag. Heroku has no host: `app[web.1]:`.
     private static func syslog(_ text: LineText) -> LineText? {
-        let isTraditional = text.first?.isUppercase == true && text.dropFirst(9).begins(":") && text.dropFirst(15).begins(" ")
+        let isTraditional =
+            text.first?.isUppercase == true && text.dropFirst(9).begins(":")
+            && text.dropFirst(15).begins(" ")
         let isISO = text.dropFirst(4).begins("-") && text.dropFirst(10).begins("T")
         guard isTraditional || isISO else { return nil }
         guard let (_, rest) = text.dropFirst(15).cut(at: " ") else { return nil }
@@ -63,7 +65,8 @@ public struct LinePrefix {
     }
 
     private static func rubyLogger(_ text: LineText) -> LineText? {
-        guard text.dropFirst().begins(", ["), let (_, process) = text.cut(at: " #"), let (_, rest) = process.cut(at: " -- "),
+        guard text.dropFirst().begins(", ["), let (_, process) = text.cut(at: " #"),
+            let (_, rest) = process.cut(at: " -- "),
             let (program, _) = rest.cut(at: ":")
         else { return nil }
         return process[...program.endIndex]
@@ -74,7 +77,9 @@ public struct LinePrefix {
         var rest = text
         var end = text.startIndex
         var hasID = false
-        while rest.begins("["), let (tag, after) = rest.dropFirst().cut(at: "]"), after.isEmpty || after.begins(" ") {
+        while rest.begins("["), let (tag, after) = rest.dropFirst().cut(at: "]"),
+            after.isEmpty || after.begins(" ")
+        {
             if tag.contains(0x20) || LogLevel.stated(tag.buffer) != nil { break }
             if !hasID && tag.count >= requestIDBytesMin {
                 hasID = tag.allSatisfy { Bytes.isNameByte($0) || $0.isOne(of: "-") }

@@ -41,7 +41,8 @@ public struct JSONMembers {
         guard line[at] == UInt8(ascii: "\"") else { return failed(.object) }
         guard let key = JSONScan.stringEnd(line, at + 1, end) else { return failed(.malformed) }
         let range = at + 1..<key.quote
-        guard let colon = JSONScan.token(line, key.quote + 1, end), line[colon] == UInt8(ascii: ":") else { return failed(.malformed) }
+        guard let colon = JSONScan.token(line, key.quote + 1, end), line[colon] == UInt8(ascii: ":")
+        else { return failed(.malformed) }
         switch JSONScan.value(line, colon + 1, end) {
         case .fault(let fault): return failed(fault)
         case .value(let value):

@@ -45,7 +45,9 @@ public struct JSONTokens {
                 let end = stringEnd()
                 at = end + 1
                 if end == line.count { return token(.openString, start + 1..<end) }
-                guard let colon = JSONScan.token(line, at, line.count), line[colon] == UInt8(ascii: ":") else {
+                guard let colon = JSONScan.token(line, at, line.count),
+                    line[colon] == UInt8(ascii: ":")
+                else {
                     return token(.string, start + 1..<end)
                 }
                 key = start + 1..<end

@@ -11,12 +11,24 @@ extension Request {
     }
 
     private static let spellings: [(role: Role, keys: String)] = [
-        (.method, "method request_method http_method httpMethod cs-method RequestMethod requestMethod"),
-        (.target, "path uri url request_uri request_path resourcePath cs-uri-stem RequestPath requestUrl"),
+        (
+            .method,
+            "method request_method http_method httpMethod cs-method RequestMethod requestMethod"
+        ),
+        (
+            .target,
+            "path uri url request_uri request_path resourcePath cs-uri-stem RequestPath requestUrl"
+        ),
         (.requestLine, "request"),
-        (.status, "status status_code statusCode StatusCode response_code sc-status DownstreamStatus"),
+        (
+            .status,
+            "status status_code statusCode StatusCode response_code sc-status DownstreamStatus"
+        ),
         (.code, "code"),
-        (.forwarded, "x_forwarded_for http_x_forwarded_for x-forwarded-for X-Forwarded-For request_X-Forwarded-For fwd"),
+        (
+            .forwarded,
+            "x_forwarded_for http_x_forwarded_for x-forwarded-for X-Forwarded-For request_X-Forwarded-For fwd"
+        ),
     ]
 
     /// By the length of the key.
@@ -28,7 +40,9 @@ extension Request {
 
     public static func role(ofKey key: LineText) -> Role? {
         guard key.count < keys.count else { return nil }
-        return keys[key.count].first { $0.name[0] == key.first && Bytes.equal(key.buffer, $0.name) }?.role
+        return keys[key.count].first {
+            $0.name[0] == key.first && Bytes.equal(key.buffer, $0.name)
+        }?.role
     }
 
     /// The keys alone decide whether there is one. Of several fields with one role, the first valid
@@ -51,8 +65,12 @@ extension Request {
             case .requestLine?:
                 let parts = Self.split(requestLine: value)
                 let none = field.value.prefix(0)
-                method.consider(LineStructure.Field(key: field.key, value: parts?.method ?? none), isValid: parts != nil)
-                target.consider(LineStructure.Field(key: field.key, value: parts?.target ?? none), isValid: parts != nil)
+                method.consider(
+                    LineStructure.Field(key: field.key, value: parts?.method ?? none),
+                    isValid: parts != nil)
+                target.consider(
+                    LineStructure.Field(key: field.key, value: parts?.target ?? none),
+                    isValid: parts != nil)
             case nil: break
             }
         }
@@ -62,7 +80,9 @@ extension Request {
         self.method = method.field?.value
         self.target = path.value
         self.forwarded = forwarded.field?.value
-        keyStarts = (method.field?.key.lowerBound ?? 0, path.key.lowerBound, response.key.lowerBound)
+        keyStarts = (
+            method.field?.key.lowerBound ?? 0, path.key.lowerBound, response.key.lowerBound
+        )
     }
 
     private struct Candidate {

@@ -25,7 +25,9 @@ extension Request {
     public static func status(
         afterStringAt opening: Int, in line: UnsafeRawBufferPointer
     ) -> LineText? {
-        guard let end = line.position(of: quote, in: opening + 1..<line.count), line.has(" ", at: end + 1) else { return nil }
+        guard let end = line.position(of: quote, in: opening + 1..<line.count),
+            line.has(" ", at: end + 1)
+        else { return nil }
         // The version is `1.1` or `2`.
         let text = line[opening + 1..<end]
         guard text.dropLast(3).ends(" HTTP/") || text.dropLast().ends(" HTTP/") else { return nil }
@@ -76,7 +78,9 @@ extension Request {
         let bracket = Self.timeStart(line, before: string.lowerBound - 1)
         let hasProtocol = read(requestLine: string, line)
         if bracket == nil || bytes == nil {
-            guard hasProtocol, status.count == 3, line[status].allSatisfy(Bytes.isDigit) else { return nil }
+            guard hasProtocol, status.count == 3, line[status].allSatisfy(Bytes.isDigit) else {
+                return nil
+            }
             format = .quoted
         }
         if let bracket { readClient(line, before: bracket) }
@@ -98,7 +102,9 @@ extension Request {
             if place == 5 { request.seconds = word }
             start = word.lowerBound
         }
-        guard let target = line.word(before: start), let client = line.word(before: target.lowerBound) else { return nil }
+        guard let target = line.word(before: start),
+            let client = line.word(before: target.lowerBound)
+        else { return nil }
         request.client = client
         request.numbers = start..<string.lowerBound - 1
         request.read(requestLine: string, line)
@@ -111,7 +117,8 @@ extension Request {
     /// 1/1/1/1/0 0/0 {host} "GET / HTTP/1.1"`
     private static func haproxy(_ line: UnsafeRawBufferPointer, _ string: Range<Int>) -> Request? {
         var start = string.lowerBound - 1
-        while line[..<start].ends("} "), let brace = line[..<start].lastIndex(of: UInt8(ascii: "{")) { start = brace }
+        while line[..<start].ends("} "), let brace = line[..<start].lastIndex(of: UInt8(ascii: "{"))
+        { start = brace }
         var request = Request(.haproxy, status: 0..<0)
         for place in 0...11 {
             guard let word = line.word(before: start) else { return nil }
@@ -145,8 +152,10 @@ extension Request {
     /// Reads the three words before the time. After other text, such as a virtual host, the second
     /// one must be `-`.
     private mutating func readClient(_ line: UnsafeRawBufferPointer, before bracket: Int) {
-        guard let user = line.word(before: bracket), let identity = line.word(before: user.lowerBound),
-            let client = line.word(before: identity.lowerBound), client.lowerBound == 0 || line[identity].equals("-")
+        guard let user = line.word(before: bracket),
+            let identity = line.word(before: user.lowerBound),
+            let client = line.word(before: identity.lowerBound),
+            client.lowerBound == 0 || line[identity].equals("-")
         else { return }
         self.client = client
         if !line[user].equals("-") { self.user = user }
@@ -170,13 +179,16 @@ extension Request {
 
     /// Envoy has the header in the first string after its numbers.
     private mutating func findForwarded(_ line: UnsafeRawBufferPointer) {
-        guard userAgent == nil, let string = Self.nextString(line, from: end), Self.firstAddress(in: line[string]) != nil else { return }
+        guard userAgent == nil, let string = Self.nextString(line, from: end),
+            Self.firstAddress(in: line[string]) != nil
+        else { return }
         forwarded = string
     }
 
     /// The content of the next quoted string.
     private static func nextString(_ line: UnsafeRawBufferPointer, from start: Int) -> Range<Int>? {
-        guard start < line.count, let opening = line.position(of: quote, in: start..<line.count) else { return nil }
+        guard start < line.count, let opening = line.position(of: quote, in: start..<line.count)
+        else { return nil }
         return JSONScan.stringEnd(line, opening + 1, line.count).map { opening + 1..<$0.quote }
     }
 

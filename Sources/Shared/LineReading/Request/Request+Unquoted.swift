@@ -24,15 +24,19 @@ extension Request {
         let status = afterTime.before(" ")
         guard isNumber(status) else { return nil }
         var request = Request(.gin, status: status.indices)
-        guard let (_, afterStatus) = afterTime.cut(at: " |"), let (_, afterDuration) = afterStatus.cut(at: " |"),
-            let (client, last) = afterDuration.cut(at: " |"), let (method, path) = last.drop(while: Bytes.isSpace).cut(at: " ")
+        guard let (_, afterStatus) = afterTime.cut(at: " |"),
+            let (_, afterDuration) = afterStatus.cut(at: " |"),
+            let (client, last) = afterDuration.cut(at: " |"),
+            let (method, path) = last.drop(while: Bytes.isSpace).cut(at: " ")
         else { return request }
         request.client = client.trimmed.indices
         request.method = method.indices
         request.target = path.trimmed.indices
         request.end = head.endIndex
         // Older versions do not quote the path.
-        if path.trimmed.isEmpty, line.has("\"", at: head.endIndex), let string = JSONScan.stringEnd(line, head.endIndex + 1, line.count) {
+        if path.trimmed.isEmpty, line.has("\"", at: head.endIndex),
+            let string = JSONScan.stringEnd(line, head.endIndex + 1, line.count)
+        {
             request.target = head.endIndex + 1..<string.quote
             request.end = string.quote + 1
         }
@@ -57,7 +61,8 @@ extension Request {
     /// two columns before the method.
     static func cloudFront(_ head: LineText) -> Request? {
         guard head.first(where: { $0 <= 0x20 }) == 0x09 else { return nil }
-        return withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: cloudFrontColumns) { columns in
+        return withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: cloudFrontColumns) {
+            columns in
             var rest = head
             var count = 0
             while count < cloudFrontColumns, !rest.isEmpty {
@@ -86,7 +91,9 @@ extension Request {
     }
 
     /// Whether a line of this text may have the format ``Format/words``, whatever its values are.
-    public static func hasMethodWord(_ line: UnsafeRawBufferPointer) -> Bool { methodWord(in: head(of: line)) != nil }
+    public static func hasMethodWord(_ line: UnsafeRawBufferPointer) -> Bool {
+        methodWord(in: head(of: line)) != nil
+    }
 
     /// A method, a path and a status, with at least one measurement. Other words make it a message.
     static func words(_ head: LineText) -> Request? {
@@ -110,7 +117,8 @@ extension Request {
             follows = true
             hasMeasurement = hasMeasurement || word.startIndex != status.startIndex
         }
-        let isAdjacent = status.startIndex > method.startIndex || head[target.endIndex...].begins(" (")
+        let isAdjacent =
+            status.startIndex > method.startIndex || head[target.endIndex...].begins(" (")
         guard isAdjacent, hasMeasurement, LogLevel.status(status.buffer) != nil else { return nil }
         var request = Request(.words, status: status.indices)
         request.method = method.indices

@@ -4,7 +4,9 @@ import LogModel
 extension Request {
     /// Returns a target without its scheme and host; it is empty if the URL has no path.
     public static func path(of target: LineText) -> LineText {
-        guard target.begins("http"), let (_, rest) = target.prefix(8).cut(at: "://") else { return target }
+        guard target.begins("http"), let (_, rest) = target.prefix(8).cut(at: "://") else {
+            return target
+        }
         return target[rest.startIndex...].drop { !$0.isOne(of: "/?") }
     }
 
@@ -14,7 +16,8 @@ extension Request {
         of target: LineText, placeholder: StaticString, _ write: (UnsafeRawBufferPointer) -> Void
     ) {
         var rest = path(of: target).prefix { $0 != UInt8(ascii: "?") }
-        let id = UnsafeRawBufferPointer(start: placeholder.utf8Start, count: placeholder.utf8CodeUnitCount)
+        let id = UnsafeRawBufferPointer(
+            start: placeholder.utf8Start, count: placeholder.utf8CodeUnitCount)
         while rest.begins("/") {
             let segment = rest.dropFirst().prefix { $0 != UInt8(ascii: "/") }
             write(rest.prefix(1).buffer)
@@ -34,7 +37,9 @@ extension Request {
     /// address.
     public static func firstAddress(in list: LineText) -> LineText? {
         let address = list.prefix { Hex.value($0) != nil || $0.isOne(of: ".:") }
-        guard address.endIndex == list.endIndex || list[address.endIndex].isOne(of: ", ") else { return nil }
+        guard address.endIndex == list.endIndex || list[address.endIndex].isOne(of: ", ") else {
+            return nil
+        }
         let colons = address.count { $0 == UInt8(ascii: ":") }
         if colons > 0 { return colons > 1 ? address : nil }
         let dots = address.count { $0 == UInt8(ascii: ".") }

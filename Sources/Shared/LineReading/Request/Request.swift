@@ -60,7 +60,10 @@ public struct Request {
 
     public init?(text line: UnsafeRawBufferPointer) {
         let head = Self.head(of: line)
-        guard let found = Self.bracketed(line, head) ?? Self.cloudFront(head) ?? Self.quoted(line) ?? Self.words(head) else { return nil }
+        guard
+            let found = Self.bracketed(line, head) ?? Self.cloudFront(head) ?? Self.quoted(line)
+                ?? Self.words(head)
+        else { return nil }
         self = found
     }
 
@@ -73,7 +76,9 @@ public struct Request {
 
     /// Whether a server gives every request this message, or its path.
     public static func isGeneric(message: LineText) -> Bool {
-        guard let (first, second) = message.cut(at: " ") else { return message.begins("/") || requestWords.contains(message) }
+        guard let (first, second) = message.cut(at: " ") else {
+            return message.begins("/") || requestWords.contains(message)
+        }
         return requestWords.contains(first) && genericWords.contains(second)
             || genericWords.contains(first) && requestWords.contains(second)
     }
@@ -88,18 +93,25 @@ public struct Request {
         }
         guard header.ends("\t") else { return LinePrefix(structure.line)?.end == header.endIndex }
         let message = header.dropLast().afterLast { $0 == 0x09 }
-        return message.isEmpty || isGeneric(message: message) || LogLevel.stated(message.buffer) != nil
+        return message.isEmpty || isGeneric(message: message)
+            || LogLevel.stated(message.buffer) != nil
     }
 
-    public static func isMethod(_ word: LineText) -> Bool { word.allSatisfy(\.isUppercase) && methods.contains(word) }
+    public static func isMethod(_ word: LineText) -> Bool {
+        word.allSatisfy(\.isUppercase) && methods.contains(word)
+    }
 
     /// Whether it is a path, also as PHP escapes it in JSON, or a URL.
-    public static func isTarget(_ text: LineText) -> Bool { text.begins("/") || text.begins("\\/") || text.begins("http") }
+    public static func isTarget(_ text: LineText) -> Bool {
+        text.begins("/") || text.begins("\\/") || text.begins("http")
+    }
 
     /// Whether it is `-` or has the characters of a number, which are those that a slot's rule for
     /// scalars admits.
     static func isNumber(_ word: LineText) -> Bool {
-        guard let first = word.first, Bytes.isDigit(first) || first == UInt8(ascii: "-") else { return false }
+        guard let first = word.first, Bytes.isDigit(first) || first == UInt8(ascii: "-") else {
+            return false
+        }
         return word.allSatisfy { Bytes.isDigit($0) || $0.isOne(of: "-.eE+") }
     }
 

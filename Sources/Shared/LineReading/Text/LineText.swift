@@ -12,19 +12,27 @@ extension LineText {
         return text
     }
 
-    @inlinable public func contains(_ byte: UInt8) -> Bool { base.position(of: byte, in: startIndex..<endIndex) != nil }
+    @inlinable public func contains(_ byte: UInt8) -> Bool {
+        base.position(of: byte, in: startIndex..<endIndex) != nil
+    }
 
     @inlinable public func begins(_ literal: StaticString) -> Bool {
         let last = literal.utf8CodeUnitCount - 1
         // Most of a list of prefixes differ there.
-        if last >= 0 && (last >= count || base[startIndex + last] != literal.utf8Start[last]) { return false }
+        if last >= 0 && (last >= count || base[startIndex + last] != literal.utf8Start[last]) {
+            return false
+        }
         return prefix(last + 1).equals(literal)
     }
 
-    @inlinable public func ends(_ literal: StaticString) -> Bool { suffix(literal.utf8CodeUnitCount).equals(literal) }
+    @inlinable public func ends(_ literal: StaticString) -> Bool {
+        suffix(literal.utf8CodeUnitCount).equals(literal)
+    }
 
     @inlinable public func equals(_ literal: StaticString) -> Bool {
-        Bytes.equal(buffer, UnsafeRawBufferPointer(start: literal.utf8Start, count: literal.utf8CodeUnitCount))
+        Bytes.equal(
+            buffer,
+            UnsafeRawBufferPointer(start: literal.utf8Start, count: literal.utf8CodeUnitCount))
     }
 
     /// Splits at the first occurrence of the separator.
@@ -34,7 +42,9 @@ extension LineText {
     }
 
     /// The text before the first separator, or all of it.
-    @inlinable public func before(_ separator: StaticString) -> LineText { cut(at: separator)?.before ?? self }
+    @inlinable public func before(_ separator: StaticString) -> LineText {
+        cut(at: separator)?.before ?? self
+    }
 
     /// The text after the last byte that matches, or all of it.
     @inlinable public func afterLast(where isSeparator: (UInt8) -> Bool) -> LineText {
@@ -54,7 +64,9 @@ extension LineText {
     @inlinable public mutating func popQuoted() -> LineText {
         let quote = base[startIndex]
         var end = startIndex + 1
-        while end < endIndex && base[end] != quote { end += base[end] == UInt8(ascii: "\\") ? 2 : 1 }
+        while end < endIndex && base[end] != quote {
+            end += base[end] == UInt8(ascii: "\\") ? 2 : 1
+        }
         let content = self[startIndex + 1..<Swift.min(end, endIndex)]
         self = self[content.endIndex...].dropFirst()
         return content

@@ -12,7 +12,8 @@ public struct Vocabulary: Sendable {
 
     static func hash(_ word: some Sequence<UInt8>) -> UInt64 {
         var hash: UInt64 = 1
-        for byte in word where byte != UInt8(ascii: ".") && byte != UInt8(ascii: "_") && byte != UInt8(ascii: "-") {
+        for byte in word
+        where byte != UInt8(ascii: ".") && byte != UInt8(ascii: "_") && byte != UInt8(ascii: "-") {
             hash = (hash ^ UInt64(byte | 0x20)) &* 0x100_0000_01B3
         }
         return hash

@@ -51,7 +51,9 @@ struct FieldLevels {
             guard token.kind == .string || token.kind == .literal else { continue }
             guard let rank = fields.rank(line[token.key].buffer) else { continue }
             let value =
-                token.kind == .string ? line[token.value] : line[token.value].prefix { Bytes.isDigit($0) || $0 == UInt8(ascii: ".") }
+                token.kind == .string
+                ? line[token.value]
+                : line[token.value].prefix { Bytes.isDigit($0) || $0 == UInt8(ascii: ".") }
             if take(value.buffer, rank: rank, depth: token.depth, fields) { return }
         }
     }
@@ -65,7 +67,8 @@ struct FieldLevels {
             switch part {
             case .object(let range): if readsAll { readJSON(line, from: range.lowerBound, fields) }
             case .pair(let pair):
-                guard pair.standsAlone || readsAll, let rank = fields.rank(line[pair.key].buffer) else { continue }
+                guard pair.standsAlone || readsAll, let rank = fields.rank(line[pair.key].buffer)
+                else { continue }
                 if take(line[pair.value].buffer, rank: rank, depth: 1, fields) { return }
             }
         }

@@ -4,7 +4,9 @@ import LogScan
 /// The values of `detected_level` that the rows of a block have (docs/format/segment.md, "Summary").
 public struct BlockLevels: Equatable, Sendable {
     /// A level's number is its place here. The next number stands for any other value, and for none.
-    private static let names = ["trace", "debug", "info", "warn", "error", "critical", "fatal", "unknown"].map { Array($0.utf8) }
+    private static let names = [
+        "trace", "debug", "info", "warn", "error", "critical", "fatal", "unknown",
+    ].map { Array($0.utf8) }
     static let numbers = 0...UInt8(names.count)
 
     private(set) var members = ByteSet()
@@ -13,7 +15,8 @@ public struct BlockLevels: Equatable, Sendable {
 
     /// The levels with which a row may pass a test of its level.
     init(passing label: any LabelPredicate) {
-        for (number, name) in Self.names.enumerated() where name.withUnsafeBytes({ label.verdict(ofLabel: $0) }) != .fails {
+        for (number, name) in Self.names.enumerated()
+        where name.withUnsafeBytes({ label.verdict(ofLabel: $0) }) != .fails {
             members.insert(UInt8(number))
         }
         insert(nil)
@@ -24,5 +27,7 @@ public struct BlockLevels: Equatable, Sendable {
         members.insert(UInt8(number ?? Self.names.count))
     }
 
-    func overlaps(_ other: BlockLevels) -> Bool { Self.numbers.contains { members.contains($0) && other.members.contains($0) } }
+    func overlaps(_ other: BlockLevels) -> Bool {
+        Self.numbers.contains { members.contains($0) && other.members.contains($0) }
+    }
 }

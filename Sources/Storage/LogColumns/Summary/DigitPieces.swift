@@ -32,12 +32,18 @@ struct DigitPieces {
             }
             var start = probe
             var end = probe &+ Self.wordBytes
-            while start >= Self.wordBytes && hasOnlyDigits(text, at: start &- Self.wordBytes) { start &-= Self.wordBytes }
+            while start >= Self.wordBytes && hasOnlyDigits(text, at: start &- Self.wordBytes) {
+                start &-= Self.wordBytes
+            }
             while start > 0 && isDigit(text[start &- 1]) { start &-= 1 }
-            while end &+ Self.wordBytes <= text.count && hasOnlyDigits(text, at: end) { end &+= Self.wordBytes }
+            while end &+ Self.wordBytes <= text.count && hasOnlyDigits(text, at: end) {
+                end &+= Self.wordBytes
+            }
             while end < text.count && isDigit(text[end]) { end &+= 1 }
             // Counted from the end, the pieces of a timestamp lack its last digits, and so repeat.
-            for piece in stride(from: end &- window, through: start, by: length &- window &- 1) { body(key(text, at: piece)) }
+            for piece in stride(from: end &- window, through: start, by: length &- window &- 1) {
+                body(key(text, at: piece))
+            }
             probe = end &+ probeStride
         }
     }
@@ -48,14 +54,18 @@ struct DigitPieces {
         guard run.count >= window else { return [] }
         let usesBothEnds = run.count > window + length / 2 && !isHex
         let starts = usesBothEnds ? [run.count - window, 0] : [run.count - window]
-        return run.withUnsafeBufferPointer { text in starts.map { start in (start...start + window - length).map { key(text, at: $0) } } }
+        return run.withUnsafeBufferPointer { text in
+            starts.map { start in (start...start + window - length).map { key(text, at: $0) } }
+        }
     }
 
     @inline(__always)
     private func isDigit(_ byte: UInt8) -> Bool { hasOnlyDigits(UInt64(byte) &* Self.ones) }
 
     @inline(__always)
-    private func hasOnlyDigits(_ text: UnsafeBufferPointer<UInt8>, at start: Int) -> Bool { hasOnlyDigits(Self.word(text, at: start)) }
+    private func hasOnlyDigits(_ text: UnsafeBufferPointer<UInt8>, at start: Int) -> Bool {
+        hasOnlyDigits(Self.word(text, at: start))
+    }
 
     /// Without branches, since letters and digits alternate at random in an ID.
     @inline(__always)
@@ -76,7 +86,9 @@ struct DigitPieces {
     /// The first byte is the highest.
     @inline(__always)
     private static func word(_ text: UnsafeBufferPointer<UInt8>, at start: Int) -> UInt64 {
-        UInt64(bigEndian: UnsafeRawBufferPointer(text).loadUnaligned(fromByteOffset: start, as: UInt64.self))
+        UInt64(
+            bigEndian: UnsafeRawBufferPointer(text).loadUnaligned(
+                fromByteOffset: start, as: UInt64.self))
     }
 
     @inline(__always)
@@ -88,7 +100,9 @@ struct DigitPieces {
         digits = (digits | digits >> 8) & 0x0000_FFFF_0000_FFFF
         digits = (digits | digits >> 16) & 0xFFFF_FFFF
         digits |= UInt64(truncatingIfNeeded: length) << 32
-        if length > Self.wordBytes { digits = digits << 4 | UInt64(text[start &+ Self.wordBytes] & 15) }
+        if length > Self.wordBytes {
+            digits = digits << 4 | UInt64(text[start &+ Self.wordBytes] & 15)
+        }
         return ByteHash.mix(ByteHash.mix(digits ^ 0x3C6E_F372_FE94_F82B))
     }
 }
@@ -118,7 +132,8 @@ struct PieceSurvey {
         guard joinsDigits.contains(true) else { return }
         var lines: [UInt8] = []
         var ends: [UInt32] = []
-        try block.render(block.rows(ofTemplates: joinsDigits), bytesMax: lineBytes, into: &lines, ends: &ends)
+        try block.render(
+            block.rows(ofTemplates: joinsDigits), bytesMax: lineBytes, into: &lines, ends: &ends)
         lines.withUnsafeBufferPointer { lines in
             var start = 0
             for end in ends.lazy.map({ Int($0) }) where end > start {
@@ -147,7 +162,8 @@ struct PieceSurvey {
             let isNarrowID = (column.form as? HexForm)?.width == DigitPieces.hex.window
             hasNarrowIDs = hasNarrowIDs || isNarrowID
             // Numbers have no letters, and a narrow ID has its own key.
-            let hasHex = !isNarrowID && !column.stamp.classes.isDisjoint(with: [.lowerHex, .upperHex])
+            let hasHex =
+                !isNarrowID && !column.stamp.classes.isDisjoint(with: [.lowerHex, .upperHex])
             let values = try OpenColumn(column, frames).written { _ in 0 }
             for value in 0..<values.count { examine(values[value].buffer, hasHex: hasHex, &keys) }
         }

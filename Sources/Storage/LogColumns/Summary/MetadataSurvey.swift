@@ -16,7 +16,9 @@ public struct MetadataSurvey: Sendable {
         hexLength = areColumns ? nil : 0
         if codes.contains(0) { levels.insert(nil) }
         try sets.bytes.withBytes { (bytes) throws(FormatError) in
-            for set in (0..<sets.count).dropFirst() { try examine(UnsafeRawBufferPointer(rebasing: bytes[sets.range(set)])) }
+            for set in (0..<sets.count).dropFirst() {
+                try examine(UnsafeRawBufferPointer(rebasing: bytes[sets.range(set)]))
+            }
         }
     }
 
@@ -28,9 +30,12 @@ public struct MetadataSurvey: Sendable {
             let value = try reader.bytes(count: reader.varintCount())
             let hash = SegmentSummary.hash(ofName: name)
             names.insert(hash)
-            if hash == SegmentSummary.excludedNameHash && Bytes.equal(name, SegmentSummary.excludedName) {
+            if hash == SegmentSummary.excludedNameHash
+                && Bytes.equal(name, SegmentSummary.excludedName)
+            {
                 level = value
-            } else if hash == SegmentSummary.excludedNameHash || BlockLevels.numbers.contains(hash) {
+            } else if hash == SegmentSummary.excludedNameHash || BlockLevels.numbers.contains(hash)
+            {
                 names.insert(SegmentSummary.collisionMark)
             }
             guard var longest = hexLength else { continue }

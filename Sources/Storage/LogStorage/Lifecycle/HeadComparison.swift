@@ -72,7 +72,11 @@ struct HeadComparison {
                 while !cursor.atEnd && cursor.labels == labels {
                     for row in cursor.rows {
                         let entry = Entry(cursor.entries, row, line: try cursor.line(row))
-                        if let place = places[entry] { isFound[place] = true } else { isSubset = false }
+                        if let place = places[entry] {
+                            isFound[place] = true
+                        } else {
+                            isSubset = false
+                        }
                     }
                     try cursor.pass(cursor.rows)
                 }

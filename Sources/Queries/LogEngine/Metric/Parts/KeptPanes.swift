@@ -33,7 +33,8 @@ struct KeptPanes: Sendable {
         for number in runs.indices {
             let grid = runs[number].grid
             for pane in 0..<grid.count where runs[number].isValid[pane] {
-                let time = TimeRange(first: grid.edge(pane) - offset + 1, last: grid.edge(pane + 1) - offset)
+                let time = TimeRange(
+                    first: grid.edge(pane) - offset + 1, last: grid.edge(pane + 1) - offset)
                 runs[number].isValid[pane] = unchanged.cover(time)
             }
         }

@@ -23,7 +23,9 @@ struct PartGrid: Sendable {
     /// Where a pane begins.
     func edge(_ pane: Int) -> Timestamp { start + Int64(pane) * width }
 
-    subscript(panes: Range<Int>) -> PartGrid { PartGrid(start: edge(panes.lowerBound), width: width, count: panes.count) }
+    subscript(panes: Range<Int>) -> PartGrid {
+        PartGrid(start: edge(panes.lowerBound), width: width, count: panes.count)
+    }
 
     /// Returns its panes that another grid has too, and what turns their numbers into that grid's.
     func panes(sharedWith other: PartGrid) -> (panes: Range<Int>, shift: Int)? {
@@ -36,7 +38,9 @@ struct PartGrid: Sendable {
 
     /// Whether it is a single window whose panes are aligned to the clock, so that they are the
     /// same wherever it ends.
-    static func isLong(_ grid: StepGrid, range: Int64) -> Bool { grid.isInstant && range >= longRangeMin }
+    static func isLong(_ grid: StepGrid, range: Int64) -> Bool {
+        grid.isInstant && range >= longRangeMin
+    }
 
     /// Returns ascending grids that cover all windows; none if nothing is won.
     static func cover(_ grid: StepGrid, range: Int64, offset: Int64 = 0) -> [PartGrid] {
@@ -73,14 +77,19 @@ struct PartGrid: Sendable {
         _ start: Timestamp, _ end: Timestamp, _ widths: [Int64], _ offset: Int64
     ) -> [PartGrid] {
         guard start < end else { return [] }
-        guard let width = widths.first else { return [PartGrid(start: start, width: end - start, count: 1)] }
+        guard let width = widths.first else {
+            return [PartGrid(start: start, width: end - start, count: 1)]
+        }
         let narrower = Array(widths.dropFirst())
         let phase = offset % width
         let first = (start - phase).ceilDivided(by: width) * width + phase
         guard end - first >= width else { return aligned(start, end, narrower, offset) }
         let middle = PartGrid(start: first, width: width, count: Int((end - first) / width))
-        return aligned(start, first, narrower, offset) + [middle] + aligned(middle.end, end, narrower, offset)
+        return aligned(start, first, narrower, offset) + [middle]
+            + aligned(middle.end, end, narrower, offset)
     }
 
-    private static func greatestDivisor(_ a: Int64, _ b: Int64) -> Int64 { b == 0 ? a : greatestDivisor(b, a % b) }
+    private static func greatestDivisor(_ a: Int64, _ b: Int64) -> Int64 {
+        b == 0 ? a : greatestDivisor(b, a % b)
+    }
 }

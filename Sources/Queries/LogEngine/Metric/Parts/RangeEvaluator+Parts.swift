@@ -21,12 +21,15 @@ extension RangeEvaluator {
         guard let parts = context.parts, let history = context.snapshot.history else { return nil }
         // `stats` says when its percentiles are approximate.
         guard !keepsSamples || plan.stats != nil else { return nil }
-        let grids = time.map { PartGrid.cover($0, in: grid) } ?? PartGrid.cover(grid, range: aggregation.range, offset: aggregation.offset)
+        let grids =
+            time.map { PartGrid.cover($0, in: grid) }
+            ?? PartGrid.cover(grid, range: aggregation.range, offset: aggregation.offset)
         guard let widest = grids.max(by: { $0.width < $1.width }) else { return nil }
         let question = question(history, widest)
         guard parts.expects(question) else { return nil }
         let bytesMax = keepsSamples ? parts.bytesMax / Self.samplesShare : parts.bytesMax
-        let groups = try await context.attempt(bytesMax: parts.workingBytesMax) { () async throws(QueryError) -> GroupTable? in
+        let groups = try await context.attempt(bytesMax: parts.workingBytesMax) {
+            () async throws(QueryError) -> GroupTable? in
             var kept = parts.panes(question) ?? KeptPanes(version: history.version)
             kept.update(to: history, for: grids, offset: aggregation.offset)
             if !kept.runs.isEmpty { context.trace { $0.usedCache = true } }
@@ -82,13 +85,19 @@ extension RangeEvaluator {
             do throws(QueryError) {
                 let reader = evaluator(of: grid)
                 var all = RangePartial(reader.table)
-                try await reader.gather(reader.aggregation.times(start: grid.edge(1), end: grid.end), into: &all)
-                guard let run = try run(of: all, on: grid, bytesMax: bytesMax - kept.byteCount) else { return false }
+                try await reader.gather(
+                    reader.aggregation.times(start: grid.edge(1), end: grid.end), into: &all)
+                guard let run = try run(of: all, on: grid, bytesMax: bytesMax - kept.byteCount)
+                else { return false }
                 kept.runs.append(run)
             } catch {
-                kept.panesPerRead = number == 0 ? max(1, grid.count / 4) : kept.panesPerRead ?? grid.count
+                kept.panesPerRead =
+                    number == 0 ? max(1, grid.count / 4) : kept.panesPerRead ?? grid.count
                 let left = reads[number...].reduce(0) { $0 + Double($1.end - $1.start) }
-                if number > 0 || grid.count > 1 { context.noteProgress(1 - left / Double(grids[grids.count - 1].end - grids[0].start)) }
+                if number > 0 || grid.count > 1 {
+                    context.noteProgress(
+                        1 - left / Double(grids[grids.count - 1].end - grids[0].start))
+                }
                 throw error
             }
         }
@@ -98,10 +107,16 @@ extension RangeEvaluator {
     }
 
     private func cut(_ missing: PartGrid, panesMax: Int?) -> [PartGrid] {
-        let isHourly = missing.width >= UTCDay.nanoseconds / 24 && PartGrid.isLong(grid, range: aggregation.range)
-        guard let count = panesMax ?? (isHourly ? Self.longPanesPerRead : nil) else { return [missing] }
+        let isHourly =
+            missing.width >= UTCDay.nanoseconds / 24
+            && PartGrid.isLong(grid, range: aggregation.range)
+        guard let count = panesMax ?? (isHourly ? Self.longPanesPerRead : nil) else {
+            return [missing]
+        }
         let first = Int((missing.start - aggregation.offset).floorDivided(by: missing.width))
-        let cuts = (0...missing.count).filter { $0 == 0 || $0 == missing.count || (first + $0) % count == 0 }
+        let cuts = (0...missing.count).filter {
+            $0 == 0 || $0 == missing.count || (first + $0) % count == 0
+        }
         return zip(cuts, cuts.dropFirst()).map { missing[$0..<$1] }
     }
 
@@ -109,14 +124,18 @@ extension RangeEvaluator {
     private func joinLastRuns(
         _ kept: inout KeptPanes, of grid: PartGrid, bytesMax: Int
     ) throws(QueryError) -> Bool {
-        let pieces = kept.pieces(of: grid).reversed().prefix { $0.run.grid.count < 2 * Self.joinedRunsMin }
+        let pieces = kept.pieces(of: grid).reversed().prefix {
+            $0.run.grid.count < 2 * Self.joinedRunsMin
+        }
         guard pieces.count >= Self.joinedRunsMin, let first = pieces.last else { return true }
         let joined = grid[first.panes.lowerBound + first.shift..<grid.count]
         var all = RangePartial(evaluator(of: joined).table)
         try merge(kept, of: joined, into: &all) { $0 }
         guard let run = try run(of: all, on: joined, bytesMax: bytesMax) else { return false }
         for number in kept.runs.indices {
-            for pane in kept.runs[number].grid.panes(sharedWith: joined)?.panes ?? 0..<0 { kept.runs[number].isValid[pane] = false }
+            for pane in kept.runs[number].grid.panes(sharedWith: joined)?.panes ?? 0..<0 {
+                kept.runs[number].isValid[pane] = false
+            }
         }
         kept.runs = kept.runs.filter { $0.isValid.contains(true) } + [run]
         return true
@@ -129,7 +148,8 @@ extension RangeEvaluator {
         var encoded: [UInt8] = []
         guard all.groups.encode(&encoded, bytesMax: bytesMax) else { return nil }
         try context.reserve(encoded.count - all.reserved)
-        return KeptPanes.Run(grid: grid, isValid: Array(repeating: true, count: grid.count), groups: encoded)
+        return KeptPanes.Run(
+            grid: grid, isValid: Array(repeating: true, count: grid.count), groups: encoded)
     }
 
     /// - Parameter target: returns the pane of `all` for one of the grid.
@@ -150,7 +170,8 @@ extension RangeEvaluator {
 
     private func question(_ history: SnapshotHistory, _ widest: PartGrid) -> KeptParts.Question {
         let isLong = PartGrid.isLong(grid, range: aggregation.range)
-        var question = KeptParts.Question(kind: .panes, history, text: cacheKey(range: isLong ? aggregation.range : widest.width))
+        var question = KeptParts.Question(
+            kind: .panes, history, text: cacheKey(range: isLong ? aggregation.range : widest.width))
         if !isLong {
             question.width = widest.width
             question.phase = widest.end % widest.width
@@ -168,6 +189,7 @@ extension RangeEvaluator {
         // Whatever is made of rows in the end, they are counted the same way.
         if same.countsRows { same.operation = same.countsBytes ? .bytesOverTime : .countOverTime }
         let flags = [plan.showsUnwrapped, plan.rejectsErrors, aggregation.isAbsence]
-        return "\(plan.pipeline.cacheKey) \(MetricQuery.range(same)) \(plan.grouping.text) \(KeptParts.Question.text(of: flags))"
+        return
+            "\(plan.pipeline.cacheKey) \(MetricQuery.range(same)) \(plan.grouping.text) \(KeptParts.Question.text(of: flags))"
     }
 }

@@ -77,10 +77,8 @@ enum ForeignTerm {
         if let match = term.wholeMatch(of: /([+!])([^\W\d].*+)/) {
             return (match.1 == "!" ? "-" : "") + String(match.2)
         }
-        guard
-            let (_, key, sign, value) = term.wholeMatch(
-                of: /([\w.@-]++)(:=|:!=?|<>|!==?|[:=])(.++)/)?.output
-        else {
+        let comparison = /([\w.@-]++)(:=|:!=?|<>|!==?|[:=])(.++)/
+        guard let (_, key, sign, value) = term.wholeMatch(of: comparison)?.output else {
             return nil
         }
         if sign == ":=" { return "\(key)=\(value)" }

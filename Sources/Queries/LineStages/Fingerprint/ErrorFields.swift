@@ -94,10 +94,8 @@ struct ErrorFields {
     /// Returns the value of the field that names the group of a text line.
     static func group(inText line: LineText) -> LineText? {
         let bytes = line.buffer
-        guard
-            bytes.end(of: "_group") != nil || bytes.end(of: "Group") != nil
-                || bytes.end(of: ".group") != nil
-        else { return nil }
+        let mayHaveKey = bytes.end(of: "_group") != nil || bytes.end(of: "Group") != nil || bytes.end(of: ".group") != nil
+        guard mayHaveKey else { return nil }
         var found: LineText?
         LineStructure(bytes).forEachField { field in
             if found == nil && !field.value.isEmpty && groupKeys.contains(bytes[field.key]) {

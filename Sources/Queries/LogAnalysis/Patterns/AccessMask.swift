@@ -50,10 +50,10 @@ enum AccessMask {
             text.replace(escape, with: [byte])
         }
         var inner: [UInt8] = []
-        guard
-            text.withUnsafeBytes({ text in Request(text: text).map { append($0, text, to: &inner) }
-                }) == true
-        else { return false }
+        let isMasked: Bool? = text.withUnsafeBytes { text in
+            Request(text: text).map { append($0, text, to: &inner) }
+        }
+        guard isMasked == true else { return false }
         for (escape, byte) in escapes { inner.replace([byte], with: escape) }
         mask += [marker, LineMask.variable] + inner.dropFirst().drop { $0 == LineMask.variable }
         if string.upperBound < line.count { appendVariable(to: &mask) }

@@ -118,8 +118,8 @@ struct ErrorHistory {
         }
         var tables: [TimeRange: ErrorTable] = [:]
         for (errors, time) in firsts {
-            tables[TimeRange(first: errors.start, last: time), default: ErrorTable()].spans[
-                errors.key] = ErrorSpan()
+            let period = TimeRange(first: errors.start, last: time)
+            tables[period, default: ErrorTable()].spans[errors.key] = ErrorSpan()
         }
         cache.keep(tables)
         return firsts

@@ -115,11 +115,9 @@ public struct ErrorListing: Sendable {
 }
 
 extension QueryEngine {
-    public func listErrors(_ request: ErrorListing.Request, over snapshot: any LogSnapshot)
-        async throws(QueryError) -> (
-            ErrorListing, QueryStatistics
-        )
-    {
+    public func listErrors(
+        _ request: ErrorListing.Request, over snapshot: any LogSnapshot
+    ) async throws(QueryError) -> (ErrorListing, QueryStatistics) {
         try await run(over: snapshot, plain: request.lines.plain) {
             (context) async throws(QueryError) in
             context.beginPipeline()

@@ -36,8 +36,8 @@ struct FoundValues {
     var isAmbiguous: Bool { values.contains { $0.isElement && !missing.contains($0.label) } }
 
     func value(_ label: String, at range: Range<Int>, isVerbatim: Bool) -> Value {
-        Value(label, at: range, in: text, slots: places, isVerbatim: isVerbatim).shifted(
-            by: firstSlot)
+        Value(label, at: range, in: text, slots: places, isVerbatim: isVerbatim)
+            .shifted(by: firstSlot)
     }
 
     mutating func append(_ others: [Value]) { values += others }
@@ -126,9 +126,8 @@ struct FoundValues {
             guard missing.contains(field.rawValue) else {
                 // A missing value would come from another key.
                 let own = values.first { $0.label == field.rawValue }?.slots
-                if sources.contains(where: {
-                    value("", at: $0.value, isVerbatim: false).slots != own
-                }) {
+                let hasOtherSource = sources.contains { value("", at: $0.value, isVerbatim: false).slots != own }
+                if hasOtherSource {
                     requireValue(of: field.rawValue, &view)
                 }
                 continue

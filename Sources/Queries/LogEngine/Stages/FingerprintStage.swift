@@ -29,10 +29,8 @@ struct FingerprintStage: PipelineStage {
     ) {
         for (attribute, name) in attributes {
             // The line's own fields count whether or not a parser has made labels of them.
-            guard
-                let item = labels.items.first(where: { $0.name == name && $0.category == .metadata }
-                )
-            else { continue }
+            let item = labels.items.first { $0.name == name && $0.category == .metadata }
+            guard let item else { continue }
             labels.withValue(item) { fingerprint.add(attribute, $0) }
         }
         line.withBytes { fingerprint.read($0) }

@@ -58,8 +58,8 @@ extension Stage {
             let alternatives = tests.map {
                 TextSearch.Alternative(test: $0.0, isNegative: $0.isNegative)
             }
-            return Stage.search(TextSearch(alternatives: alternatives + others)).replacingErrors(
-                words: words)
+            return Stage.search(TextSearch(alternatives: alternatives + others))
+                .replacingErrors(words: words)
         }
         func level(_ pattern: String) -> TextSearch.Test {
             .field(name: Self.levelName, .string(Matcher(Self.levelName, .matches, pattern)))

@@ -193,8 +193,8 @@ struct StorageWatch {
         guard metrics.damagedObjects > 0 else {
             return store.damage.isSettled ? .passing : .unknown
         }
-        let ids = store.damage.damagedSegments.sorted().prefix(Self.segmentsNamedMax).map(
-            String.init)
+        let damaged = store.damage.damagedSegments.sorted()
+        let ids = damaged.prefix(Self.segmentsNamedMax).map(String.init)
         let summary =
             "Stored data is corrupt or missing (\(plural(metrics.damagedObjects, "object"))), so queries fail or lack lines. "
             + "`sigyn check --deep` names it"

@@ -118,8 +118,8 @@ final class PushOutages: Sendable {
     func gaps(of tenant: String, since: Timestamp, now: Timestamp) -> [IngestGap] {
         let tenants = state.withLock { [$0.tenants[tenant], $0.tenants[""]] }.compactMap(\.self)
         let found = tenants.flatMap { own in
-            let ends = own.open.mapValues { Self.end(ofOpenGap: $0, now: now) }.merging(
-                own.closed, uniquingKeysWith: max)
+            let openEnds = own.open.mapValues { Self.end(ofOpenGap: $0, now: now) }
+            let ends = openEnds.merging(own.closed, uniquingKeysWith: max)
             return ends.filter { $0.value >= since }.keys
         }
         let gaps = found.map { IngestGap(stream: $0.stream, reason: $0.reason.explanation) }

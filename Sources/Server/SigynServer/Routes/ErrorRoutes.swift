@@ -89,11 +89,8 @@ enum ErrorRoutes {
             throw APIError(
                 400, "invalid group: expected its term, such as error:73483a9ba980823f@shop\n")
         }
-        guard
-            call.scope.streams(of: tenant).covers([
-                Matcher(ErrorLabel.service, .equal, term.service)
-            ])
-        else {
+        let service = Matcher(ErrorLabel.service, .equal, term.service)
+        guard call.scope.streams(of: tenant).covers([service]) else {
             throw APIError(
                 403,
                 "cannot change an error: the credential needs a selector that has only its service_name\n"

@@ -166,8 +166,8 @@ public struct StackTrace: Sendable {
         }
         guard place?.function.isEmpty == true, !frame.isErrorHandler else { return }
         let start = names.count
-        StackFrame(language: .php, function: frame.function, path: frame.path.prefix(0)).appendName(
-            to: &names)
+        StackFrame(language: .php, function: frame.function, path: frame.path.prefix(0))
+            .appendName(to: &names)
         place?.function = start..<names.count
     }
 

@@ -94,7 +94,9 @@ struct ErrorFields {
     /// Returns the value of the field that names the group of a text line.
     static func group(inText line: LineText) -> LineText? {
         let bytes = line.buffer
-        let mayHaveKey = bytes.end(of: "_group") != nil || bytes.end(of: "Group") != nil || bytes.end(of: ".group") != nil
+        let mayHaveKey =
+            bytes.end(of: "_group") != nil || bytes.end(of: "Group") != nil
+            || bytes.end(of: ".group") != nil
         guard mayHaveKey else { return nil }
         var found: LineText?
         LineStructure(bytes).forEachField { field in

@@ -126,7 +126,9 @@ struct FoundValues {
             guard missing.contains(field.rawValue) else {
                 // A missing value would come from another key.
                 let own = values.first { $0.label == field.rawValue }?.slots
-                let hasOtherSource = sources.contains { value("", at: $0.value, isVerbatim: false).slots != own }
+                let hasOtherSource = sources.contains {
+                    value("", at: $0.value, isVerbatim: false).slots != own
+                }
                 if hasOtherSource {
                     requireValue(of: field.rawValue, &view)
                 }

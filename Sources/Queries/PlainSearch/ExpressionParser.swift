@@ -75,7 +75,9 @@ struct ExpressionParser {
         return operands
     }
 
-    private mutating func takeInfix(_ kind: Operator, after left: Operand) throws(SyntaxError) -> Bool {
+    private mutating func takeInfix(
+        _ kind: Operator, after left: Operand
+    ) throws(SyntaxError) -> Bool {
         var ahead = scanner
         ahead.skipSpaces()
         if ahead.take(operator: kind.rawValue) {
@@ -102,7 +104,9 @@ struct ExpressionParser {
             guard startsOperand(ahead) else { throw Operator.not.lacksTerm }
         } else if ahead.take(operator: "not") {
             // `not found:404` is text.
-            guard ahead.current == "(" || comparison(at: ahead)?.operation != nil else { return false }
+            guard ahead.current == "(" || comparison(at: ahead)?.operation != nil else {
+                return false
+            }
         } else {
             guard ahead.takeMinus() || ahead.take("!"), ahead.current == "(" else { return false }
         }
@@ -119,7 +123,9 @@ struct ExpressionParser {
     }
 
     /// The key and sign of the condition that comes next, behind any negation and parenthesis.
-    private func comparison(at ahead: TermScanner) -> (key: String, operation: Condition.Operator?)? {
+    private func comparison(
+        at ahead: TermScanner
+    ) -> (key: String, operation: Condition.Operator?)? {
         var ahead = ahead
         _ = ahead.take(operator: "NOT") || ahead.take(operator: "not") || ahead.takeMinus()
         while ahead.take("(") { ahead.skipSpaces() }
@@ -132,7 +138,8 @@ struct ExpressionParser {
         let start = scanner.position
         var isNegated = false
         while try takeNot() { isNegated.toggle() }
-        let expression = if let group = try group() { group } else { try leaf(isNegated: isNegated) }
+        let expression =
+            if let group = try group() { group } else { try leaf(isNegated: isNegated) }
         return Operand(
             expression: isNegated ? .not(expression) : expression, range: start..<scanner.position)
     }
@@ -184,15 +191,21 @@ struct ExpressionParser {
             throw misplaced.lacksTerm
         }
         guard let atom = scanner.atom(isInGroup: depth > 0) else { throw Self.unbalanced(at: ")") }
-        if let misplaced = Operator(rawValue: atom.text), !atom.isNegated { throw misplaced.lacksTerm }
+        if let misplaced = Operator(rawValue: atom.text), !atom.isNegated {
+            throw misplaced.lacksTerm
+        }
         if atom.text == "*" && !atom.isNegated { return .all([]) }
         if let term = ErrorTerm(atom) { return atom.isNegated ? .not(.error(term)) : .error(term) }
-        if let term = try ExtractTerm(atom) { return atom.isNegated ? .not(.extract(term)) : .extract(term) }
+        if let term = try ExtractTerm(atom) {
+            return atom.isNegated ? .not(.extract(term)) : .extract(term)
+        }
         if atom.hasStrayParenthesis { strayParenthesis = strayParenthesis ?? atom.text }
         let isCombined = isNegated || atom.isNegated || scanner.hasKeyword
         ahead = scanner
         ahead.skipSpaces()
-        if let warning = ForeignTerm.warning(for: atom, isCombined: isCombined, precedesGroup: ahead.current == "(") {
+        if let warning = ForeignTerm.warning(
+            for: atom, isCombined: isCombined, precedesGroup: ahead.current == "(")
+        {
             warnings.append(warning)
         }
         return .leaf(try Alternative(atom, hasServiceNames: hasServiceNames))

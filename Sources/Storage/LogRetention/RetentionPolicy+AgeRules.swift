@@ -14,14 +14,17 @@ extension RetentionPolicy {
     }
 
     /// Returns this policy without the age rules that a policy of the view lacks.
-    public func withoutAgeRules(waitingIn view: RetentionView) throws(RegexError) -> RetentionPolicy {
+    public func withoutAgeRules(
+        waitingIn view: RetentionView
+    ) throws(RegexError) -> RetentionPolicy {
         if tenantsWithAgeRules(missingFrom: view.policies).isEmpty { return self }
         var rules = tenants
         for tenant in Self.ageRuleOwners(in: [self] + view.policies) {
             let inForce = ageRules(of: tenant).intersection(view.ageRules(of: tenant))
             rules[Self.ageRulesPrefix + tenant] = try RetentionRules(ageRules: inForce.sorted())
         }
-        return RetentionPolicy(tenants: rules, others: others, bytesMax: bytesMax, tenantSizes: tenantSizes)
+        return RetentionPolicy(
+            tenants: rules, others: others, bytesMax: bytesMax, tenantSizes: tenantSizes)
     }
 
     private static func ageRuleOwners(in policies: [RetentionPolicy]) -> [String] {

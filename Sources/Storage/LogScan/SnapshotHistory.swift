@@ -4,10 +4,12 @@ import LogModel
 public struct SnapshotHistory: Sendable {
     /// The state of the data that a result was made of.
     public struct Version: Sendable {
-        /// One for each source. Every entry that the snapshot lacks arrives after it. In a cluster it is taken before the peers are asked,
-        /// since another query may fetch newer entries meanwhile.
+        /// One for each source. Every entry that the snapshot lacks arrives after it. In a cluster
+        /// it is taken before the peers are asked, since another query may fetch newer entries
+        /// meanwhile.
         fileprivate var marks: [UInt64]
-        /// The times before which some streams are hidden: the reader's lookback, and the start of each retention period.
+        /// The times before which some streams are hidden: the reader's lookback, and the start of
+        /// each retention period.
         public fileprivate(set) var expiries: [Timestamp]
     }
 
@@ -55,12 +57,16 @@ public struct SnapshotHistory: Sendable {
         return zip(arrivals, old.marks).flatMap { $0.changes(since: $1) }
     }
 
-    public func changes(sinceMark mark: UInt64) -> [TimeRange] { arrivals.flatMap { $0.changes(since: mark) } }
+    public func changes(sinceMark mark: UInt64) -> [TimeRange] {
+        arrivals.flatMap { $0.changes(since: mark) }
+    }
 
     /// Returns the times for which a result of the other version can be reused, in ascending order.
     public func unchanged(since old: Version) -> [TimeRange] {
         guard old.expiries.count == version.expiries.count else { return [] }
-        let expired = zip(old.expiries, version.expiries).map { TimeRange(start: min($0, $1), end: max($0, $1)) }
+        let expired = zip(old.expiries, version.expiries).map {
+            TimeRange(start: min($0, $1), end: max($0, $1))
+        }
         return TimeRange.all.gaps(between: changes(since: old) + expired + incomplete)
     }
 }

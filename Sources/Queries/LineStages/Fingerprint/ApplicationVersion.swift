@@ -3,21 +3,26 @@ import LogModel
 
 /// The version of the application that has written a line.
 public enum ApplicationVersion {
-    /// The labels and metadata that name it; the first takes precedence. The last yields to the line, since Helm uses it for a name.
+    /// The labels and metadata that name it; the first takes precedence. The last yields to the
+    /// line, since Helm uses it for a name.
     public static let labels = ["service_version", "version", "release"]
     public static let bytesMax = 64
 
     private static let keys = labels.map(Vocabulary.init)
 
     /// Calls `body` with the version that the line states, also in Docker's wrapper.
-    public static func withValue<Result>(in line: UnsafeRawBufferPointer, _ body: (LineText) -> Result) -> Result? {
+    public static func withValue<Result>(
+        in line: UnsafeRawBufferPointer, _ body: (LineText) -> Result
+    ) -> Result? {
         guard line.end(of: "ersion") != nil || line.end(of: "elease") != nil else { return nil }
         let structure = LineStructure(line)
         if let value = find(in: structure) { return body(line[value]) }
         guard let wrapped = structure.object.flatMap(structure.wrappedLine) else { return nil }
         var text: [UInt8] = []
         guard JSONEscapes.decode(line, wrapped, into: &text) else { return nil }
-        return text.withUnsafeBytes { inner in find(in: LineStructure(inner)).map { body(inner[$0]) } }
+        return text.withUnsafeBytes { inner in
+            find(in: LineStructure(inner)).map { body(inner[$0]) }
+        }
     }
 
     /// The fields of nested objects, such as `http.version`, mean something else.
@@ -26,7 +31,9 @@ public enum ApplicationVersion {
         var found: Range<Int>?
         var foundRank = keys.count
         func consider(key: Range<Int>, value: Range<Int>) {
-            guard let rank = keys[..<foundRank].firstIndex(where: { $0.contains(line[key]) }) else { return }
+            guard let rank = keys[..<foundRank].firstIndex(where: { $0.contains(line[key]) }) else {
+                return
+            }
             if value.isEmpty || line[value].equals("null") { return }
             found = value
             foundRank = rank
@@ -38,7 +45,9 @@ public enum ApplicationVersion {
         var tokens = JSONTokens(line, from: object.lowerBound)
         var isInService = false
         while let token = tokens.next() {
-            if token.kind == .objectStart && token.depth == 1 { isInService = line[token.key].equals("service") }
+            if token.kind == .objectStart && token.depth == 1 {
+                isInService = line[token.key].equals("service")
+            }
             guard token.isMember, token.kind == .string || token.kind == .literal else { continue }
             let isOwn = token.depth == 1 || token.depth == 2 && isInService
             if isOwn { consider(key: token.key, value: token.value) }

@@ -1,6 +1,7 @@
 import LineReading
 
-/// Spells the frames that a JSON logger writes as objects (structlog, Log4j, Monolog) as their runtime prints them.
+/// Spells the frames that a JSON logger writes as objects (structlog, Log4j, Monolog) as their
+/// runtime prints them.
 struct StructuredTrace {
     private(set) var text: [UInt8] = []
 
@@ -49,13 +50,21 @@ struct StructuredTrace {
         let none = file.prefix(0)
         switch (members.className, members.function) {
         case (let className?, let method?):
-            append([("", exchange(&type, with: nil) ?? none), ("\n\tat ", className), (".", method), ("(", file), (")\n", none)], line)
+            append(
+                [
+                    ("", exchange(&type, with: nil) ?? none), ("\n\tat ", className), (".", method),
+                    ("(", file), (")\n", none),
+                ], line)
         case (nil, let function?) where line[file].ends(".py"):
             isPython = true
             append([("  File \"", file), ("\", line 1, in ", function), ("\n", none)], line)
         case (let className?, nil):
             let message = members.message ?? none
-            append([("[object] (", className), ("(code: 0): ", message), (" at ", file), (")\n#0 {main}\n", none)], line)
+            append(
+                [
+                    ("[object] (", className), ("(code: 0): ", message), (" at ", file),
+                    (")\n#0 {main}\n", none),
+                ], line)
         default: break
         }
     }
@@ -67,7 +76,9 @@ struct StructuredTrace {
         isPython = false
     }
 
-    private mutating func append(_ parts: [(before: StaticString, value: Range<Int>)], _ line: UnsafeRawBufferPointer) {
+    private mutating func append(
+        _ parts: [(before: StaticString, value: Range<Int>)], _ line: UnsafeRawBufferPointer
+    ) {
         for (before, value) in parts {
             before.withUTF8Buffer { text.append(contentsOf: $0) }
             LogfmtScanner.decode(line, value, into: &text)

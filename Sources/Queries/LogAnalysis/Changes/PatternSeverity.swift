@@ -2,17 +2,21 @@ import ChangeStatistics
 import LineReading
 import LogModel
 
-/// Judges lines by their level, and by their text: exceptions and panics are often printed without a level.
+/// Judges lines by their level, and by their text: exceptions and panics are often printed without
+/// a level.
 enum PatternSeverity {
     private static let crash = try? Regex2(ErrorWords.crash)
     private static let error = try? Regex2(ErrorWords.any)
     /// Other words that make a line more remarkable than one without them.
     private static let troubleWords = ShortWords(
-        "error errors fail fails failed failure timeout refused denied unable cannot invalid expired aborted killed", ignoresCase: true)
+        "error errors fail fails failed failure timeout refused denied unable cannot invalid expired aborted killed",
+        ignoresCase: true)
 
     /// Returns nil for lines without a known level.
     static func of(level: String) -> Severity? {
-        if LineSample.isError(level: level) { return ["error", "err"].contains(level.lowercased()) ? .error : .fatal }
+        if LineSample.isError(level: level) {
+            return ["error", "err"].contains(level.lowercased()) ? .error : .fatal
+        }
         if ["warn", "warning"].contains(level.lowercased()) { return .warning }
         return ["trace", "debug", "info", "notice"].contains(level.lowercased()) ? .normal : nil
     }
@@ -21,6 +25,8 @@ enum PatternSeverity {
         if let level, level >= .error { return level }
         if crash?.matches(pattern) == true { return level == nil ? .error : .warning }
         let words = pattern.split { !($0 | 0x20).isLowercase }
-        return error?.matches(pattern) == true || words.contains { troubleWords.contains($0.buffer) } ? .warning : level ?? .normal
+        if error?.matches(pattern) == true { return .warning }
+        if words.contains(where: { troubleWords.contains($0.buffer) }) { return .warning }
+        return level ?? .normal
     }
 }

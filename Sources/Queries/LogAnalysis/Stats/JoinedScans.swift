@@ -31,7 +31,9 @@ struct JoinedScans {
     private(set) var spacedFields: Set<String> = []
 
     /// - Parameter last: the stages after the condition of each scan.
-    init(_ request: StatsRequest, ending last: [Stage], _ context: QueryContext) async throws(QueryError) {
+    init(
+        _ request: StatsRequest, ending last: [Stage], _ context: QueryContext
+    ) async throws(QueryError) {
         self.context = context
         clause = request.clause
         list = ScanList(clause)
@@ -45,7 +47,9 @@ struct JoinedScans {
                 exactSamplesMax: exactSamplesPerField, context)
             results.append(groups)
             let byField = (0..<max(1, item.scan.fields.count)).map { field in
-                (0..<groups.count).reduce(into: ValueTally()) { $0.merge(groups.tally(of: $1, field: field)) }
+                (0..<groups.count).reduce(into: ValueTally()) {
+                    $0.merge(groups.tally(of: $1, field: field))
+                }
             }
             totals.append(byField)
         }
@@ -56,27 +60,32 @@ struct JoinedScans {
     private var exactSamplesPerField: Int {
         let memory = context.budget.memoryLimit
         let fitting = memory > 0 ? memory / (4 * QuantileSamples.sampleBytes) : .max
-        return min(Self.exactSamplesMax, fitting) / max(1, list.items.flatMap(\.scan.fields).count { $0.detail == .samples })
+        let sampledFields = list.items.flatMap(\.scan.fields).count { $0.detail == .samples }
+        return min(Self.exactSamplesMax, fitting) / max(1, sampledFields)
     }
 
     private mutating func findUnits() {
         var tallies: [String: ValueTally] = [:]
         for (item, byField) in zip(list.items, totals) {
-            for (field, total) in zip(item.scan.fields, byField) where field.detail != .distinctValues {
+            for (field, total) in zip(item.scan.fields, byField)
+            where field.detail != .distinctValues {
                 tallies[field.name, default: ValueTally()].merge(total)
             }
         }
         units = tallies.mapValues(\.unit)
         spacedFields = Set(tallies.filter { $0.value.spaced > 0 }.keys)
         guard let buckets = clause.buckets else { return }
-        for (item, groups) in zip(list.items, results) where item.condition.isEmpty && bucketTally.values == 0 {
+        for (item, groups) in zip(list.items, results)
+        where item.condition.isEmpty && bucketTally.values == 0 {
             bucketTally = groups.tally(of: buckets)
         }
         let unit = bucketUnit
         for scan in results.indices { results[scan].normalize(buckets, to: unit) }
     }
 
-    private var bucketUnit: StatsUnit { clause.buckets?.unit == .seconds ? .seconds : bucketTally.unit }
+    private var bucketUnit: StatsUnit {
+        clause.buckets?.unit == .seconds ? .seconds : bucketTally.unit
+    }
 
     private mutating func join() throws(QueryError) {
         // No lines are a count of zero.
@@ -99,10 +108,14 @@ struct JoinedScans {
     var lineCount: Int { totals[0][0].lines }
 
     /// The value of the group field with this index.
-    func label(_ index: Int, of group: Int) -> ArraySlice<UInt8> { results[0].label(labelNames[index], of: group) }
+    func label(_ index: Int, of group: Int) -> ArraySlice<UInt8> {
+        results[0].label(labelNames[index], of: group)
+    }
 
     func hasLines(_ group: Int) -> Bool {
-        results.indices.contains { scan in number(of: group, in: scan).map { results[scan].tally(of: $0).lines > 0 } == true }
+        results.indices.contains { scan in
+            number(of: group, in: scan).map { results[scan].tally(of: $0).lines > 0 } == true
+        }
     }
 
     func source(of aggregate: StatsAggregate) -> Source {
@@ -118,17 +131,21 @@ struct JoinedScans {
 
     func value(of source: Source, in group: Int) -> Double? {
         guard let own = number(of: group, in: source.scan) else { return nil }
-        return results[source.scan].value(of: source.aggregate, field: source.field, unit: source.unit, in: own, context)
+        return results[source.scan].value(
+            of: source.aggregate, field: source.field, unit: source.unit, in: own, context)
     }
 
     func steps(of source: Source, in group: Int) -> [Int: Double?] {
         guard let own = number(of: group, in: source.scan) else { return [:] }
-        return results[source.scan].steps(of: source.aggregate, field: source.field, unit: source.unit, in: own, context)
+        return results[source.scan].steps(
+            of: source.aggregate, field: source.field, unit: source.unit, in: own, context)
     }
 
     private func number(of group: Int, in scan: Int) -> Int? {
         if scan == 0 { return group }
-        guard group < ownNumbers[scan - 1].count, ownNumbers[scan - 1][group] >= 0 else { return nil }
+        guard group < ownNumbers[scan - 1].count, ownNumbers[scan - 1][group] >= 0 else {
+            return nil
+        }
         return ownNumbers[scan - 1][group]
     }
 
@@ -137,13 +154,16 @@ struct JoinedScans {
     /// The stages of the conditions that have removed all lines.
     var unmetConditions: [Stage] {
         guard lineCount > 0 else { return [] }
-        return zip(list.items, totals).filter { $0.offset == 0 && $1[0].lines == 0 }.flatMap(\.0.condition)
+        let unmet = zip(list.items, totals).filter { $0.offset == 0 && $1[0].lines == 0 }
+        return unmet.flatMap(\.0.condition)
     }
 
     func warnOfMissingValues() {
         guard lineCount > 0 else { return }
         for (index, group) in clause.groups.enumerated() {
-            let isPresent = (0..<groupCount).contains { !label(index, of: $0).isEmpty && hasLines($0) }
+            let isPresent = (0..<groupCount).contains {
+                !label(index, of: $0).isEmpty && hasLines($0)
+            }
             if !isPresent { context.warn("no matching line has the field `\(group.field)`") }
         }
         if let buckets = clause.buckets {
@@ -151,20 +171,29 @@ struct JoinedScans {
             warnOfIgnored(bucketTally, of: buckets.field, unit: bucketUnit, remedy: remedy)
         }
         for source in clause.aggregates.map(source) {
-            let (aggregate, total) = (source.aggregate, totals[source.scan][source.field])
+            let aggregate = source.aggregate
+            let total = totals[source.scan][source.field]
             if total.lines == 0 && aggregate.condition.isEmpty {
                 context.warn("no line matched \(DurationText.prometheus(aggregate.offset)) earlier")
             }
             guard let field = aggregate.field, total.lines > 0 else { continue }
-            if total.values == 0 && aggregate.offset == 0 { context.warn("no matching line has the field `\(field)`") }
-            if aggregate.function.readsNumbers { warnOfIgnored(total, of: field, unit: source.unit) }
+            if total.values == 0 && aggregate.offset == 0 {
+                context.warn("no matching line has the field `\(field)`")
+            }
+            if aggregate.function.readsNumbers {
+                warnOfIgnored(total, of: field, unit: source.unit)
+            }
         }
     }
 
-    private func warnOfIgnored(_ tally: ValueTally, of field: String, unit: StatsUnit, remedy: String = "") {
+    private func warnOfIgnored(
+        _ tally: ValueTally, of field: String, unit: StatsUnit, remedy: String = ""
+    ) {
         let ignored = tally.values &- tally.count(of: unit)
         guard ignored > 0 else { return }
-        context.warn("ignored \(ignored) of \(tally.values) values of `\(field)`: expected \(unit.noun)\(remedy)")
+        context.warn(
+            "ignored \(ignored) of \(tally.values) values of `\(field)`: expected \(unit.noun)\(remedy)"
+        )
     }
 }
 

@@ -3,12 +3,14 @@ import LineStages
 import LogModel
 import LogScan
 
-/// `| autoparse`: the fields that ``LineStructure`` locates, also inside Docker's wrapper or colors. It never fails.
+/// `| autoparse`: the fields that ``LineStructure`` locates, also inside Docker's wrapper or
+/// colors. It never fails.
 ///
 ///     {"log":"status=503\n","stream":"stderr"}   →   log="status=503\n"  stream="stderr"  status="503"
 ///
-/// Of several values of a name, the first in this order is the label: a request in the text, pairs and members, a request in those, the
-/// wrapped line, and an object or a request in the message. ``AutoReader`` does the same for a whole template.
+/// Of several values of a name, the first in this order is the label: a request in the text, pairs
+/// and members, a request in those, the wrapped line, and an object or a request in the message.
+/// ``AutoReader`` does the same for a whole template.
 struct AutoParser: Sendable {
     static let escape: UInt8 = 0x1B
 
@@ -25,11 +27,17 @@ struct AutoParser: Sendable {
         requestNames = RequestField.allCases.map { ($0, names.pin($0.rawValue)) }
     }
 
-    func parse(_ line: UnsafeRawBufferPointer, names: inout LabelNameTable, into found: inout ExtractedLabels) {
+    func parse(
+        _ line: UnsafeRawBufferPointer, names: inout LabelNameTable,
+        into found: inout ExtractedLabels
+    ) {
         if names.neededCount > 0 { parse(line, mayBeWrapper: true, &names, &found) }
     }
 
-    private func parse(_ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable, _ found: inout ExtractedLabels) {
+    private func parse(
+        _ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable,
+        _ found: inout ExtractedLabels
+    ) {
         if LineStructure(line).isObject || Bytes.find(Self.colorStart, in: line) == nil {
             return parseUncolored(line, mayBeWrapper: mayBeWrapper, &names, &found)
         }
@@ -37,13 +45,16 @@ struct AutoParser: Sendable {
         // The stored line then spells out every word of a value, which indexes rely on.
         Decolorizer.strip(line, into: &text, separating: Self.joinsWords)
         text.withUnsafeBytes { text in
-            found.copyValues(from: text) { parseUncolored(text, mayBeWrapper: mayBeWrapper, &names, &$0) }
+            found.copyValues(from: text) {
+                parseUncolored(text, mayBeWrapper: mayBeWrapper, &names, &$0)
+            }
         }
         found.giveBack(text)
     }
 
     private func parseUncolored(
-        _ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
+        _ line: UnsafeRawBufferPointer, mayBeWrapper: Bool, _ names: inout LabelNameTable,
+        _ found: inout ExtractedLabels
     ) {
         let structure = LineStructure(line)
         var request: Request?
@@ -58,27 +69,39 @@ struct AutoParser: Sendable {
             object = parseText(line, &names, &found)
         }
         if isComplete(names, found) { return }
-        if request == nil, wantsRequest(names, found), let request = Request(fieldsOf: structure) { add(request, line, names, &found) }
+        if request == nil, wantsRequest(names, found), let request = Request(fieldsOf: structure) {
+            add(request, line, names, &found)
+        }
         guard let object else { return }
         if mayBeWrapper, let string = structure.wrappedLine(in: object) {
-            Self.withDecoded(string, of: line, &found) { parse($0, mayBeWrapper: false, &names, &$1) }
+            Self.withDecoded(string, of: line, &found) {
+                parse($0, mayBeWrapper: false, &names, &$1)
+            }
         }
         parseMessage(structure, of: object, &names, &found)
-        if wantsRequest(names, found) { parseRequestInMessage(structure, of: object, names, &found) }
+        if wantsRequest(names, found) {
+            parseRequestInMessage(structure, of: object, names, &found)
+        }
     }
 
     /// Whether a JSON string may have a quoted request line.
     static func mayHoldRequest(_ string: UnsafeRawBufferPointer) -> Bool {
-        string.position(of: UInt8(ascii: "\\"), in: string.indices) != nil && Bytes.find(protocolName, in: string) != nil
+        string.position(of: UInt8(ascii: "\\"), in: string.indices) != nil
+            && Bytes.find(protocolName, in: string) != nil
     }
 
     /// An access log that has passed through a JSON logger, as morgan's does through winston.
     private func parseRequestInMessage(
-        _ structure: LineStructure, of object: Range<Int>, _ names: borrowing LabelNameTable, _ found: inout ExtractedLabels
+        _ structure: LineStructure, of object: Range<Int>, _ names: borrowing LabelNameTable,
+        _ found: inout ExtractedLabels
     ) {
         let line = structure.line
-        guard Self.mayHoldRequest(line), let message = structure.messageValue(in: object) else { return }
-        guard message.kind == .string, Self.mayHoldRequest(line[message.range].buffer) else { return }
+        guard Self.mayHoldRequest(line), let message = structure.messageValue(in: object) else {
+            return
+        }
+        guard message.kind == .string, Self.mayHoldRequest(line[message.range].buffer) else {
+            return
+        }
         Self.withDecoded(message.range, of: line, &found) { text, found in
             guard !LineStructure(text).isObject, let request = Request(text: text) else { return }
             add(request, text, names, &found)
@@ -86,7 +109,10 @@ struct AutoParser: Sendable {
     }
 
     /// Returns the first object.
-    private func parseText(_ line: UnsafeRawBufferPointer, _ names: inout LabelNameTable, _ found: inout ExtractedLabels) -> Range<Int>? {
+    private func parseText(
+        _ line: UnsafeRawBufferPointer, _ names: inout LabelNameTable,
+        _ found: inout ExtractedLabels
+    ) -> Range<Int>? {
         var first: Range<Int>?
         var parts = TextParts(line)
         while let part = parts.next() {
@@ -95,10 +121,12 @@ struct AutoParser: Sendable {
                 first = first ?? range
                 _ = json.parse(line, in: range, names: &names, into: &found)
             case .pair(let pair):
-                guard !pair.value.isEmpty, let name = names.id(of: line[pair.key].buffer), names.isWanted(name), found.isFirst(name) else {
-                    continue
-                }
-                Self.add(pair.value, mayHaveEscapes: pair.quote == UInt8(ascii: "\""), of: line, as: name, &found)
+                if pair.value.isEmpty { continue }
+                guard let name = names.id(of: line[pair.key].buffer) else { continue }
+                guard names.isWanted(name), found.isFirst(name) else { continue }
+                Self.add(
+                    pair.value, mayHaveEscapes: pair.quote == UInt8(ascii: "\""), of: line,
+                    as: name, &found)
                 if isComplete(names, found) { return first }
             }
         }
@@ -106,47 +134,67 @@ struct AutoParser: Sendable {
     }
 
     private func parseMessage(
-        _ structure: LineStructure, of object: Range<Int>, _ names: inout LabelNameTable, _ found: inout ExtractedLabels
+        _ structure: LineStructure, of object: Range<Int>, _ names: inout LabelNameTable,
+        _ found: inout ExtractedLabels
     ) {
         let line = structure.line
-        guard line.position(of: UInt8(ascii: "{"), in: object.dropFirst()) != nil, let message = structure.messageValue(in: object) else {
+        guard line.position(of: UInt8(ascii: "{"), in: object.dropFirst()) != nil,
+            let message = structure.messageValue(in: object)
+        else {
             return
         }
         if message.kind == .object {
             _ = json.parse(line, in: message.range, names: &names, into: &found)
         } else if Bytes.find(Self.escapedObjectStart, in: line[message.range].buffer) != nil {
             Self.withDecoded(message.range, of: line, &found) { text, found in
-                if let inner = LineStructure(text).object { _ = json.parse(text, in: inner, names: &names, into: &found) }
+                if let inner = LineStructure(text).object {
+                    _ = json.parse(text, in: inner, names: &names, into: &found)
+                }
             }
         }
     }
 
-    private func add(_ request: Request, _ line: UnsafeRawBufferPointer, _ names: borrowing LabelNameTable, _ found: inout ExtractedLabels)
-    {
+    private func add(
+        _ request: Request, _ line: UnsafeRawBufferPointer, _ names: borrowing LabelNameTable,
+        _ found: inout ExtractedLabels
+    ) {
         for (field, name) in requestNames where names.isWanted(name) {
             let source = field.source(in: request)
-            // No pair supplies a method or path that a request line lacks: a template does not show which lines do.
-            guard source != nil || field.isInRequestLine && request.requestLine != nil, found.isFirst(name) else { continue }
-            guard let source, !source.isEmpty, request.format != .fields || !line[source].equals("null") else { continue }
+            // No pair supplies a method or path that a request line lacks: a template does not show
+            // which lines do.
+            let isOfRequestLine = field.isInRequestLine && request.requestLine != nil
+            guard source != nil || isOfRequestLine, found.isFirst(name) else { continue }
+            guard let source, !source.isEmpty else { continue }
+            if request.format == .fields && line[source].equals("null") { continue }
             if field.isVerbatim(in: request) {
-                Self.add(source, mayHaveEscapes: request.format == .fields, of: line, as: name, &found)
+                Self.add(
+                    source, mayHaveEscapes: request.format == .fields, of: line, as: name, &found)
                 continue
             }
             var text = found.takeBuffer()
-            if request.format == .fields { LogfmtScanner.decode(line, source, into: &text) } else { text += line[source] }
+            if request.format == .fields {
+                LogfmtScanner.decode(line, source, into: &text)
+            } else {
+                text += line[source]
+            }
             found.appendDecoded(name, from: source) { value in
                 text.withUnsafeBytes { field.write(from: $0[...], of: request.format, to: &value) }
             }
-            if found.fields.last?.range.isEmpty == true { found.truncate(to: found.fields.count - 1) }
+            if found.fields.last?.range.isEmpty == true {
+                found.truncate(to: found.fields.count - 1)
+            }
             found.giveBack(text)
         }
     }
 
     /// A value with an invalid escape, such as `C:\data`, stays as it is written.
     private static func add(
-        _ value: Range<Int>, mayHaveEscapes: Bool, of line: UnsafeRawBufferPointer, as name: Int, _ found: inout ExtractedLabels
+        _ value: Range<Int>, mayHaveEscapes: Bool, of line: UnsafeRawBufferPointer, as name: Int,
+        _ found: inout ExtractedLabels
     ) {
-        guard mayHaveEscapes, line.position(of: UInt8(ascii: "\\"), in: value) != nil, LogfmtScanner.hasValidEscapes(line, value) else {
+        guard mayHaveEscapes, line.position(of: UInt8(ascii: "\\"), in: value) != nil,
+            LogfmtScanner.hasValidEscapes(line, value)
+        else {
             return found.append(name, value)
         }
         found.appendDecoded(name, from: value) { LogfmtScanner.decode(line, value, into: &$0) }
@@ -163,18 +211,24 @@ struct AutoParser: Sendable {
         found.giveBack(text)
     }
 
-    private func wantsRequest(_ names: borrowing LabelNameTable, _ found: borrowing ExtractedLabels) -> Bool {
+    private func wantsRequest(
+        _ names: borrowing LabelNameTable, _ found: borrowing ExtractedLabels
+    ) -> Bool {
         for (_, name) in requestNames where names.isWanted(name) && !found.has(name) { return true }
         return false
     }
 
     /// Whether all labels that the query reads have been found.
-    private func isComplete(_ names: borrowing LabelNameTable, _ found: borrowing ExtractedLabels) -> Bool {
+    private func isComplete(
+        _ names: borrowing LabelNameTable, _ found: borrowing ExtractedLabels
+    ) -> Bool {
         var left = names.neededCount
         guard found.fields.count >= left else { return false }
         for field in found.fields where !field.isElement && names.isNeeded(field.name) { left -= 1 }
         return left <= 0
     }
 
-    private static func joinsWords(_ byte: UInt8) -> Bool { ValueLiteral.isAllowed(byte) || byte == UInt8(ascii: "\\") }
+    private static func joinsWords(_ byte: UInt8) -> Bool {
+        ValueLiteral.isAllowed(byte) || byte == UInt8(ascii: "\\")
+    }
 }

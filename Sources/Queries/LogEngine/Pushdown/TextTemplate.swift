@@ -4,7 +4,8 @@ import LogScan
 
 /// Finds the conditions under which ``TextParts`` cuts all lines of a template as it cuts one.
 ///
-/// Relies on how storage cuts text: a slot is a quoted string, what follows `=` in a word, or a word without brackets and separators.
+/// Relies on how storage cuts text: a slot is a quoted string, what follows `=` in a word, or a
+/// word without brackets and separators.
 struct TextTemplate {
     private static let quote = UInt8(ascii: "\"")
     private static let apostrophe = UInt8(ascii: "'")
@@ -16,7 +17,9 @@ struct TextTemplate {
     private static let whole = ValueRule(sufficient: plainASCII) { TextParts.isWholeValue($0) }
     /// Any other must have no pair in it, and begin no quoted text.
     private static let withoutPairs = ValueRule(sufficient: .plain(orEmpty: true)) { value in
-        let isInert = value.first?.isOne(of: "'>") != true && value.allSatisfy { $0 > 0x20 && $0 != quote && $0 != equalsSign }
+        let isInert =
+            value.first?.isOne(of: "'>") != true
+            && value.allSatisfy { $0 > 0x20 && $0 != quote && $0 != equalsSign }
         return isInert || TextParts.isWholeValue(value)
     }
     private static let withoutApostrophe = ValueRule(sufficient: .plain(orEmpty: true)) { value in
@@ -27,7 +30,8 @@ struct TextTemplate {
 
     init(_ text: [UInt8]) { self.text = text }
 
-    /// Adds the values of pairs, and lets `object` add those of each object. Returns the objects; nil if nothing can be said of all lines.
+    /// Adds the values of pairs, and lets `object` add those of each object. Returns the objects;
+    /// nil if nothing can be said of all lines.
     func read(
         _ line: UnsafeRawBufferPointer, _ found: inout FoundValues, _ view: inout LineView,
         object: (Range<Int>, inout FoundValues, inout LineView) -> Bool
@@ -48,35 +52,49 @@ struct TextTemplate {
                 objects.append(range)
             case .pair(let pair):
                 if pair.quote == Self.apostrophe { singleQuoted.append(pair.value) }
-                guard read(pair, in: line, hasProse: parts.hasProse, &found, &view) else { return nil }
+                guard read(pair, in: line, hasProse: parts.hasProse, &found, &view) else {
+                    return nil
+                }
             }
         }
         return requireInert(outside: objects, singleQuoted: singleQuoted, &view) ? objects : nil
     }
 
     private func read(
-        _ pair: TextParts.Pair, in line: UnsafeRawBufferPointer, hasProse: Bool, _ found: inout FoundValues, _ view: inout LineView
+        _ pair: TextParts.Pair, in line: UnsafeRawBufferPointer, hasProse: Bool,
+        _ found: inout FoundValues, _ view: inout LineView
     ) -> Bool {
         let value = text[pair.value]
         // A slot could change the key, or close the quote.
-        if text[pair.key].contains(0) || pair.quote == nil && value.first == Self.apostrophe { return false }
+        if text[pair.key].contains(0) { return false }
+        if pair.quote == nil && value.first == Self.apostrophe { return false }
         if pair.quote == Self.apostrophe && value.contains(Self.quote) { return false }
-        let label = String(decoding: Sanitizer.labelName(parent: nil, key: line[pair.key].buffer), as: UTF8.self)
+        let label = String(
+            decoding: Sanitizer.labelName(parent: nil, key: line[pair.key].buffer), as: UTF8.self)
         guard found.labels.contains(label), !value.isEmpty else { return true }
         let slots = value.count { $0 == 0 }
         if pair.quote == nil {
-            guard slots <= 1, !value.contains(where: { $0.isOne(of: "([{<,;|&") }) else { return false }
+            guard slots <= 1, !value.contains(where: { $0.isOne(of: "([{<,;|&") }) else {
+                return false
+            }
             let slot = text[..<value.startIndex].count { $0 == 0 }
             if slots == 1 { view.require(.each(Self.whole), of: slot) }
-            if slots == 1 && hasProse { view.require(.both(.notEnding(UInt8(ascii: ".")), .notEnding(UInt8(ascii: ":"))), of: slot) }
+            if slots == 1 && hasProse {
+                view.require(
+                    .both(.notEnding(UInt8(ascii: ".")), .notEnding(UInt8(ascii: ":"))), of: slot)
+            }
         }
         if pair.quote == Self.apostrophe { found.isWritable = false }
-        found.add(found.value(label, at: pair.value, isVerbatim: !value.contains(UInt8(ascii: "\\"))), isJSON: false, &view)
+        found.add(
+            found.value(label, at: pair.value, isVerbatim: !value.contains(UInt8(ascii: "\\"))),
+            isJSON: false, &view)
         return true
     }
 
     /// Requires of each slot that it adds no part and ends none.
-    private func requireInert(outside objects: [Range<Int>], singleQuoted: [Range<Int>], _ view: inout LineView) -> Bool {
+    private func requireInert(
+        outside objects: [Range<Int>], singleQuoted: [Range<Int>], _ view: inout LineView
+    ) -> Bool {
         var slot = 0
         var isInString = false
         var isEscaped = false
@@ -95,9 +113,9 @@ struct TextTemplate {
                 view.require(followsSign ? .each(Self.withoutPairs) : .word, of: slot)
             } else {
                 // An earlier release has cut an object as text, or a slot is a key.
-                if byte == Self.quote && previous == UInt8(ascii: "{") || byte == Self.equalsSign && text[..<place].last == 0 {
-                    return false
-                }
+                let opensObject = byte == Self.quote && previous == UInt8(ascii: "{")
+                let hasSlotAsKey = byte == Self.equalsSign && text[..<place].last == 0
+                if opensObject || hasSlotAsKey { return false }
                 isInString = byte == Self.quote
                 followsSign = byte == Self.equalsSign || followsSign && byte > 0x20
             }

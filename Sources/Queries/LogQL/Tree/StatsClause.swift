@@ -1,4 +1,5 @@
-/// What `| stats count(), p95(took) by path | sort path | head 10` computes over the lines of a log query (docs/reference/stats.md).
+/// What `| stats count(), p95(took) by path | sort path | head 10` computes over the lines of a log
+/// query (docs/reference/stats.md).
 public struct StatsClause: Sendable, Equatable {
     public struct Measure: Sendable, Equatable {
         /// The title of its column.
@@ -64,7 +65,9 @@ public struct StatsClause: Sendable, Equatable {
     public init() {}
 
     /// The measures and the filter.
-    public var expressions: [StatsExpression] { measures.map(\.expression) + [filter].compactMap(\.self) }
+    public var expressions: [StatsExpression] {
+        measures.map(\.expression) + [filter].compactMap(\.self)
+    }
 
     public var aggregates: [StatsAggregate] { expressions.flatMap(\.aggregates) }
 
@@ -72,7 +75,9 @@ public struct StatsClause: Sendable, Equatable {
     public var offsets: [Int64] { Set([0] + aggregates.map(\.offset)).sorted() }
 
     /// The fields that it measures or groups by.
-    public var fields: [String] { Set(aggregates.compactMap(\.field) + groups.map(\.field)).sorted() }
+    public var fields: [String] {
+        Set(aggregates.compactMap(\.field) + groups.map(\.field)).sorted()
+    }
 }
 
 /// The unit of a measure's values.

@@ -7,7 +7,10 @@ public struct AlertRoute: Sendable {
     /// It takes the alerts that no receiver's matchers select.
     public var isDefault = false
 
-    public init(matching: LabelMatching? = nil, isDefault: Bool = false) { (self.matching, self.isDefault) = (matching, isDefault) }
+    public init(matching: LabelMatching? = nil, isDefault: Bool = false) {
+        self.matching = matching
+        self.isDefault = isDefault
+    }
 
     public var takesAll: Bool { matching == nil && !isDefault }
     public var selector: String? { matching.map { LogQuery(matchers: $0.matchers).description } }
@@ -36,7 +39,8 @@ public struct DirectReceiver: Sendable {
     /// Returns nil without `group_by`.
     func groupLabels(of labels: Labels) -> Labels? {
         guard let groupBy else { return nil }
-        return groupBy == [Self.allLabels] ? labels : Labels(labels.pairs.filter { groupBy.contains($0.name) })
+        return groupBy == [Self.allLabels]
+            ? labels : Labels(labels.pairs.filter { groupBy.contains($0.name) })
     }
 }
 
@@ -62,7 +66,9 @@ public struct AlertRoutes: Sendable {
     public func receivers(of labels: Labels) -> [String] {
         let labels = outgoing(labels)
         let all = alertmanagers + direct.map(\.name)
-        guard labels["alertname"] == SelfAlertCondition.receiverFailing, let failing = labels["receiver"] else {
+        guard labels["alertname"] == SelfAlertCondition.receiverFailing,
+            let failing = labels["receiver"]
+        else {
             return select(from: all, labels)
         }
         // A failing receiver is not told about itself, which must not leave its failure unreported.
@@ -75,29 +81,41 @@ public struct AlertRoutes: Sendable {
         let matched = names.filter { byName[$0]?.matching?.matches(labels) == true }
         return names.filter { name in
             let route = byName[name] ?? AlertRoute()
-            return route.takesAll || matched.contains(name) || route.isDefault && matched.isEmpty
+            let isFallback = route.isDefault && matched.isEmpty
+            return route.takesAll || matched.contains(name) || isFallback
         }
     }
 
-    func sends(_ labels: Labels, to name: String) -> Bool { byName.isEmpty || receivers(of: labels).contains(name) }
+    func sends(_ labels: Labels, to name: String) -> Bool {
+        byName.isEmpty || receivers(of: labels).contains(name)
+    }
 
-    /// See ``RuleEvaluation/testedLabels``. Each costs a query of a rule that is over the series limit, so there are few.
+    /// See ``RuleEvaluation/testedLabels``. Each costs a query of a rule that is over the series
+    /// limit, so there are few.
     public func testedLabels(silences: [Silence], at time: Timestamp) -> [String] {
-        let ofRoutes = Set(byName.values.compactMap(\.matching).flatMap(\.matchers).map(\.name) + direct.flatMap { $0.groupBy ?? [] })
-        let ofSilences = Set(silences.filter { $0.state(at: time) == .active }.flatMap(\.matching.matchers).map(\.name))
+        let matched: [String] = byName.values.compactMap(\.matching).flatMap(\.matchers).map(\.name)
+        let grouped: [String] = direct.flatMap { $0.groupBy ?? [] }
+        let ofRoutes = Set(matched + grouped)
+        let active = silences.filter { $0.state(at: time) == .active }
+        let ofSilences = Set(active.flatMap(\.matching.matchers).map(\.name))
         return Array((ofRoutes.sorted() + ofSilences.subtracting(ofRoutes).sorted()).prefix(16))
     }
 
     /// Whether an alert wakes somebody: by its severity, or because a pager's matchers select it.
     func pages(_ labels: Labels) -> Bool {
         if ["page", "critical"].contains(labels["severity"]?.lowercased()) { return true }
-        return direct.contains { $0.hasIncidents && byName[$0.name]?.matching?.matches(outgoing(labels)) == true }
+        return direct.contains {
+            $0.hasIncidents && byName[$0.name]?.matching?.matches(outgoing(labels)) == true
+        }
     }
 
-    /// Returns the labels of the firing alerts and self-alerts that no receiver takes, except silenced ones.
+    /// Returns the labels of the firing alerts and self-alerts that no receiver takes, except
+    /// silenced ones.
     public func unrouted(in run: GroupRun, at time: Timestamp, silences: [Silence]) -> [Labels] {
         if byName.isEmpty { return [] }
         let firing = run.allAlerts.filter { $0.state == .firing }.map(\.labels)
-        return firing.filter { receivers(of: $0).isEmpty && !silences.cover(outgoing($0), at: time) }
+        return firing.filter {
+            receivers(of: $0).isEmpty && !silences.cover(outgoing($0), at: time)
+        }
     }
 }

@@ -1,6 +1,7 @@
 import LogModel
 
-/// The exceptions of an entry, with their types and frames. Of a chain, the first and the last one count.
+/// The exceptions of an entry, with their types and frames. Of a chain, the first and the last one
+/// count.
 public struct StackTrace: Sendable {
     private struct Exception {
         /// In `names`; empty if it has none, as in Go and Rust.
@@ -32,7 +33,8 @@ public struct StackTrace: Sendable {
         var needsMessage: Bool
     }
 
-    /// A word that may be an exception's type. Of those before its frames, the first with the highest rank is.
+    /// A word that may be an exception's type. Of those before its frames, the first with the
+    /// highest rank is.
     private struct TypeCandidate {
         var name: LineText
         var rank: Int
@@ -86,8 +88,12 @@ public struct StackTrace: Sendable {
             if line.isEmpty || isSuppressed { continue }
             // The other goroutines have nothing to do with the panic.
             if line.begins("goroutine ") && !frames.isEmpty { break }
-            if let frame = StackFrame.parse(line, isIndented: isIndented, after: previous) ?? php.topLevelFrame(line) {
-                if frames.isEmpty, let start = candidate?.name.startIndex, text[..<start].contains(0x0A) {
+            if let frame = StackFrame.parse(line, isIndented: isIndented, after: previous)
+                ?? php.topLevelFrame(line)
+            {
+                if frames.isEmpty, let start = candidate?.name.startIndex,
+                    text[..<start].contains(0x0A)
+                {
                     heading.append(contentsOf: text[start...].before("\n"))
                 }
                 add(frame, type: php.type ?? Self.rubyType(in: line) ?? candidate?.name)
@@ -96,30 +102,45 @@ public struct StackTrace: Sendable {
                 candidate = nil
                 latest = (isIndented, true)
             } else if let last = exceptions.last, last.language == .python, last.type.isEmpty {
-                // Python prints the type after the frames, and indents source lines unless syslog has removed that.
+                // Python prints the type after the frames, and indents source lines unless syslog
+                // has removed that.
                 let name = line.prefix(while: Self.isTypeByte)
-                let isType = latest.isIndented ? !isIndented : Self.isDeclared(name, in: line) && (name.hasExceptionSuffix || !followsFrame)
+                let isType: Bool
+                if latest.isIndented {
+                    isType = !isIndented
+                } else {
+                    let isDeclared = Self.isDeclared(name, in: line)
+                    isType = isDeclared && (name.hasExceptionSuffix || !followsFrame)
+                }
                 if isType { exceptions[exceptions.count - 1].type = addName(name) }
             } else {
                 php.read(line)
-                if let found = Self.typeCandidate(in: line), found.rank > candidate?.rank ?? 0 { candidate = found }
+                if let found = Self.typeCandidate(in: line), found.rank > candidate?.rank ?? 0 {
+                    candidate = found
+                }
             }
         }
         // Lambda's Python runtime prints the type first.
-        if exceptions.count == 1, exceptions[0].language == .python, exceptions[0].type.isEmpty, text.begins("[ERROR] ") {
+        let isOnlyPython = exceptions.count == 1 && exceptions[0].language == .python
+        if isOnlyPython, exceptions[0].type.isEmpty, text.begins("[ERROR] ") {
             let name = text.dropFirst(8).prefix(while: Self.isTypeByte)
-            if text[name.endIndex...].first?.isOne(of: ":\r\n") == true { exceptions[0].type = addName(name) }
+            if text[name.endIndex...].first?.isOne(of: ":\r\n") == true {
+                exceptions[0].type = addName(name)
+            }
         }
         let hasOwnFrames = frames.contains { $0.origin == .application && !$0.isIncidental }
-        if place?.isApplication == false && hasOwnFrames || place?.isInFrames == true { place = nil }
+        let prefersOwnFrames = place?.isApplication == false && hasOwnFrames
+        if prefersOwnFrames || place?.isInFrames == true { place = nil }
         if place?.needsMessage != true { message.removeAll(keepingCapacity: true) }
     }
 
     /// Whether a line of Python names an exception, rather than being source code.
     private static func isDeclared(_ name: LineText, in line: LineText) -> Bool {
         let rest = line[name.endIndex...]
-        return rest.begins(": ") && (name.first?.isUppercase == true || name.contains(UInt8(ascii: ".")))
-            || rest.isEmpty && name.first?.isUppercase == true
+        let isCapitalized = name.first?.isUppercase == true
+        if rest.isEmpty { return isCapitalized }
+        guard rest.begins(": ") else { return false }
+        return isCapitalized || name.contains(UInt8(ascii: "."))
     }
 
     /// Notes the place of the latest exception, which is the cause of the earlier ones.
@@ -128,20 +149,25 @@ public struct StackTrace: Sendable {
             let start = names.count
             StackFrame.appendFile(of: php.view ?? path, to: &names)
             let isTemplate = php.view != nil || StackFrame.isCompiledTemplate(path)
-            let isApplication = StackFrame(language: .php, function: frame.function, path: path).origin == .application
+            let isApplication =
+                StackFrame(language: .php, function: frame.function, path: path).origin
+                == .application
             // The wrapper of a cause may know the template.
-            let file = isTemplate && php.view == nil ? place?.file ?? start..<names.count : start..<names.count
+            var file = start..<names.count
+            if isTemplate, php.view == nil, let known = place?.file { file = known }
             let isTopLevel = frame.function.isEmpty
+            let isInOwnFunction = isApplication && !isTemplate && !isTopLevel
             place = Place(
                 file: file, isApplication: isApplication || isTemplate,
-                isInFrames: isApplication && !isTemplate && !isTopLevel && frame.origin == .application && !frame.isIncidental,
-                needsMessage: !isApplication || isTemplate || isTopLevel || frame.isErrorHandler)
+                isInFrames: isInOwnFunction && frame.origin == .application && !frame.isIncidental,
+                needsMessage: !isInOwnFunction || frame.isErrorHandler)
             message.removeAll(keepingCapacity: true)
             if let text = php.briefMessage { message.append(contentsOf: text) }
         }
         guard place?.function.isEmpty == true, !frame.isErrorHandler else { return }
         let start = names.count
-        StackFrame(language: .php, function: frame.function, path: frame.path.prefix(0)).appendName(to: &names)
+        StackFrame(language: .php, function: frame.function, path: frame.path.prefix(0))
+            .appendName(to: &names)
         place?.function = start..<names.count
     }
 
@@ -152,21 +178,33 @@ public struct StackTrace: Sendable {
             frames.removeAll(keepingCapacity: true)
         }
         let isTyped = frame.language != .go && frame.language != .rust && frame.language != .python
-        let followsPythonType = exceptions.last.map { $0.language == .python && !$0.type.isEmpty } ?? false
-        if exceptions.isEmpty || followsPythonType || isTyped && type != nil {
+        let followsPythonType =
+            exceptions.last.map { $0.language == .python && !$0.type.isEmpty } ?? false
+        let hasNewType = isTyped && type != nil
+        if exceptions.isEmpty || followsPythonType || hasNewType {
             let name = isTyped ? type.map { addName($0) } : nil
-            exceptions.append(Exception(type: name ?? 0..<0, frames: frames.count..<frames.count, language: frame.language))
+            exceptions.append(
+                Exception(
+                    type: name ?? 0..<0, frames: frames.count..<frames.count,
+                    language: frame.language))
         }
         let start = names.count
         frame.appendName(to: &names)
-        var found = Frame(name: start..<names.count, origin: frame.origin, vendor: 0, isIncidental: false, isDispatcher: frame.isDispatcher)
+        var found = Frame(
+            name: start..<names.count, origin: frame.origin, vendor: 0, isIncidental: false,
+            isDispatcher: frame.isDispatcher)
         if found.origin == .application {
-            let callsByReflection = frames.last.map { names[$0.name].elementsEqual("java.lang.reflect.Method.invoke".utf8) } ?? false
+            let callsByReflection =
+                frames.last.map {
+                    names[$0.name].elementsEqual("java.lang.reflect.Method.invoke".utf8)
+                } ?? false
             found.evidentOrigin = frame.evidentOrigin ?? (callsByReflection ? .library : nil)
             found.vendor = Vocabulary.hash(frame.vendor)
-            found.isIncidental = frame.language == .php && frame.isIncidental || frame.isPythonStandardLibrary
+            found.isIncidental =
+                frame.language == .php && frame.isIncidental || frame.isPythonStandardLibrary
             if frame.isMiddleware, let called = frames.last {
-                found.passesOn = called.passesOn || names[called.name].starts(with: "Microsoft.AspNetCore.".utf8)
+                found.passesOn =
+                    called.passesOn || names[called.name].starts(with: "Microsoft.AspNetCore.".utf8)
             }
         }
         frames.append(found)
@@ -183,7 +221,9 @@ public struct StackTrace: Sendable {
     public mutating func describe(key: inout [UInt8], title: inout [UInt8]) {
         guard let first = exceptions.first, let last = exceptions.last else { return }
         func isOwn(_ frame: Frame) -> Bool { frame.origin == .application && !frame.passesOn }
-        let hasOwnFrames = frames[first.frames].contains(where: isOwn) || frames[last.frames].contains(where: isOwn)
+        let hasOwnFrames =
+            frames[first.frames].contains(where: isOwn)
+            || frames[last.frames].contains(where: isOwn)
         let origin: StackFrame.Origin = hasOwnFrames ? .application : .library
         var innermost = append(first, origin, to: &key)
         if exceptions.count > 1 { innermost = append(last, origin, to: &key) ?? innermost }
@@ -204,31 +244,46 @@ public struct StackTrace: Sendable {
     private func describe(_ place: Place) -> [UInt8] {
         let file = names[place.file]
         let function = names[place.function].split(separator: UInt8(ascii: "\\")).last ?? []
-        guard function.starts(with: file.prefix { $0 != UInt8(ascii: ".") }) else { return Array(file) }
+        guard function.starts(with: file.prefix { $0 != UInt8(ascii: ".") }) else {
+            return Array(file)
+        }
         return Array(function) + " (".utf8 + file + ")".utf8
     }
 
     /// Returns the innermost frame of the application. A recursive function counts once.
     ///
-    /// An unknown library may take all places. Frames of further vendors then count too, and the outermost vendor is the application.
-    private mutating func append(_ exception: Exception, _ origin: StackFrame.Origin, to key: inout [UInt8]) -> Range<Int>? {
+    /// An unknown library may take all places. Frames of further vendors then count too, and the
+    /// outermost vendor is the application.
+    private mutating func append(
+        _ exception: Exception, _ origin: StackFrame.Origin, to key: inout [UInt8]
+    ) -> Range<Int>? {
         key.append(0)
         key.append(contentsOf: names[exception.type])
         chosen.removeAll(keepingCapacity: true)
         callers.removeAll(keepingCapacity: true)
         var innermost: Range<Int>?
         for step in 0..<exception.frames.count where chosen.count < Self.framesMax {
-            let frame = frames[exception.language == .python ? exception.frames.upperBound - 1 - step : exception.frames.lowerBound + step]
+            let range = exception.frames
+            let isInnermostLast = exception.language == .python
+            let index = isInnermostLast ? range.upperBound - 1 - step : range.lowerBound + step
+            let frame = frames[index]
             if frame.isDispatcher && chosen.count >= Self.framesPerException { break }
             // Beside the place of the throw, the way that a request took to it does not matter.
-            guard frame.origin == origin, place == nil || origin == .application && !frame.isIncidental else { continue }
+            let isEssential = origin == .application && !frame.isIncidental
+            guard frame.origin == origin, place == nil || isEssential else { continue }
             if chosen.count >= Self.framesPerException {
                 let inner = chosen.prefix(Self.framesPerException)
-                if origin != .application || inner.contains(where: { $0.evidentOrigin == .application }) { break }
+                if origin != .application
+                    || inner.contains(where: { $0.evidentOrigin == .application })
+                {
+                    break
+                }
                 let earlier = chosen.count { $0.vendor == frame.vendor }
                 let isKnown = inner.contains { $0.vendor == frame.vendor }
-                if earlier == 0 && frame.evidentOrigin == .library && !callers.contains(frame.vendor) { callers.append(frame.vendor) }
-                if isKnown || callers.contains(frame.vendor) || frame.evidentOrigin == .library { continue }
+                let isLibrary = frame.evidentOrigin == .library
+                let isCaller = callers.contains(frame.vendor)
+                if earlier == 0 && isLibrary && !isCaller { callers.append(frame.vendor) }
+                if isKnown || isCaller || isLibrary { continue }
                 if earlier == Self.framesPerVendor { continue }
                 if earlier == 0 { innermost = frame.name }
             }
@@ -241,55 +296,80 @@ public struct StackTrace: Sendable {
         return innermost
     }
 
-    private static func isTypeByte(_ byte: UInt8) -> Bool { Bytes.isNameByte(byte) || byte.isOne(of: ".$\\") }
+    private static func isTypeByte(_ byte: UInt8) -> Bool {
+        Bytes.isNameByte(byte) || byte.isOne(of: ".$\\")
+    }
 
     /// `undefined method 'x' for nil (NoMethodError)`
     private static func rubyType(in line: LineText) -> LineText? {
         guard line.ends(")"), !line.begins("at "), !line.begins("#") else { return nil }
         let name = line.dropLast().afterLast { !isTypeByte($0) && $0 != UInt8(ascii: ":") }
-        let isType = line[..<name.startIndex].ends(" (") && name.first?.isUppercase == true && name.contains(where: \.isLowercase)
+        guard line[..<name.startIndex].ends(" (") else { return nil }
+        let isType = name.first?.isUppercase == true && name.contains(where: \.isLowercase)
         return isType ? name : nil
     }
 
     private static func typeCandidate(in line: LineText) -> TypeCandidate? {
-        if let name = rubyType(in: line), name.hasExceptionSuffix || name.contains(UInt8(ascii: ":")) {
+        if let name = rubyType(in: line),
+            name.hasExceptionSuffix || name.contains(UInt8(ascii: ":"))
+        {
             return TypeCandidate(name: name, rank: 3)
         }
         // .NET prints the inner exception after the outer one, and its frames first.
-        if let (_, inner) = line.cut(at: "---> ") { return TypeCandidate(name: typeName(at: inner), rank: 5) }
+        if let (_, inner) = line.cut(at: "---> ") {
+            return TypeCandidate(name: typeName(at: inner), rank: 5)
+        }
         var rest = line
-        if line.begins("Exception in thread "), let (_, after) = line.cut(at: "\" ") { rest = after }
+        if line.begins("Exception in thread "), let (_, after) = line.cut(at: "\" ") {
+            rest = after
+        }
         if line.begins("Caused by: ") { rest = line.dropFirst(11) }
         if let (_, after) = line.cut(at: " Uncaught ") { rest = after }
         let first = typeName(at: rest)
         let following = rest[first.endIndex...]
         let simpleName = first.afterLast { $0.isOne(of: ".\\:") }
-        let isDeclared = following.isEmpty || following.begins(":") || following.begins(" [") || following.begins(" (")
-        if isDeclared && simpleName.first?.isUppercase == true && simpleName.contains(where: \.isLowercase) {
+        let isDeclared =
+            following.isEmpty || following.begins(":") || following.begins(" [")
+            || following.begins(" (")
+        if isDeclared && simpleName.first?.isUppercase == true
+            && simpleName.contains(where: \.isLowercase)
+        {
             if isGeneric(first) { return TypeCandidate(name: first, rank: 2) }
-            if first.hasExceptionSuffix || simpleName.count < first.count { return TypeCandidate(name: first, rank: 4) }
+            if first.hasExceptionSuffix || simpleName.count < first.count {
+                return TypeCandidate(name: first, rank: 4)
+            }
         }
         var best: TypeCandidate?
         while !rest.isEmpty {
             let word = typeName(at: rest)
             rest = rest[word.endIndex...].dropFirst()
-            if word.hasExceptionSuffix && !isGeneric(word) { return TypeCandidate(name: word, rank: 3) }
-            let isCamelCase = word.first?.isUppercase == true && zip(word, word.dropFirst()).contains { $0.isLowercase && $1.isUppercase }
+            if word.hasExceptionSuffix && !isGeneric(word) {
+                return TypeCandidate(name: word, rank: 3)
+            }
+            let isCamelCase =
+                word.first?.isUppercase == true
+                && zip(word, word.dropFirst()).contains { $0.isLowercase && $1.isUppercase }
             // SQL Server's client prints `ClientConnectionId:…` between the frames.
             let after = line[word.endIndex...]
-            if after.begins(":") && (isGeneric(word) || isCamelCase && (after.count == 1 || after.begins(": "))) {
+            guard after.begins(":") else { continue }
+            let isHeading = isCamelCase && (after.count == 1 || after.begins(": "))
+            if isGeneric(word) || isHeading {
                 best = TypeCandidate(name: word, rank: 1)
             }
         }
         return best
     }
 
-    private static func isGeneric(_ name: LineText) -> Bool { name.equals("Error") || name.equals("Exception") }
+    private static func isGeneric(_ name: LineText) -> Bool {
+        name.equals("Error") || name.equals("Exception")
+    }
 
     /// The name at the start of the text, with Ruby's `::`.
     private static func typeName(at text: LineText) -> LineText {
         var end = text.prefix(while: isTypeByte).endIndex
-        while text[end...].begins("::") { end = text[(end + 2)...].prefix(while: isTypeByte).endIndex }
+        while text[end...].begins("::") {
+            end = text[(end + 2)...].prefix(while: isTypeByte).endIndex
+        }
         return text[..<end]
     }
 }

@@ -1,6 +1,7 @@
 import LogModel
 
-/// Locates the `name=value` pairs and the JSON objects of a text as a person reads them. Quoted text has neither.
+/// Locates the `name=value` pairs and the JSON objects of a text as a person reads them. Quoted
+/// text has neither.
 ///
 ///     ERROR no stock for Order{id=7, note='red, small'} url=/pay?id=7 {"status":502}
 ///
@@ -85,12 +86,15 @@ public struct TextParts {
     }
 
     private mutating func takeObject() -> Range<Int>? {
-        guard !hasOpenObject, let key = JSONScan.token(line, at + 1, line.count), line[key] == Self.quote,
-            let keyEnd = stringEnd(opening: key), let colon = JSONScan.token(line, keyEnd + 1, line.count),
+        guard !hasOpenObject, let key = JSONScan.token(line, at + 1, line.count),
+            line[key] == Self.quote,
+            let keyEnd = stringEnd(opening: key),
+            let colon = JSONScan.token(line, keyEnd + 1, line.count),
             line[colon] == UInt8(ascii: ":")
         else { return nil }
         let start = at
-        let end = JSONScan.blockEnd(line, start, line.count, open: line[start], close: UInt8(ascii: "}"))
+        let end = JSONScan.blockEnd(
+            line, start, line.count, open: line[start], close: UInt8(ascii: "}"))
         hasOpenObject = end == nil
         at = end ?? start + 1
         keyFloor = at
@@ -100,7 +104,8 @@ public struct TextParts {
     private mutating func takePair() -> Pair? {
         let sign = at
         let keyStart = self.keyStart(before: sign)
-        let isQuery = keyStart > keyFloor && line[keyStart - 1].isOne(of: "?&") || line[keyStart] == UInt8(ascii: "/")
+        let followsQuerySign = keyStart > keyFloor && line[keyStart - 1].isOne(of: "?&")
+        let isQuery = followsQuerySign || line[keyStart] == UInt8(ascii: "/")
         let key = line[keyStart..<sign].drop { $0.isOne(of: "-.") }
         lastSign = sign
         at += 1
@@ -110,8 +115,10 @@ public struct TextParts {
             return nil
         }
         // `==`, `=>`, `+=` and the like are operators.
-        guard let last = key.last, !last.isOne(of: "!+-*~:"), at == line.count || !line[at].isOne(of: "=>") else { return nil }
-        var pair = Pair(key: key.indices, value: at..<at, quote: nil, standsAlone: key.startIndex == wordStart)
+        guard let last = key.last, !last.isOne(of: "!+-*~:") else { return nil }
+        guard at == line.count || !line[at].isOne(of: "=>") else { return nil }
+        var pair = Pair(
+            key: key.indices, value: at..<at, quote: nil, standsAlone: key.startIndex == wordStart)
         let end: Int
         if let closing = closingQuote() {
             pair.quote = line[at]
@@ -120,14 +127,16 @@ public struct TextParts {
             at = end
         } else {
             let (valueEnd, bracket) = unquotedEnd(from: at)
-            let endsSentence =
-                hasProse && valueEnd > at + 1 && line[valueEnd - 1].isOne(of: ".:") && line[valueEnd - 2] != line[valueEnd - 1]
+            let endsWithMark = hasProse && valueEnd > at + 1 && line[valueEnd - 1].isOne(of: ".:")
+            let endsSentence = endsWithMark && line[valueEnd - 2] != line[valueEnd - 1]
             end = endsSentence ? valueEnd - 1 : valueEnd
             pair.value = at..<end
             // Brackets may hold further pairs.
             at = bracket ?? (line.has("&", at: valueEnd) ? valueEnd + 1 : valueEnd)
         }
-        if pair.quote != Self.quote && end < line.count && line[end] > 0x20 { pair.standsAlone = false }
+        if pair.quote != Self.quote && end < line.count && line[end] > 0x20 {
+            pair.standsAlone = false
+        }
         return pair
     }
 
@@ -138,7 +147,9 @@ public struct TextParts {
         if start > keyFloor, line[start - 1].isOne(of: "])") {
             start = line[keyFloor..<start].lastIndex { $0.isOne(of: "[(") } ?? start
         }
-        while start > keyFloor, Self.isKeyByte(line[start - 1]) || mayHaveColon && line[start - 1] == UInt8(ascii: ":") {
+        while start > keyFloor,
+            Self.isKeyByte(line[start - 1]) || mayHaveColon && line[start - 1] == UInt8(ascii: ":")
+        {
             let wideStart = start - WidePunctuation.byteCount
             if line[start - 1] >= 0x80 && WidePunctuation(in: line, at: wideStart) != nil { break }
             start -= 1
@@ -168,7 +179,8 @@ public struct TextParts {
         return nil
     }
 
-    /// Returns the end of a value without quotes, and its first opening bracket. Spaces within brackets belong to it.
+    /// Returns the end of a value without quotes, and its first opening bracket. Spaces within
+    /// brackets belong to it.
     private mutating func unquotedEnd(from start: Int) -> (end: Int, bracket: Int?) {
         var end = start
         var depth = 0
@@ -178,7 +190,8 @@ public struct TextParts {
         var hasAngle = false
         var hasWideBracket = false
         scan: while end < line.count && depth <= Self.depthMax {
-            // Digits and small letters are most bytes. One test for them avoids a jump that cannot be predicted.
+            // Digits and small letters are most bytes. One test for them avoids a jump that cannot
+            // be predicted.
             while end + 1 < line.count && Self.isPlain(line[end]) { end += 1 }
             switch Unicode.Scalar(line[end]) {
             case "\0"..." ":
@@ -193,7 +206,8 @@ public struct TextParts {
             case "\"":
                 guard depth > 0, let closing = stringEnd(opening: end) else { break scan }
                 end = closing
-            case ",", ";", "|": if depth == 0 && isSeparator(at: end, ofValueAt: start) { break scan }
+            case ",", ";", "|":
+                if depth == 0 && isSeparator(at: end, ofValueAt: start) { break scan }
             case "&": if depth == 0 && !isURL && precedesKey(end) { break scan }
             case "/", "?": isURL = true
             case "<": hasAngle = true
@@ -228,7 +242,8 @@ public struct TextParts {
     }
 
     private func endsWord(_ position: Int) -> Bool {
-        position + 1 == line.count || line[position + 1] <= 0x20 || line[position + 1].isOne(of: "\",)]}>")
+        position + 1 == line.count || line[position + 1] <= 0x20
+            || line[position + 1].isOne(of: "\",)]}>")
     }
 
     private func precedesKey(_ position: Int) -> Bool {

@@ -1,6 +1,7 @@
 import LogModel
 
-/// Access logs in JSON or in pairs, as nginx, Caddy, Traefik, pino, Fluent Bit and API Gateway write them.
+/// Access logs in JSON or in pairs, as nginx, Caddy, Traefik, pino, Fluent Bit and API Gateway
+/// write them.
 extension Request {
     public enum Role: Sendable {
         case method, target, requestLine, status
@@ -10,12 +11,24 @@ extension Request {
     }
 
     private static let spellings: [(role: Role, keys: String)] = [
-        (.method, "method request_method http_method httpMethod cs-method RequestMethod requestMethod"),
-        (.target, "path uri url request_uri request_path resourcePath cs-uri-stem RequestPath requestUrl"),
+        (
+            .method,
+            "method request_method http_method httpMethod cs-method RequestMethod requestMethod"
+        ),
+        (
+            .target,
+            "path uri url request_uri request_path resourcePath cs-uri-stem RequestPath requestUrl"
+        ),
         (.requestLine, "request"),
-        (.status, "status status_code statusCode StatusCode response_code sc-status DownstreamStatus"),
+        (
+            .status,
+            "status status_code statusCode StatusCode response_code sc-status DownstreamStatus"
+        ),
         (.code, "code"),
-        (.forwarded, "x_forwarded_for http_x_forwarded_for x-forwarded-for X-Forwarded-For request_X-Forwarded-For fwd"),
+        (
+            .forwarded,
+            "x_forwarded_for http_x_forwarded_for x-forwarded-for X-Forwarded-For request_X-Forwarded-For fwd"
+        ),
     ]
 
     /// By the length of the key.
@@ -27,10 +40,13 @@ extension Request {
 
     public static func role(ofKey key: LineText) -> Role? {
         guard key.count < keys.count else { return nil }
-        return keys[key.count].first { $0.name[0] == key.first && Bytes.equal(key.buffer, $0.name) }?.role
+        return keys[key.count].first {
+            $0.name[0] == key.first && Bytes.equal(key.buffer, $0.name)
+        }?.role
     }
 
-    /// The keys alone decide whether there is one. Of several fields with one role, the first valid one counts, or else the first.
+    /// The keys alone decide whether there is one. Of several fields with one role, the first valid
+    /// one counts, or else the first.
     public init?(fieldsOf structure: LineStructure) {
         let line = structure.line
         var method = Candidate()
@@ -49,17 +65,24 @@ extension Request {
             case .requestLine?:
                 let parts = Self.split(requestLine: value)
                 let none = field.value.prefix(0)
-                method.consider(LineStructure.Field(key: field.key, value: parts?.method ?? none), isValid: parts != nil)
-                target.consider(LineStructure.Field(key: field.key, value: parts?.target ?? none), isValid: parts != nil)
+                method.consider(
+                    LineStructure.Field(key: field.key, value: parts?.method ?? none),
+                    isValid: parts != nil)
+                target.consider(
+                    LineStructure.Field(key: field.key, value: parts?.target ?? none),
+                    isValid: parts != nil)
             case nil: break
             }
         }
-        guard let path = target.field, let response = status.field ?? (method.field == nil ? nil : code.field) else { return nil }
+        let fallback: LineStructure.Field? = method.field == nil ? nil : code.field
+        guard let path = target.field, let response = status.field ?? fallback else { return nil }
         self.init(.fields, status: response.value)
         self.method = method.field?.value
         self.target = path.value
         self.forwarded = forwarded.field?.value
-        keyStarts = (method.field?.key.lowerBound ?? 0, path.key.lowerBound, response.key.lowerBound)
+        keyStarts = (
+            method.field?.key.lowerBound ?? 0, path.key.lowerBound, response.key.lowerBound
+        )
     }
 
     private struct Candidate {

@@ -1,6 +1,7 @@
 import LogModel
 
-/// The formats that quote the request line. Most are recognized by their structure, so that malformed requests have a status too.
+/// The formats that quote the request line. Most are recognized by their structure, so that
+/// malformed requests have a status too.
 extension Request {
     private static let quote = UInt8(ascii: "\"")
     private static let space = UInt8(ascii: " ")
@@ -19,9 +20,14 @@ extension Request {
         }
     }
 
-    /// Returns the status if the string that opens here is a well-formed request line. It is the part of ``init(text:)`` that a level needs.
-    public static func status(afterStringAt opening: Int, in line: UnsafeRawBufferPointer) -> LineText? {
-        guard let end = line.position(of: quote, in: opening + 1..<line.count), line.has(" ", at: end + 1) else { return nil }
+    /// Returns the status if the string that opens here is a well-formed request line. It is the
+    /// part of ``init(text:)`` that a level needs.
+    public static func status(
+        afterStringAt opening: Int, in line: UnsafeRawBufferPointer
+    ) -> LineText? {
+        guard let end = line.position(of: quote, in: opening + 1..<line.count),
+            line.has(" ", at: end + 1)
+        else { return nil }
         // The version is `1.1` or `2`.
         let text = line[opening + 1..<end]
         guard text.dropLast(3).ends(" HTTP/") || text.dropLast().ends(" HTTP/") else { return nil }
@@ -39,7 +45,8 @@ extension Request {
         return line[word]
     }
 
-    /// Whether a line of this text may have the format ``Format/quoted``, whatever is between its quotes.
+    /// Whether a line of this text may have the format ``Format/quoted``, whatever is between its
+    /// quotes.
     public static func hasNumberAfterString(_ line: UnsafeRawBufferPointer) -> Bool {
         var at = 0
         while let string = nextString(line, from: at) {
@@ -50,13 +57,16 @@ extension Request {
     }
 
     /// Returns nil unless the text has capital letters, a space, and a path.
-    public static func split(requestLine text: LineText) -> (method: Range<Int>, target: Range<Int>, hasProtocol: Bool)? {
+    public static func split(
+        requestLine text: LineText
+    ) -> (method: Range<Int>, target: Range<Int>, hasProtocol: Bool)? {
         let method = text.prefix(while: \.isUppercase)
         let rest = text[method.endIndex...]
         guard !method.isEmpty, rest.count > 1, rest.begins(" ") else { return nil }
         let last = rest.afterLast { $0 == space }
         let hasProtocol = last.startIndex > rest.startIndex + 2 && last.begins("HTTP/")
-        return (method.indices, rest.startIndex + 1..<(hasProtocol ? last.startIndex - 1 : text.endIndex), hasProtocol)
+        let targetEnd = hasProtocol ? last.startIndex - 1 : text.endIndex
+        return (method.indices, rest.startIndex + 1..<targetEnd, hasProtocol)
     }
 
     private init?(_ line: UnsafeRawBufferPointer, requestLine string: Range<Int>) {
@@ -68,7 +78,9 @@ extension Request {
         let bracket = Self.timeStart(line, before: string.lowerBound - 1)
         let hasProtocol = read(requestLine: string, line)
         if bracket == nil || bytes == nil {
-            guard hasProtocol, status.count == 3, line[status].allSatisfy(Bytes.isDigit) else { return nil }
+            guard hasProtocol, status.count == 3, line[status].allSatisfy(Bytes.isDigit) else {
+                return nil
+            }
             format = .quoted
         }
         if let bracket { readClient(line, before: bracket) }
@@ -76,8 +88,11 @@ extension Request {
         if format == .quoted && forwarded == nil { findForwarded(line) }
     }
 
-    /// `… 10.0.0.7:2817 10.0.0.1:80 0.000 0.001 0.000 502 502 34 366 "GET http://shop:80/ HTTP/1.1" "curl"`
-    private static func loadBalancer(_ line: UnsafeRawBufferPointer, _ string: Range<Int>) -> Request? {
+    /// `… 10.0.0.7:2817 10.0.0.1:80 0.000 0.001 0.000 502 502 34 366 "GET http://shop:80/ HTTP/1.1"
+    /// "curl"`
+    private static func loadBalancer(
+        _ line: UnsafeRawBufferPointer, _ string: Range<Int>
+    ) -> Request? {
         var request = Request(.loadBalancer, status: 0..<0)
         var start = string.lowerBound - 1
         for place in 0..<loadBalancerNumbers {
@@ -87,7 +102,9 @@ extension Request {
             if place == 5 { request.seconds = word }
             start = word.lowerBound
         }
-        guard let target = line.word(before: start), let client = line.word(before: target.lowerBound) else { return nil }
+        guard let target = line.word(before: start),
+            let client = line.word(before: target.lowerBound)
+        else { return nil }
         request.client = client
         request.numbers = start..<string.lowerBound - 1
         request.read(requestLine: string, line)
@@ -96,10 +113,12 @@ extension Request {
         return request
     }
 
-    /// `10.0.0.7:33317 [01/Mar/2026:10:00:03.655] web shop/one 10/0/30/69/109 502 2750 - - ---- 1/1/1/1/0 0/0 {host} "GET / HTTP/1.1"`
+    /// `10.0.0.7:33317 [01/Mar/2026:10:00:03.655] web shop/one 10/0/30/69/109 502 2750 - - ----
+    /// 1/1/1/1/0 0/0 {host} "GET / HTTP/1.1"`
     private static func haproxy(_ line: UnsafeRawBufferPointer, _ string: Range<Int>) -> Request? {
         var start = string.lowerBound - 1
-        while line[..<start].ends("} "), let brace = line[..<start].lastIndex(of: UInt8(ascii: "{")) { start = brace }
+        while line[..<start].ends("} "), let brace = line[..<start].lastIndex(of: UInt8(ascii: "{"))
+        { start = brace }
         var request = Request(.haproxy, status: 0..<0)
         for place in 0...11 {
             guard let word = line.word(before: start) else { return nil }
@@ -120,7 +139,9 @@ extension Request {
 
     /// Returns whether a protocol follows the method and the path.
     @discardableResult
-    private mutating func read(requestLine string: Range<Int>, _ line: UnsafeRawBufferPointer) -> Bool {
+    private mutating func read(
+        requestLine string: Range<Int>, _ line: UnsafeRawBufferPointer
+    ) -> Bool {
         requestLine = string
         guard let parts = Self.split(requestLine: line[string]) else { return false }
         method = parts.method
@@ -128,10 +149,13 @@ extension Request {
         return parts.hasProtocol
     }
 
-    /// Reads the three words before the time. After other text, such as a virtual host, the second one must be `-`.
+    /// Reads the three words before the time. After other text, such as a virtual host, the second
+    /// one must be `-`.
     private mutating func readClient(_ line: UnsafeRawBufferPointer, before bracket: Int) {
-        guard let user = line.word(before: bracket), let identity = line.word(before: user.lowerBound),
-            let client = line.word(before: identity.lowerBound), client.lowerBound == 0 || line[identity].equals("-")
+        guard let user = line.word(before: bracket),
+            let identity = line.word(before: user.lowerBound),
+            let client = line.word(before: identity.lowerBound),
+            client.lowerBound == 0 || line[identity].equals("-")
         else { return }
         self.client = client
         if !line[user].equals("-") { self.user = user }
@@ -155,17 +179,22 @@ extension Request {
 
     /// Envoy has the header in the first string after its numbers.
     private mutating func findForwarded(_ line: UnsafeRawBufferPointer) {
-        guard userAgent == nil, let string = Self.nextString(line, from: end), Self.firstAddress(in: line[string]) != nil else { return }
+        guard userAgent == nil, let string = Self.nextString(line, from: end),
+            Self.firstAddress(in: line[string]) != nil
+        else { return }
         forwarded = string
     }
 
     /// The content of the next quoted string.
     private static func nextString(_ line: UnsafeRawBufferPointer, from start: Int) -> Range<Int>? {
-        guard start < line.count, let opening = line.position(of: quote, in: start..<line.count) else { return nil }
+        guard start < line.count, let opening = line.position(of: quote, in: start..<line.count)
+        else { return nil }
         return JSONScan.stringEnd(line, opening + 1, line.count).map { opening + 1..<$0.quote }
     }
 
-    private static func adjacentString(_ line: UnsafeRawBufferPointer, after position: Int) -> Range<Int>? {
+    private static func adjacentString(
+        _ line: UnsafeRawBufferPointer, after position: Int
+    ) -> Range<Int>? {
         line.has(" \"", at: position) ? nextString(line, from: position) : nil
     }
 
@@ -178,9 +207,10 @@ extension Request {
 
     /// Where the time before this position begins: two words in brackets, each with a digit.
     private static func timeStart(_ line: UnsafeRawBufferPointer, before position: Int) -> Int? {
-        guard let zone = line.word(before: position), line[zone].ends("]"), let date = line.word(before: zone.lowerBound),
-            line[date].begins("["), line[date].contains(where: Bytes.isDigit), line[zone].contains(where: Bytes.isDigit)
-        else { return nil }
+        guard let zone = line.word(before: position), line[zone].ends("]") else { return nil }
+        guard let date = line.word(before: zone.lowerBound) else { return nil }
+        guard line[date].begins("["), line[date].contains(where: Bytes.isDigit) else { return nil }
+        guard line[zone].contains(where: Bytes.isDigit) else { return nil }
         return date.lowerBound
     }
 }

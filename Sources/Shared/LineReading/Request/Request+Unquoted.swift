@@ -24,22 +24,27 @@ extension Request {
         let status = afterTime.before(" ")
         guard isNumber(status) else { return nil }
         var request = Request(.gin, status: status.indices)
-        guard let (_, afterStatus) = afterTime.cut(at: " |"), let (_, afterDuration) = afterStatus.cut(at: " |"),
-            let (client, last) = afterDuration.cut(at: " |"), let (method, path) = last.drop(while: Bytes.isSpace).cut(at: " ")
+        guard let (_, afterStatus) = afterTime.cut(at: " |"),
+            let (_, afterDuration) = afterStatus.cut(at: " |"),
+            let (client, last) = afterDuration.cut(at: " |"),
+            let (method, path) = last.drop(while: Bytes.isSpace).cut(at: " ")
         else { return request }
         request.client = client.trimmed.indices
         request.method = method.indices
         request.target = path.trimmed.indices
         request.end = head.endIndex
         // Older versions do not quote the path.
-        if path.trimmed.isEmpty, line.has("\"", at: head.endIndex), let string = JSONScan.stringEnd(line, head.endIndex + 1, line.count) {
+        if path.trimmed.isEmpty, line.has("\"", at: head.endIndex),
+            let string = JSONScan.stringEnd(line, head.endIndex + 1, line.count)
+        {
             request.target = head.endIndex + 1..<string.quote
             request.end = string.quote + 1
         }
         return request
     }
 
-    /// `[pid: 7|app: 0|req: 1/1] 10.0.0.7 () {34 vars in 600 bytes} [Thu Aug 20 10:00:00 2026] GET / => generated … (HTTP/1.1 200) …`
+    /// `[pid: 7|app: 0|req: 1/1] 10.0.0.7 () {34 vars in 600 bytes} [Thu Aug 20 10:00:00 2026] GET
+    /// / => generated … (HTTP/1.1 200) …`
     private static func uwsgi(_ head: LineText) -> Request? {
         guard let (start, rest) = head.cut(at: " => "), let (_, response) = rest.cut(at: "("),
             let status = response.cut(at: " ")?.after.before(")"), isNumber(status)
@@ -52,10 +57,12 @@ extension Request {
         return request
     }
 
-    /// Columns between tabs. In standard logs the status follows the path; in real-time logs it is two columns before the method.
+    /// Columns between tabs. In standard logs the status follows the path; in real-time logs it is
+    /// two columns before the method.
     static func cloudFront(_ head: LineText) -> Request? {
         guard head.first(where: { $0 <= 0x20 }) == 0x09 else { return nil }
-        return withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: cloudFrontColumns) { columns in
+        return withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: cloudFrontColumns) {
+            columns in
             var rest = head
             var count = 0
             while count < cloudFrontColumns, !rest.isEmpty {
@@ -84,7 +91,9 @@ extension Request {
     }
 
     /// Whether a line of this text may have the format ``Format/words``, whatever its values are.
-    public static func hasMethodWord(_ line: UnsafeRawBufferPointer) -> Bool { methodWord(in: head(of: line)) != nil }
+    public static func hasMethodWord(_ line: UnsafeRawBufferPointer) -> Bool {
+        methodWord(in: head(of: line)) != nil
+    }
 
     /// A method, a path and a status, with at least one measurement. Other words make it a message.
     static func words(_ head: LineText) -> Request? {
@@ -101,13 +110,15 @@ extension Request {
                 status = word
                 follows = true
             }
-            let isProse = word.first.map { ($0 | 0x20).isLowercase } == true && !word.contains { Bytes.isDigit($0) || $0.isOne(of: "/=") }
+            let startsWord = word.first.map { ($0 | 0x20).isLowercase } == true
+            let isProse = startsWord && !word.contains { Bytes.isDigit($0) || $0.isOne(of: "/=") }
             if isProse && !fillers.contains(word) { return nil }
             guard word.contains(where: Bytes.isDigit), !word.begins("HTTP/") else { continue }
             follows = true
             hasMeasurement = hasMeasurement || word.startIndex != status.startIndex
         }
-        let isAdjacent = status.startIndex > method.startIndex || head[target.endIndex...].begins(" (")
+        let isAdjacent =
+            status.startIndex > method.startIndex || head[target.endIndex...].begins(" (")
         guard isAdjacent, hasMeasurement, LogLevel.status(status.buffer) != nil else { return nil }
         var request = Request(.words, status: status.indices)
         request.method = method.indices

@@ -1,4 +1,5 @@
-/// A set of words that ignores case and punctuation: `stacktrace` also matches `stack_trace` and `stackTrace`.
+/// A set of words that ignores case and punctuation: `stacktrace` also matches `stack_trace` and
+/// `stackTrace`.
 public struct Vocabulary: Sendable {
     private let hashes: [UInt64]
     private static let wordBytesMax = 24
@@ -11,7 +12,8 @@ public struct Vocabulary: Sendable {
 
     static func hash(_ word: some Sequence<UInt8>) -> UInt64 {
         var hash: UInt64 = 1
-        for byte in word where byte != UInt8(ascii: ".") && byte != UInt8(ascii: "_") && byte != UInt8(ascii: "-") {
+        for byte in word
+        where byte != UInt8(ascii: ".") && byte != UInt8(ascii: "_") && byte != UInt8(ascii: "-") {
             hash = (hash ^ UInt64(byte | 0x20)) &* 0x100_0000_01B3
         }
         return hash

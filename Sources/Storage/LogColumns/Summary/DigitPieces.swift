@@ -1,9 +1,11 @@
 import LogModel
 import LogScan
 
-/// Keys that find a long run of digits in the ID index, also as a part of a longer one (docs/format/segment.md, "Pieces").
+/// Keys that find a long run of digits in the ID index, also as a part of a longer one
+/// (docs/format/segment.md, "Pieces").
 ///
-/// A run leaves pieces at such distances that each window of it contains one. A search looks up all pieces of a window.
+/// A run leaves pieces at such distances that each window of it contains one. A search looks up all
+/// pieces of a window.
 struct DigitPieces {
     static let decimal = DigitPieces(window: 12, length: 9, isHex: false)
     static let hex = DigitPieces(window: 16, length: 8, isHex: true)
@@ -30,28 +32,40 @@ struct DigitPieces {
             }
             var start = probe
             var end = probe &+ Self.wordBytes
-            while start >= Self.wordBytes && hasOnlyDigits(text, at: start &- Self.wordBytes) { start &-= Self.wordBytes }
+            while start >= Self.wordBytes && hasOnlyDigits(text, at: start &- Self.wordBytes) {
+                start &-= Self.wordBytes
+            }
             while start > 0 && isDigit(text[start &- 1]) { start &-= 1 }
-            while end &+ Self.wordBytes <= text.count && hasOnlyDigits(text, at: end) { end &+= Self.wordBytes }
+            while end &+ Self.wordBytes <= text.count && hasOnlyDigits(text, at: end) {
+                end &+= Self.wordBytes
+            }
             while end < text.count && isDigit(text[end]) { end &+= 1 }
             // Counted from the end, the pieces of a timestamp lack its last digits, and so repeat.
-            for piece in stride(from: end &- window, through: start, by: length &- window &- 1) { body(key(text, at: piece)) }
+            for piece in stride(from: end &- window, through: start, by: length &- window &- 1) {
+                body(key(text, at: piece))
+            }
             probe = end &+ probeStride
         }
     }
 
-    /// Returns the keys of the last window, and of the first if that has other digits; none if the run is too short.
+    /// Returns the keys of the last window, and of the first if that has other digits; none if the
+    /// run is too short.
     func keys(ofNeedle run: ArraySlice<UInt8>) -> [[UInt64]] {
         guard run.count >= window else { return [] }
-        let starts = run.count > window + length / 2 && !isHex ? [run.count - window, 0] : [run.count - window]
-        return run.withUnsafeBufferPointer { text in starts.map { start in (start...start + window - length).map { key(text, at: $0) } } }
+        let usesBothEnds = run.count > window + length / 2 && !isHex
+        let starts = usesBothEnds ? [run.count - window, 0] : [run.count - window]
+        return run.withUnsafeBufferPointer { text in
+            starts.map { start in (start...start + window - length).map { key(text, at: $0) } }
+        }
     }
 
     @inline(__always)
     private func isDigit(_ byte: UInt8) -> Bool { hasOnlyDigits(UInt64(byte) &* Self.ones) }
 
     @inline(__always)
-    private func hasOnlyDigits(_ text: UnsafeBufferPointer<UInt8>, at start: Int) -> Bool { hasOnlyDigits(Self.word(text, at: start)) }
+    private func hasOnlyDigits(_ text: UnsafeBufferPointer<UInt8>, at start: Int) -> Bool {
+        hasOnlyDigits(Self.word(text, at: start))
+    }
 
     /// Without branches, since letters and digits alternate at random in an ID.
     @inline(__always)
@@ -72,7 +86,9 @@ struct DigitPieces {
     /// The first byte is the highest.
     @inline(__always)
     private static func word(_ text: UnsafeBufferPointer<UInt8>, at start: Int) -> UInt64 {
-        UInt64(bigEndian: UnsafeRawBufferPointer(text).loadUnaligned(fromByteOffset: start, as: UInt64.self))
+        UInt64(
+            bigEndian: UnsafeRawBufferPointer(text).loadUnaligned(
+                fromByteOffset: start, as: UInt64.self))
     }
 
     @inline(__always)
@@ -84,7 +100,9 @@ struct DigitPieces {
         digits = (digits | digits >> 8) & 0x0000_FFFF_0000_FFFF
         digits = (digits | digits >> 16) & 0xFFFF_FFFF
         digits |= UInt64(truncatingIfNeeded: length) << 32
-        if length > Self.wordBytes { digits = digits << 4 | UInt64(text[start &+ Self.wordBytes] & 15) }
+        if length > Self.wordBytes {
+            digits = digits << 4 | UInt64(text[start &+ Self.wordBytes] & 15)
+        }
         return ByteHash.mix(ByteHash.mix(digits ^ 0x3C6E_F372_FE94_F82B))
     }
 }
@@ -102,16 +120,20 @@ struct PieceSurvey {
     private let lineBytes: Int
 
     /// - Parameters:
-    ///   - joinsDigits: the templates whose runs may reach beyond a value. Their lines are examined whole.
+    ///   - joinsDigits: the templates whose runs may reach beyond a value. Their lines are examined
+    ///     whole.
     ///   - keys: gets the pieces of numbers.
-    init(_ block: ColumnBlock, lineBytes: Int, joinsDigits: [Bool], keys: inout KeyBuilder) throws(FormatError) {
+    init(
+        _ block: ColumnBlock, lineBytes: Int, joinsDigits: [Bool], keys: inout KeyBuilder
+    ) throws(FormatError) {
         frames = block.frames
         self.lineBytes = lineBytes
         for column in block.index.columns { try examine(column, &keys) }
         guard joinsDigits.contains(true) else { return }
         var lines: [UInt8] = []
         var ends: [UInt32] = []
-        try block.render(block.rows(ofTemplates: joinsDigits), bytesMax: lineBytes, into: &lines, ends: &ends)
+        try block.render(
+            block.rows(ofTemplates: joinsDigits), bytesMax: lineBytes, into: &lines, ends: &ends)
         lines.withUnsafeBufferPointer { lines in
             var start = 0
             for end in ends.lazy.map({ Int($0) }) where end > start {
@@ -140,14 +162,17 @@ struct PieceSurvey {
             let isNarrowID = (column.form as? HexForm)?.width == DigitPieces.hex.window
             hasNarrowIDs = hasNarrowIDs || isNarrowID
             // Numbers have no letters, and a narrow ID has its own key.
-            let hasHex = !isNarrowID && !column.stamp.classes.isDisjoint(with: [.lowerHex, .upperHex])
+            let hasHex =
+                !isNarrowID && !column.stamp.classes.isDisjoint(with: [.lowerHex, .upperHex])
             let values = try OpenColumn(column, frames).written { _ in 0 }
             for value in 0..<values.count { examine(values[value].buffer, hasHex: hasHex, &keys) }
         }
     }
 
     @inline(__always)
-    private mutating func examine(_ text: UnsafeBufferPointer<UInt8>, hasHex: Bool, _ keys: inout KeyBuilder) {
+    private mutating func examine(
+        _ text: UnsafeBufferPointer<UInt8>, hasHex: Bool, _ keys: inout KeyBuilder
+    ) {
         DigitPieces.decimal.forEachKey(in: text) { keys.addID($0) }
         if hasHex { DigitPieces.hex.forEachKey(in: text) { hexKeys.append($0) } }
     }

@@ -72,7 +72,11 @@ struct HeadComparison {
                 while !cursor.atEnd && cursor.labels == labels {
                     for row in cursor.rows {
                         let entry = Entry(cursor.entries, row, line: try cursor.line(row))
-                        if let place = places[entry] { isFound[place] = true } else { isSubset = false }
+                        if let place = places[entry] {
+                            isFound[place] = true
+                        } else {
+                            isSubset = false
+                        }
                     }
                     try cursor.pass(cursor.rows)
                 }
@@ -87,7 +91,9 @@ struct HeadComparison {
     }
 
     /// Numbers the entries of one stream, in the same order at every call.
-    private static func distinctEntries(of labels: Labels, in columns: [HeadColumns]) -> [Entry: Int] {
+    private static func distinctEntries(
+        of labels: Labels, in columns: [HeadColumns]
+    ) -> [Entry: Int] {
         var entries = EntryColumns()
         for head in columns {
             guard let stream = head.number(of: labels, hash: labels.hashValue) else { continue }

@@ -22,6 +22,29 @@ public indirect enum MetricQuery: Equatable, Sendable {
         case .literal, .constantVector: []
         }
     }
+
+    /// Returns the query with each of its direct operands transformed.
+    public func mapChildren(_ transform: (MetricQuery) -> MetricQuery) -> MetricQuery {
+        switch self {
+        case .vector(var vector):
+            vector.inner = transform(vector.inner)
+            return .vector(vector)
+        case .binary(var binary):
+            binary.left = transform(binary.left)
+            binary.right = transform(binary.right)
+            return .binary(binary)
+        case .labelReplace(var replace):
+            replace.inner = transform(replace.inner)
+            return .labelReplace(replace)
+        case .labelJoin(var join):
+            join.inner = transform(join.inner)
+            return .labelJoin(join)
+        case .function(var call):
+            call.inner = transform(call.inner)
+            return .function(call)
+        case .range, .literal, .constantVector: return self
+        }
+    }
 }
 
 /// `rate({app="x"} |= "y" [5m] offset 1h)`.

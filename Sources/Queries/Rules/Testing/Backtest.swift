@@ -148,26 +148,8 @@ actor StepResults {
 extension MetricQuery {
     /// The same with every range so many nanoseconds earlier.
     fileprivate func looking(back shift: Int64) -> MetricQuery {
-        switch self {
-        case .range(var range):
-            range.offset = range.offset.saturatingAdd(shift)
-            return .range(range)
-        case .vector(var vector):
-            vector.inner = vector.inner.looking(back: shift)
-            return .vector(vector)
-        case .binary(var binary):
-            (binary.left, binary.right) = (binary.left.looking(back: shift), binary.right.looking(back: shift))
-            return .binary(binary)
-        case .labelReplace(var replace):
-            replace.inner = replace.inner.looking(back: shift)
-            return .labelReplace(replace)
-        case .labelJoin(var join):
-            join.inner = join.inner.looking(back: shift)
-            return .labelJoin(join)
-        case .function(var call):
-            call.inner = call.inner.looking(back: shift)
-            return .function(call)
-        case .literal, .constantVector: return self
-        }
+        guard case .range(var range) = self else { return mapChildren { $0.looking(back: shift) } }
+        range.offset = range.offset.saturatingAdd(shift)
+        return .range(range)
     }
 }

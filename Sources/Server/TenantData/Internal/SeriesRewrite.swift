@@ -27,25 +27,11 @@ struct SeriesRewrite {
         switch query {
         case .range(let range):
             return Self.isSeries(range.log) ? rewritten(range) : query
-        case .vector(var vector):
-            vector.inner = rewritten(vector.inner)
-            return .vector(vector)
         case .binary(var binary):
             binary.matching = Self.matching(of: binary)
-            binary.left = rewritten(binary.left)
-            binary.right = rewritten(binary.right)
-            return .binary(binary)
-        case .labelReplace(var replace):
-            replace.inner = rewritten(replace.inner)
-            return .labelReplace(replace)
-        case .labelJoin(var join):
-            join.inner = rewritten(join.inner)
-            return .labelJoin(join)
-        case .function(var call):
-            call.inner = rewritten(call.inner)
-            return .function(call)
-        case .literal, .constantVector:
-            return query
+            return MetricQuery.binary(binary).mapChildren { rewritten($0) }
+        default:
+            return query.mapChildren { rewritten($0) }
         }
     }
 

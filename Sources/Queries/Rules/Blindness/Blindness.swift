@@ -34,7 +34,7 @@ public struct Blindness: Equatable, Sendable {
         var object = JSONObject()
         object.string("name", name)
         object.string("kind", kind.rawValue)
-        if let lastSeen { object.string("last_seen", RFC3339.text(lastSeen)) } else { object.null("last_seen") }
+        object.optional("last_seen", lastSeen.map { RFC3339.text($0) })
         object.string("message", message)
         return object.closed
     }

@@ -7,18 +7,16 @@ public enum AlertmanagerBody {
     public static let alertsMax = 256
 
     public static func json(_ notices: [AlertNotice]) -> [UInt8] {
-        var out: [UInt8] = [UInt8(ascii: "[")]
-        for (index, notice) in notices.enumerated() {
-            if index > 0 { out.append(UInt8(ascii: ",")) }
+        let alerts = notices.map { notice in
             var object = JSONObject()
             if !notice.annotations.isEmpty { object.pairs("annotations", notice.annotations) }
             object.string("endsAt", milliseconds(notice.endsAt))
             object.string("startsAt", milliseconds(notice.startsAt))
             object.string("generatorURL", notice.link)
             object.pairs("labels", notice.labels.pairs)
-            out += object.closed
+            return object.closed
         }
-        return out + [UInt8(ascii: "]")]
+        return JSONObject.array(alerts)
     }
 
     private static func milliseconds(_ time: Timestamp) -> String { RFC3339.text(time, fractionDigits: 3) }
@@ -37,7 +35,7 @@ public enum AlertmanagerBody {
             }
         }
         var object = JSONObject()
-        object.raw("queries", [UInt8(ascii: "[")] + inner.closed + [UInt8(ascii: "]")])
+        object.array("queries", [inner.closed])
         return externalURL + "/explore?left=" + LinkText.escaped(String(decoding: object.closed, as: UTF8.self))
     }
 }

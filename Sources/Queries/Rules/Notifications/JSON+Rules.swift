@@ -1,5 +1,4 @@
 import LogModel
-import LokiAPI
 
 extension JSONValue {
     func required<T>(_ name: String, _ read: (JSONValue) -> T?) throws(FormatError) -> T {
@@ -8,15 +7,4 @@ extension JSONValue {
     }
 
     func pairs(_ name: String) throws(FormatError) -> [Label] { try required(name, \.object).map { Label($0.name, $0.value.string ?? "") } }
-}
-
-extension JSONObject {
-    package mutating func objects<Element>(_ name: String, _ elements: [Element], _ write: (Element, inout JSONObject) -> Void) {
-        let objects = elements.map { element in
-            var object = JSONObject()
-            write(element, &object)
-            return object.closed
-        }
-        array(name, objects)
-    }
 }

@@ -98,7 +98,7 @@ public struct AlertOverview {
         let sorted = State.allCases.flatMap { state in items.filter { $0.state == state }.sorted { $0.alert.activeAt > $1.alert.activeAt } }
         var object = JSONObject()
         object.objects("alerts", sorted, Self.write)
-        object.raw("rules", Array("[".utf8) + rules.joined(separator: Array(",".utf8)) + Array("]".utf8))
+        object.array("rules", rules)
         return object.closed
     }
 

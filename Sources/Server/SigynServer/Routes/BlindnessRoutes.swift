@@ -24,7 +24,7 @@ enum BlindnessRoutes {
         let findings = try await check.findings(of: query)
         call.trace.update { $0.query = text }
         var object = JSONObject()
-        object.raw("findings", Array("[".utf8) + findings.map(\.json).joined(separator: ",".utf8) + Array("]".utf8))
+        object.array("findings", findings.map(\.json))
         return .json(object.closed)
     }
 }

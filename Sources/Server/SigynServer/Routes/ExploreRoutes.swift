@@ -113,11 +113,7 @@ enum ExploreRoutes {
         if case .only(let names) = identity.tenants { object.strings("tenants", names) } else { object.null("tenants") }
         object.optional("name", call.server.access.isOn ? identity.name : nil)
         object.strings("permissions", Rights.words.filter { identity.permissions.isSuperset(of: $0.rights) }.map(\.word))
-        if let selectors = call.scope.streams(of: tenant).selectors {
-            object.strings("selectors", selectors)
-        } else {
-            object.null("selectors")
-        }
+        object.strings("selectors", call.scope.streams(of: tenant).selectors)
         if identity.lookback > 0 {
             object.int("maxQueryLookbackSeconds", Int(identity.lookback / .nanosecondsPerSecond))
         } else {

@@ -148,10 +148,6 @@ enum UsageRoutes {
 }
 
 extension JSONObject {
-    mutating func optional(_ name: String, _ text: String?) {
-        if let text { string(name, text) } else { null(name) }
-    }
-
     /// As a string, because JavaScript's numbers cannot hold nanoseconds.
     mutating func time(_ name: String, _ time: Timestamp?) { optional(name, time.map(String.init)) }
 

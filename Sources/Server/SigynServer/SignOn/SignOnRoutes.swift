@@ -125,7 +125,7 @@ enum SignOnRoutes {
             }
         }
         return reply {
-            if let url { $0.string("url", url) } else { $0.null("url") }
+            $0.optional("url", url)
             $0.strings("warnings", warnings)
         }
     }

@@ -27,7 +27,7 @@ public struct DeleteCount: Equatable, Sendable {
         object.int("lines", lines)
         object.int("failedLines", failedLines)
         object.string("end", TimeText.parameter(for: end))
-        if let next { object.string("next", TimeText.parameter(for: next)) } else { object.null("next") }
+        object.optional("next", next.map { TimeText.parameter(for: $0) })
         object.strings("warnings", warnings)
         return object.closed
     }

@@ -26,10 +26,7 @@ public enum DeleteResponses {
 
     /// In the order given; times of entries in whole seconds, which logcli needs.
     public static func list(_ requests: [Request]) -> [UInt8] {
-        var out: [UInt8] = []
-        JSONText.append("[", to: &out)
-        for (index, request) in requests.enumerated() {
-            if index > 0 { JSONText.append(",", to: &out) }
+        let objects = requests.map { request in
             var object = JSONObject()
             object.string("request_id", request.id)
             object.int("start_time", Int(request.start / .nanosecondsPerSecond))
@@ -40,9 +37,8 @@ public enum DeleteResponses {
             NumberText.append(seconds: request.created, to: &created)
             object.raw("created_at", created)
             object.string("user_id", "")
-            out += object.closed
+            return object.closed
         }
-        JSONText.append("]\n", to: &out)
-        return out
+        return JSONObject.array(objects) + [UInt8(ascii: "\n")]
     }
 }

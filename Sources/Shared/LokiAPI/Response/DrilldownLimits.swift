@@ -42,7 +42,7 @@ extension DrilldownResponses {
                     var rule = JSONObject()
                     rule.string("action", OTLPConfig.Action.indexLabel.rawValue)
                     rule.strings("attributes", limits.indexedAttributes)
-                    object.raw("attributes_config", [UInt8(ascii: "[")] + rule.closed + [UInt8(ascii: "]")])
+                    object.array("attributes_config", [rule.closed])
                 }
             }
             object.bool("pattern_persistence_enabled", false)

@@ -43,14 +43,10 @@ public enum DrilldownResponses {
     public static func labels(_ labels: [(name: String, cardinality: Int)]) -> [UInt8] {
         var object = JSONObject()
         if !labels.isEmpty {
-            object.raw(
-                "detectedLabels",
-                array(labels) { label in
-                    var object = JSONObject()
-                    object.string("label", label.name)
-                    object.int("cardinality", label.cardinality)
-                    return object.closed
-                })
+            object.objects("detectedLabels", labels) { label, object in
+                object.string("label", label.name)
+                object.int("cardinality", label.cardinality)
+            }
         }
         return object.closed + newline
     }
@@ -59,20 +55,18 @@ public enum DrilldownResponses {
     public static func fields(_ fields: [Field], limit: Int) -> [UInt8] {
         var object = JSONObject()
         if !fields.isEmpty {
-            object.raw("fields", array(fields, json))
+            object.objects("fields", fields, write)
             object.int("limit", limit)
         }
         return object.closed + newline
     }
 
-    private static func json(_ field: Field) -> [UInt8] {
-        var object = JSONObject()
+    private static func write(_ field: Field, to object: inout JSONObject) {
         object.string("label", field.label)
         object.string("type", field.type)
         object.int("cardinality", field.cardinality)
-        if let parsers = field.parsers { object.strings("parsers", parsers) } else { object.null("parsers") }
+        object.strings("parsers", field.parsers)
         if !field.jsonPath.isEmpty { object.strings("jsonPath", field.jsonPath) }
-        return object.closed
     }
 
     /// `/detected_field/{name}/values`: `{"values":["error","info"],"limit":1000}`, or `{}`.
@@ -91,29 +85,21 @@ public enum DrilldownResponses {
     public static func patterns(_ patterns: [Pattern], extent: (total: Int, sampledLines: Int?)? = nil) -> [UInt8] {
         var object = JSONObject()
         object.string("status", "success")
-        object.raw("data", array(patterns, json))
+        object.objects("data", patterns, write)
         if let extent { object.int("total", extent.total) }
         if let lines = extent?.sampledLines { object.int("sampledLines", lines) }
         return object.closed + newline
     }
 
-    private static func json(_ pattern: Pattern) -> [UInt8] {
-        var object = JSONObject()
+    private static func write(_ pattern: Pattern, to object: inout JSONObject) {
         object.string("pattern", pattern.text)
         if !pattern.level.isEmpty { object.string("level", pattern.level) }
         if pattern.exclusions == nil { object.bool("ambiguous", true) }
         if let exclusions = pattern.exclusions, !exclusions.isEmpty { object.strings("exclusions", exclusions) }
-        object.raw(
-            "samples",
-            array(Array(zip(pattern.times, pattern.counts))) { time, count in
-                var pair: [UInt8] = [UInt8(ascii: "[")]
-                NumberText.append(time / Timestamp.nanosecondsPerSecond, to: &pair)
-                pair.append(UInt8(ascii: ","))
-                NumberText.append(count, to: &pair)
-                pair.append(UInt8(ascii: "]"))
-                return pair
-            })
-        return object.closed
+        let samples = zip(pattern.times, pattern.counts).map { time, count in
+            Array("[\(time / Timestamp.nanosecondsPerSecond),\(count)]".utf8)
+        }
+        object.array("samples", samples)
     }
 
     /// `/compare`: `{"status":"success","data":{"lines":3200,"baseLines":3200,"changes":[{"kind":"label","name":"host","value":"web-3","share":0.6,"baseShare":0.1}]}}`
@@ -122,56 +108,50 @@ public enum DrilldownResponses {
         data.int("lines", comparison.lines)
         data.int("baseLines", comparison.baseLines)
         data.bool("sampled", comparison.isSampled)
-        data.raw(
-            "changes",
-            array(comparison.changes) { change in
-                var object = JSONObject()
-                object.string("kind", change.kind.rawValue)
-                object.string("name", change.name)
-                object.string("value", change.value)
-                if let parser = change.parsers.first {
-                    object.string("parser", parser)
-                    object.strings("parsers", change.parsers)
-                }
-                if !change.stages.isEmpty { object.strings("stages", change.stages) }
-                object.raw("share", share(change.share))
-                object.raw("baseShare", share(change.baseShare))
-                object.string("change", change.change.rawValue)
-                object.int("count", change.count)
-                object.int("expected", change.expected)
-                for (name, value) in Array(zip(["p50", "p99"], change.quantiles)) + zip(["baseP50", "baseP99"], change.baseQuantiles) {
-                    object.double(name, value)
-                }
-                if let service = change.service {
-                    object.string("service", service.value)
-                    object.string("serviceLabel", service.name)
-                }
-                if !change.otherServices.isEmpty { object.strings("otherServices", change.otherServices) }
-                if change.relatedPatterns > 0 { object.int("relatedPatterns", change.relatedPatterns) }
-                if let start = change.start { object.string("start", "\(start)") }
-                if change.earlierCount > 0 { object.int("earlierCount", change.earlierCount) }
-                return object.closed
-            })
+        data.objects("changes", comparison.changes) { change, object in
+            object.string("kind", change.kind.rawValue)
+            object.string("name", change.name)
+            object.string("value", change.value)
+            if let parser = change.parsers.first {
+                object.string("parser", parser)
+                object.strings("parsers", change.parsers)
+            }
+            if !change.stages.isEmpty { object.strings("stages", change.stages) }
+            object.raw("share", share(change.share))
+            object.raw("baseShare", share(change.baseShare))
+            object.string("change", change.change.rawValue)
+            object.int("count", change.count)
+            object.int("expected", change.expected)
+            for (name, value) in Array(zip(["p50", "p99"], change.quantiles)) + zip(["baseP50", "baseP99"], change.baseQuantiles) {
+                object.double(name, value)
+            }
+            if let service = change.service {
+                object.string("service", service.value)
+                object.string("serviceLabel", service.name)
+            }
+            if !change.otherServices.isEmpty { object.strings("otherServices", change.otherServices) }
+            if change.relatedPatterns > 0 { object.int("relatedPatterns", change.relatedPatterns) }
+            if let start = change.start { object.string("start", "\(start)") }
+            if change.earlierCount > 0 { object.int("earlierCount", change.earlierCount) }
+        }
         if let time = comparison.baseTime {
             data.string("baseStart", "\(time.start)")
             data.string("baseEnd", "\(time.end)")
         }
-        data.raw("spikes", array(comparison.spikes, json))
+        data.objects("spikes", comparison.spikes, write)
         var object = JSONObject()
         object.string("status", "success")
         object.raw("data", data.closed)
         return object.closed + newline
     }
 
-    private static func json(_ spike: LineSpike) -> [UInt8] {
-        var object = JSONObject()
+    private static func write(_ spike: LineSpike, to object: inout JSONObject) {
         object.string("kind", spike.kind.rawValue)
         object.string("start", "\(spike.time.start)")
         object.string("end", "\(spike.time.end)")
         object.int("count", spike.count)
         object.int("expected", spike.expected)
         if spike.isLasting { object.bool("lasting", true) }
-        return object.closed
     }
 
     /// Four digits, and more for a share that would be rounded to 0.
@@ -181,14 +161,4 @@ public enum DrilldownResponses {
     }
 
     private static let newline = [UInt8(ascii: "\n")]
-
-    private static func array<T>(_ items: [T], _ json: (T) -> [UInt8]) -> [UInt8] {
-        var out: [UInt8] = [UInt8(ascii: "[")]
-        for (index, item) in items.enumerated() {
-            if index > 0 { out.append(UInt8(ascii: ",")) }
-            out += json(item)
-        }
-        out.append(UInt8(ascii: "]"))
-        return out
-    }
 }

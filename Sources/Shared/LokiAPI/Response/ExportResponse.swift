@@ -22,7 +22,7 @@ public struct ExportResponse: Sendable {
         public var json: [UInt8] {
             var object = JSONObject()
             object.int("count", count)
-            if let next { object.string("next", next.description) } else { object.null("next") }
+            object.optional("next", next?.description)
             object.int("bytes", bytes)
             object.double("seconds", seconds)
             object.strings("warnings", warnings)

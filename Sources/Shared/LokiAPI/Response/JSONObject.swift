@@ -44,7 +44,14 @@ package struct JSONObject {
         JSONText.append(string: value, escaping: escaping, to: &out)
     }
 
-    package mutating func strings(_ name: String, _ values: [String]) {
+    /// Writes nil as `null`.
+    package mutating func optional(_ name: String, _ value: String?) {
+        if let value { string(name, value) } else { null(name) }
+    }
+
+    /// Writes nil as `null`.
+    package mutating func strings(_ name: String, _ values: [String]?) {
+        guard let values else { return null(name) }
         self.name(name)
         JSONText.append(strings: values, escaping: escaping, to: &out)
     }
@@ -67,13 +74,29 @@ package struct JSONObject {
 
     /// An array of values that are JSON already.
     package mutating func array(_ name: String, _ elements: [[UInt8]]) {
-        self.name(name)
-        out.append(UInt8(ascii: "["))
+        raw(name, Self.array(elements))
+    }
+
+    package static func array(_ elements: [[UInt8]]) -> [UInt8] {
+        var out = [UInt8(ascii: "[")]
         for (index, element) in elements.enumerated() {
             if index > 0 { out.append(UInt8(ascii: ",")) }
             out += element
         }
         out.append(UInt8(ascii: "]"))
+        return out
+    }
+
+    /// An array with one object for each element.
+    package mutating func objects<Element>(
+        _ name: String, _ elements: [Element], _ write: (Element, inout JSONObject) -> Void
+    ) {
+        let objects = elements.map { element in
+            var object = JSONObject(escaping: escaping)
+            write(element, &object)
+            return object.closed
+        }
+        array(name, objects)
     }
 
     package mutating func object(_ name: String, _ body: (inout JSONObject) -> Void) {

@@ -51,35 +51,22 @@ extension GroupRun {
     }
 
     fileprivate mutating func restore(_ text: String) throws(FormatError) -> NotificationOutbox {
-        var reader = JSONReader(Array(text.utf8))
-        var time: Timestamp?
-        var known: [RuleSnapshot] = []
-        var orphans: Set<Labels> = []
-        var announced: [Alert] = []
-        var (timings, outbox, abandoned, selfAlerts) = (JSONValue.null, NotificationOutbox(), [Alert](), [Alert]())
-        try reader.openObject()
-        while let key = try reader.nextKey() {
-            switch key {
-            case "v": if try reader.int() != 1 { throw reader.failure("unsupported format version: use a newer sigyn") }
-            case "time": time = Int64(try reader.int())
-            case "rules":
-                try reader.openArray()
-                while try reader.nextElement() { known.append(try RuleSnapshot(&reader, number: known.count)) }
-            case "timings": timings = try JSONValue(next: &reader)
-            case "outbox": outbox = try NotificationOutbox(JSONValue(next: &reader))
-            case "abandoned": abandoned = try RuleSnapshot.alerts(&reader)
-            case "self": selfAlerts = try RuleSnapshot.alerts(&reader)
-            case "announced": announced = try RuleSnapshot.alerts(&reader)
-            case "orphans": orphans = Set(try RuleSnapshot.sets(&reader))
-            default: try reader.skip()
-            }
+        let json = try JSONValue(parsing: text)
+        guard try json.required("v", \.integer) == 1 else {
+            throw FormatError(.invalid("unsupported format version: use a newer sigyn"), at: 0)
         }
-        try reader.end()
+        var known: [RuleSnapshot] = []
+        for rule in try json.elements("rules") {
+            known.append(try RuleSnapshot(rule, number: known.count))
+        }
+        let timings = json["timings"] ?? .null
         func timing(_ number: Int) -> (Timestamp?, Double) {
             (timings[number]?[0]?.integer, timings[number]?[1].flatMap { Double($0.text) } ?? 0)
         }
-        (lastTime, self.abandoned, failures) = (time, abandoned, ActiveAlerts(selfAlerts))
-        self.announced = ActiveAlerts(announced)
+        lastTime = try json.optional("time", \.integer)
+        abandoned = try json.alerts("abandoned")
+        failures = ActiveAlerts(try json.alerts("self"))
+        announced = ActiveAlerts(try json.alerts("announced"))
         (evaluatedAt, seconds) = timing(0)
         for index in rules.indices {
             let rule = rules[index].rule
@@ -94,9 +81,10 @@ extension GroupRun {
             (rules[index].evaluatedAt, rules[index].seconds, rules[index].lastError) = (start, seconds, stored.error ?? "")
             rules[index].health = start == nil ? .unknown : stored.error == nil ? .ok : .err
         }
-        abandon(known.flatMap(\.alerts), at: time ?? 0)
-        self.orphans = known.reduce(into: orphans) { $0.formUnion($1.series) }
-        return outbox
+        abandon(known.flatMap(\.alerts), at: lastTime ?? 0)
+        orphans = try json.labelSets("orphans").union(known.flatMap(\.series))
+        guard let outbox = json["outbox"] else { return NotificationOutbox() }
+        return try NotificationOutbox(outbox)
     }
 }
 
@@ -134,29 +122,25 @@ extension Alert {
         return object.closed
     }
 
-    fileprivate init(_ reader: inout JSONReader) throws(FormatError) {
-        self.init(labels: Labels(), annotations: [], value: 0, activeAt: 0)
-        try reader.openObject()
-        while let key = try reader.nextKey() {
-            switch key {
-            case "labels": labels = Labels(try RuleSnapshot.pairs(&reader))
-            case "of": series = Labels(try RuleSnapshot.pairs(&reader))
-            case "annotations": annotations = try RuleSnapshot.pairs(&reader)
-            case "value": value = Double(try reader.string()) ?? .nan
-            case "state": state = State(rawValue: try reader.string()) ?? .pending
-            case "active": activeAt = Int64(try reader.int())
-            case "fired": firedAt = Int64(try reader.int())
-            case "resolved": resolvedAt = Int64(try reader.int())
-            case "value_at": valueAt = Int64(try reader.int())
-            case "missing": missingSince = Int64(try reader.int())
-            case "deferred": isResolutionDeferred = try JSONValue(next: &reader) == .boolean(true)
-            case "incidents":
-                for pair in try RuleSnapshot.pairs(&reader) {
-                    if let receiver = AlertReceiver(rawValue: pair.name) { incidents[receiver] = pair.value }
-                }
-            default:
-                if let receiver = AlertReceiver(rawValue: key) { lastSentAt[receiver] = Int64(try reader.int()) } else { try reader.skip() }
-            }
+    fileprivate init(stored json: JSONValue) throws(FormatError) {
+        self.init(
+            labels: Labels(try json.pairs("labels")),
+            annotations: try json.optional("annotations", \.stringPairs) ?? [],
+            value: Double(try json.optional("value", \.string) ?? "0") ?? .nan,
+            activeAt: try json.required("active", \.integer))
+        series = Labels(try json.optional("of", \.stringPairs) ?? [])
+        state = State(rawValue: try json.required("state", \.string)) ?? .pending
+        firedAt = try json.optional("fired", \.integer)
+        resolvedAt = try json.optional("resolved", \.integer)
+        valueAt = try json.optional("value_at", \.integer)
+        missingSince = try json.optional("missing", \.integer)
+        isResolutionDeferred = json["deferred"] == .boolean(true)
+        for pair in try json.optional("incidents", \.stringPairs) ?? [] {
+            if let receiver = AlertReceiver(rawValue: pair.name) { incidents[receiver] = pair.value }
+        }
+        for (name, _) in json.object ?? [] {
+            guard let receiver = AlertReceiver(rawValue: name) else { continue }
+            lastSentAt[receiver] = try json.required(name, \.integer)
         }
     }
 }
@@ -164,51 +148,41 @@ extension Alert {
 /// One rule of a group's snapshot.
 private struct RuleSnapshot {
     let number: Int
-    var error: String?
-    var kind = ""
-    var name = ""
-    var labels = Labels()
-    var alerts: [Alert] = []
-    var series: Set<Labels> = []
+    let error: String?
+    let kind: String
+    let name: String
+    let labels: Labels
+    let alerts: [Alert]
+    let series: Set<Labels>
+    let blindness: [Blindness]
     var late = LateRule.State()
-    var blindness: [Blindness] = []
 
-    init(_ reader: inout JSONReader, number: Int) throws(FormatError) {
+    init(_ json: JSONValue, number: Int) throws(FormatError) {
         self.number = number
-        try reader.openObject()
-        while let key = try reader.nextKey() {
-            switch key {
-            case "kind": kind = try reader.string()
-            case "name": name = try reader.string()
-            case "labels": labels = Labels(try Self.pairs(&reader))
-            case "error": error = try reader.string()
-            case "alerts": alerts = try Self.alerts(&reader)
-            case "late": late = try LateRule.State(JSONValue(next: &reader))
-            case "blind": blindness = try (JSONValue(next: &reader).array ?? []).map(Blindness.init)
-            case "series": series = Set(try Self.sets(&reader))
-            default: try reader.skip()
+        error = try json.optional("error", \.string)
+        kind = try json.required("kind", \.string)
+        name = try json.required("name", \.string)
+        labels = Labels(try json.pairs("labels"))
+        alerts = try json.alerts("alerts")
+        series = try json.labelSets("series")
+        blindness = try json.elements("blind").map(Blindness.init)
+        if let state = json["late"] { late = try LateRule.State(state) }
+    }
+}
+
+extension JSONValue {
+    fileprivate func alerts(_ name: String) throws(FormatError) -> [Alert] {
+        try elements(name).map(Alert.init(stored:))
+    }
+
+    fileprivate func labelSets(_ name: String) throws(FormatError) -> Set<Labels> {
+        var sets: Set<Labels> = []
+        for element in try elements(name) {
+            guard let pairs = element.stringPairs else {
+                throw FormatError(.invalid("\"\(name)\" is invalid"), at: 0)
             }
+            sets.insert(Labels(pairs))
         }
-    }
-
-    static func alerts(_ reader: inout JSONReader) throws(FormatError) -> [Alert] {
-        var alerts: [Alert] = []
-        try reader.openArray()
-        while try reader.nextElement() { alerts.append(try Alert(&reader)) }
-        return alerts
-    }
-
-    static func pairs(_ reader: inout JSONReader) throws(FormatError) -> [Label] {
-        var pairs: [Label] = []
-        try reader.openObject()
-        while let name = try reader.nextKey() { pairs.append(Label(name, try reader.string())) }
-        return pairs
-    }
-
-    static func sets(_ reader: inout JSONReader) throws(FormatError) -> [Labels] {
-        var sets: [Labels] = []
-        try reader.openArray()
-        while try reader.nextElement() { sets.append(Labels(try pairs(&reader))) }
         return sets
     }
 }

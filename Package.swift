@@ -99,7 +99,7 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan",
                 "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient", "PlainSearch",
                 "Ruler", "Rules", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData", "WebPage",
-                "WorkScheduling", "YAMLInput", "Yams",
+                "WorkScheduling",
             ]),
         module(
             "TenantData", .warm,
@@ -111,7 +111,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             "Ruler", .cold,
             uses: [
                 "AWS", "BuildInfo", "Delivery", "Documents", "HTTPTransport", "LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI",
-                "ObjectStores", "Rules", "ServerConfig", "ServerSupport", "WorkScheduling", "YAMLInput", "Yams",
+                "ObjectStores", "Rules", "ServerConfig", "ServerSupport", "WorkScheduling",
             ]),
         module("Documents", .cold, uses: ["LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI", "ServerSupport"]),
         module(

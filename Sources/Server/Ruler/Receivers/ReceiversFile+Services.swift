@@ -2,99 +2,86 @@ import LogModel
 import LogQL
 import Rules
 import ServerConfig
-import YAMLInput
-import Yams
 
 /// The keys of the receivers file for routes, grouping, PagerDuty, e-mail, templated webhooks and heartbeats.
 extension ReceiversFile {
     /// A selector, or as in Alertmanager a list of matchers that must all hold.
-    func matching(_ node: Node) throws(ConfigError) -> LabelMatching {
+    func matching(_ node: ConfigNode) throws(ConfigError) -> LabelMatching {
         let expected = "invalid matchers: expected a selector in quotes, such as '{severity=\"page\"}'"
-        if case .mapping = node { throw error(node, expected) }
+        if node.isMapping { throw node.error(expected) }
         var matchers: [Matcher] = []
-        for item in try items(node) {
-            let text = try text(item)
+        for item in try node.items() {
+            let text = try item.text()
             let query: LogQuery
             do throws(SyntaxError) { query = try LogQuery(parsingFilter: text.hasPrefix("{") ? text : "{\(text)}") } catch {
-                throw self.error(item, "\(expected): \(error)")
+                throw item.error("\(expected): \(error)")
             }
-            if !query.stages.isEmpty { throw error(item, expected) }
+            if !query.stages.isEmpty { throw item.error(expected) }
             matchers += query.matchers
         }
-        if matchers.isEmpty { throw error(node, expected) }
-        do throws(RegexError) { return try LabelMatching(matchers) } catch { throw self.error(node, "invalid matchers: \(error)") }
+        if matchers.isEmpty { throw node.error(expected) }
+        do throws(RegexError) { return try LabelMatching(matchers) } catch { throw node.error("invalid matchers: \(error)") }
     }
 
-    func groupBy(_ node: Node) throws(ConfigError) -> [String] {
-        let names = try items(node).map(text)
+    func groupBy(_ node: ConfigNode) throws(ConfigError) -> [String] {
+        let names = try node.items().texts()
         let areNames = names.allSatisfy { name in
             !name.isEmpty && !name.contains { $0.isWhitespace || ",=\"{}".contains($0) } && name != DirectReceiver.allLabels
         }
         guard !node.isNull, areNames || names == [DirectReceiver.allLabels] else {
-            throw error(
-                node, "invalid group_by: expected label names such as [alertname, service_name], [] for one group, or ['...'] for none")
+            throw node.invalid(
+                expected: "label names such as [alertname, service_name], [] for one group, or ['...'] for none")
         }
         return names
     }
 
-    func heartbeat(_ keys: Node.Mapping) throws(ConfigError) -> Receiver.Kind {
+    func heartbeat(_ node: ConfigNode) throws(ConfigError) -> Receiver.Kind {
         var interval: Int64 = 60 * .nanosecondsPerSecond
-        if let value = keys["interval"] {
-            guard let duration = DurationText.parse(try text(value)), duration >= .nanosecondsPerSecond else {
-                throw error(value, "invalid interval: expected a duration of at least 1s, such as 1m")
-            }
-            interval = duration
+        if let value = node["interval"] {
+            let expected = "a duration of at least 1s, such as 1m"
+            interval = try value.duration(atLeast: .nanosecondsPerSecond, expected: expected)
         }
-        guard let value = keys["method"] else { return .heartbeat(interval: interval, usesGET: false) }
-        let method = try text(value).uppercased()
-        guard ["GET", "POST"].contains(method) else { throw error(value, "invalid method: expected POST or GET") }
+        guard let value = node["method"] else { return .heartbeat(interval: interval, usesGET: false) }
+        let method = try value.text().uppercased()
+        guard ["GET", "POST"].contains(method) else { throw value.error("invalid method: expected POST or GET") }
         return .heartbeat(interval: interval, usesGET: method == "GET")
     }
 
-    func pagerDuty(_ keys: Node.Mapping, in node: Node) throws(ConfigError) -> Receiver.Kind {
+    func pagerDuty(_ node: ConfigNode) throws(ConfigError) -> Receiver.Kind {
         var key = SecretSource.text(Secret(""))
-        if let value = keys["routing_key"] { key = .text(Secret(try text(value))) }
-        if let value = keys["routing_key_file"] { key = try secretFile(value) }
-        if try key.read().isEmpty { throw error(node, "a PagerDuty receiver needs routing_key or routing_key_file") }
+        if let value = node["routing_key"] { key = .text(Secret(try value.text())) }
+        if let value = node["routing_key_file"] { key = try secretFile(value) }
+        if try key.read().isEmpty { throw node.error("a PagerDuty receiver needs routing_key or routing_key_file") }
         return .pagerDuty(routingKey: key)
     }
 
-    func mail(_ keys: Node.Mapping, in node: Node) throws(ConfigError) -> Receiver.Kind {
-        var recipients: [MailMessage.Address] = []
-        if let to = keys["to"] { for item in try items(to) { recipients.append(try address(item)) } }
-        guard let from = keys["from"], !recipients.isEmpty else { throw error(node, "an e-mail receiver needs from and to") }
-        var requiresTLS = true
-        if let value = keys["require_tls"] { requiresTLS = try flag(value) }
-        if !requiresTLS && keys["basic_auth"] != nil {
-            throw error(node, "cannot send a password without TLS: remove require_tls or basic_auth")
+    func mail(_ node: ConfigNode) throws(ConfigError) -> Receiver.Kind {
+        let recipients = try node["to"]?.items().map(address) ?? []
+        guard let from = node["from"], !recipients.isEmpty else { throw node.error("an e-mail receiver needs from and to") }
+        let requiresTLS = try node["require_tls"]?.flag() ?? true
+        if !requiresTLS && node["basic_auth"] != nil {
+            throw node.error("cannot send a password without TLS: remove require_tls or basic_auth")
         }
         return .mail(MailMessage(from: try address(from), to: recipients), requiresTLS: requiresTLS)
     }
 
-    func webhook(_ keys: Node.Mapping, in node: Node) throws(ConfigError) -> Receiver.Kind {
-        guard let body = keys["body"] else {
-            if keys["content_type"] != nil { throw error(node, "content_type needs a body") }
+    func webhook(_ node: ConfigNode) throws(ConfigError) -> Receiver.Kind {
+        guard let body = node["body"] else {
+            if node["content_type"] != nil { throw node.error("content_type needs a body") }
             return .chat(.json)
         }
-        let source = try text(body)
-        var contentType = "application/json"
-        if let value = keys["content_type"] { contentType = try text(value) }
+        let source = try body.text()
+        let contentType = try node["content_type"]?.text() ?? "application/json"
         do throws(TemplateMistake) { return .webhook(try WebhookTemplate(parsing: source, contentType: contentType)) } catch {
-            throw self.error(body, "invalid body: \(error.message)")
+            throw body.error("invalid body: \(error.message)")
         }
     }
 
-    private func address(_ node: Node) throws(ConfigError) -> MailMessage.Address {
-        guard let address = MailMessage.Address(try text(node)) else {
-            throw error(node, "invalid address: expected one ASCII address without a name, such as ops@example.com")
+    private func address(_ node: ConfigNode) throws(ConfigError) -> MailMessage.Address {
+        guard let address = MailMessage.Address(try node.text()) else {
+            throw node.error("invalid address: expected one ASCII address without a name, such as ops@example.com")
         }
         return address
-    }
-
-    /// A list, or its only item.
-    private func items(_ node: Node) throws(ConfigError) -> [Node] {
-        if case .scalar = node, !node.isNull { return [node] }
-        return try list(node)
     }
 }
 

@@ -3,8 +3,6 @@ import HTTPTransport
 import LogModel
 import Rules
 import ServerConfig
-import YAMLInput
-import Yams
 
 /// The file of `ruler.receivers_file`:
 ///
@@ -27,7 +25,7 @@ import Yams
 ///     alert_relabel_configs: [{regex: pod, action: labeldrop}]
 ///
 /// What is wrong is said with its place and never with its value: it may be a secret.
-struct ReceiversFile: ConfigNodeReader {
+struct ReceiversFile {
     private enum Section: String, CaseIterable {
         case alertmanagers, chats, sns, pagerduty, email, webhooks, heartbeats
         case remoteWrite = "remote_write"
@@ -38,15 +36,21 @@ struct ReceiversFile: ConfigNodeReader {
                 ?? rawValue
         }
 
-        /// The keys that make up a receiver's kind.
-        var ownKeys: [String] {
+        /// The valid keys of a receiver.
+        var keys: [String] {
+            let common = ["name", "url", "url_file", "timeout", "basic_auth", "tls"]
+            let http = common + ["bearer_token", "bearer_token_file", "sigv4", "headers"]
+            let routed = ["tenants", "matchers", "default"]
+            let direct = routed + ["group_by", "send_resolved"]
             switch self {
-            case .sns: ["topic_arn"]
-            case .pagerduty: ["routing_key", "routing_key_file"]
-            case .email: ["from", "to", "require_tls"]
-            case .webhooks: ["body", "content_type"]
-            case .heartbeats: ["interval", "method"]
-            case .alertmanagers, .chats, .remoteWrite: []
+            case .alertmanagers: return http + routed
+            case .chats: return http + direct + ["form"]
+            case .sns: return http + direct + ["topic_arn"]
+            case .pagerduty: return http + direct + ["routing_key", "routing_key_file"]
+            case .email: return common + direct + ["from", "to", "require_tls"]
+            case .webhooks: return http + direct + ["body", "content_type"]
+            case .heartbeats: return http + ["interval", "method"]
+            case .remoteWrite: return http + ["tenants", "write_relabel_configs"]
             }
         }
     }
@@ -55,16 +59,15 @@ struct ReceiversFile: ConfigNodeReader {
 
     func read(_ yaml: String) throws(ConfigError) -> (receivers: [Receiver], alertRelabeling: [Relabeling]) {
         var (receivers, alertRelabeling) = ([Receiver](), [Relabeling]())
-        for (key, node) in try ConfigFile.mapping(yaml, name, example: "alertmanagers: []") ?? Node.Mapping([]) {
-            if key.string == "alert_relabel_configs" {
-                alertRelabeling = try relabeling(node)
+        let root = try ConfigNode(
+            parsing: yaml, file: name, example: "alertmanagers: []", hasSecrets: true)
+        let keys = Section.allCases.map(\.rawValue) + ["alert_relabel_configs"]
+        for (key, node) in try root.allowKeys(keys) {
+            guard let section = Section(rawValue: key) else {
+                alertRelabeling = try node.list().map(relabeling)
                 continue
             }
-            guard let section = Section(rawValue: key.string ?? "") else {
-                let valid = Section.allCases.map(\.rawValue).joined(separator: ", ")
-                throw error(key, "unknown key; valid keys: \(valid) and alert_relabel_configs")
-            }
-            for (index, node) in try list(node).enumerated() {
+            for (index, node) in try node.list().enumerated() {
                 receivers += try receiver(node, "\(section.prefix)-\(index + 1)", section).perRecipient
             }
         }
@@ -72,83 +75,80 @@ struct ReceiversFile: ConfigNodeReader {
     }
 
     /// Returns a receiver with its kind and the defaults of its section.
-    private func initial(_ node: Node, _ keys: Node.Mapping, _ standardName: String, _ section: Section) throws(ConfigError) -> Receiver {
+    private func initial(_ node: ConfigNode, _ standardName: String, _ section: Section) throws(ConfigError) -> Receiver {
         var receiver = Receiver(name: standardName, kind: .alertmanager, url: .text(Secret("")))
         switch section {
         case .alertmanagers: break
         case .remoteWrite: receiver.kind = .remoteWrite
-        case .heartbeats: receiver.kind = try heartbeat(keys)
+        case .heartbeats: receiver.kind = try heartbeat(node)
         case .chats: receiver.kind = .chat(.slack)
-        case .webhooks: receiver.kind = try webhook(keys, in: node)
+        case .webhooks: receiver.kind = try webhook(node)
         case .pagerduty:
-            receiver.kind = try pagerDuty(keys, in: node)
+            receiver.kind = try pagerDuty(node)
             receiver.url = .text(Secret(url: PagerDutyEvent.url))
         case .email:
-            receiver.kind = try mail(keys, in: node)
+            receiver.kind = try mail(node)
             receiver.timeoutSeconds = 30
         case .sns:
-            guard let topic = keys["topic_arn"]?.string.flatMap({ Receiver(name: standardName, topic: $0) }) else {
-                throw error(keys["topic_arn"] ?? node, "invalid topic_arn: expected \(Receiver.topicExample)")
+            guard let topic = node["topic_arn"]?.string.flatMap({ Receiver(name: standardName, topic: $0) }) else {
+                throw (node["topic_arn"] ?? node).error("invalid topic_arn: expected \(Receiver.topicExample)")
             }
             receiver = topic
         }
-        receiver.isNamed = keys["name"] != nil
+        receiver.isNamed = node["name"] != nil
         return receiver
     }
 
-    private func receiver(_ node: Node, _ standardName: String, _ section: Section) throws(ConfigError) -> Receiver {
-        let keys = try mapping(node, "a receiver must be a mapping with keys such as url")
-        var receiver = try initial(node, keys, standardName, section)
-        let (isChat, isTopic, isMail, getsAlerts) = (section == .chats, section == .sns, section == .email, receiver.kind.takesAlerts)
-        if ["basic_auth", "bearer_token", "bearer_token_file"].count(where: { keys[$0] != nil }) > 0 && (isTopic || keys["sigv4"] != nil) {
-            throw error(node, "a receiver that is signed for AWS cannot have basic_auth or a bearer token")
+    private func receiver(_ node: ConfigNode, _ standardName: String, _ section: Section) throws(ConfigError) -> Receiver {
+        let fields = try node.allowKeys(section.keys)
+        var receiver = try initial(node, standardName, section)
+        let (isChat, isTopic, isMail) = (section == .chats, section == .sns, section == .email)
+        if ["basic_auth", "bearer_token", "bearer_token_file"].count(where: { node[$0] != nil }) > 0 && (isTopic || node["sigv4"] != nil) {
+            throw node.error("a receiver that is signed for AWS cannot have basic_auth or a bearer token")
         }
-        var form: Receiver.ChatForm?
-        for (key, value) in keys {
-            switch key.string ?? "" {
+        // If two keys set the same property, such as url and url_file, the later one applies.
+        for (key, value) in fields {
+            switch key {
             case "name":
-                receiver.name = try text(value)
+                receiver.name = try value.text()
                 let isFolder = !receiver.name.isEmpty && receiver.name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "/") }
-                guard isFolder, !receiver.name.hasPrefix(".") else { throw error(value, "invalid name: expected letters, digits and -") }
-            case "url": receiver.url = .text(Secret(url: try text(value), isWebhook: true))
+                guard isFolder, !receiver.name.hasPrefix(".") else { throw value.error("invalid name: expected letters, digits and -") }
+            case "url": receiver.url = .text(Secret(url: try value.text(), isWebhook: true))
             case "url_file": receiver.url = try secretFile(value)
-            case "tenants" where section != .heartbeats: for item in try list(value) { receiver.tenants.append(try text(item)) }
+            case "tenants": receiver.tenants = try value.list().texts()
             case "timeout":
-                guard let duration = DurationText.parse(try text(value)), duration > 0 else {
-                    throw error(value, "invalid timeout: expected a duration such as 10s")
-                }
+                let duration = try value.duration(atLeast: 1, expected: "a duration such as 10s")
                 receiver.timeoutSeconds = Double(duration) / 1e9
             case "basic_auth": receiver.authorization = try basic(value)
-            case "bearer_token" where !isMail: receiver.authorization = .bearer(.text(Secret(try text(value))))
-            case "bearer_token_file" where !isMail: receiver.authorization = .bearer(try secretFile(value))
-            case "sigv4" where !isMail: receiver.authorization = try signature(value, receiver.authorization)
-            case "headers" where !isMail:
-                for (name, value) in try mapping(value, "headers must map names to strings") {
-                    receiver.headers.append(HTTPHeader(try text(name), try text(value)))
+            case "bearer_token": receiver.authorization = .bearer(.text(Secret(try value.text())))
+            case "bearer_token_file": receiver.authorization = .bearer(try secretFile(value))
+            case "sigv4": receiver.authorization = try signature(value, receiver.authorization)
+            case "headers":
+                for (name, value) in try value.entries(expected: "names with strings") {
+                    let header = HTTPHeader(try name.text(), try value.text())
+                    if !header.isSendable {
+                        throw name.error("the header contains invalid characters")
+                    }
+                    receiver.headers.append(header)
                 }
             case "tls": receiver.tls = try tls(value)
-            case let own where section.ownKeys.contains(own): break
-            case "matchers" where getsAlerts: receiver.route.matching = try matching(value)
-            case "default" where getsAlerts: receiver.route.isDefault = try flag(value)
-            case "group_by" where getsAlerts && section != .alertmanagers: receiver.groupBy = try groupBy(value)
-            case "write_relabel_configs" where section == .remoteWrite: receiver.relabeling = try relabeling(value)
-            case "send_resolved" where getsAlerts && section != .alertmanagers: receiver.wantsResolved = try flag(value)
-            case "form" where isChat:
-                form = Receiver.ChatForm(rawValue: try text(value))
-                if form == nil {
-                    throw error(value, "invalid form: expected " + Receiver.ChatForm.allCases.map(\.rawValue).joined(separator: ", "))
-                }
-            default: throw error(key, "unknown key `\(key.string ?? "")`")
+            case "matchers": receiver.route.matching = try matching(value)
+            case "default": receiver.route.isDefault = try value.flag()
+            case "group_by": receiver.groupBy = try groupBy(value)
+            case "write_relabel_configs": receiver.relabeling = try value.list().map(relabeling)
+            case "send_resolved": receiver.wantsResolved = try value.flag()
+            default: break
             }
         }
         let url = try receiver.url.read()
-        if url.isEmpty { throw error(node, "a receiver needs url or url_file") }
+        if url.isEmpty { throw node.error("a receiver needs url or url_file") }
         if isMail && (url.contains("@") || !url.hasPrefix("smtp://") && !url.hasPrefix("smtps://")) {
-            throw error(node, "invalid url: expected smtp://HOST:PORT or smtps://HOST:PORT, with any login in basic_auth")
+            throw node.error("invalid url: expected smtp://HOST:PORT or smtps://HOST:PORT, with any login in basic_auth")
         }
         if case .webhook = receiver.kind, receiver.headers["content-type"] != nil {
-            throw error(node, "invalid header Content-Type: expected content_type, which also selects the escaping")
+            throw node.error("invalid header Content-Type: expected content_type, which also selects the escaping")
         }
+        let form = try node["form"]?.choice(of: Receiver.ChatForm.self)
         if isChat { receiver.kind = .chat(form ?? Receiver.ChatForm(url: url)) }
         if case .signatureV4(let service, "", let profile) = receiver.authorization {
             // aps-workspaces.eu-west-1.amazonaws.com
@@ -157,114 +157,79 @@ struct ReceiversFile: ConfigNodeReader {
                 let region = host.first == "aps-workspaces"
                     ? host.dropFirst().first.map(String.init) : Region.find(.system, profile: profile)
             else {
-                throw error(node, "sigv4 needs a region")
+                throw node.error("sigv4 needs a region")
             }
             receiver.authorization = .signatureV4(service: service, region: region, profile: profile)
-        }
-        if let wrong = receiver.headers.first(where: { !$0.isSendable }) {
-            throw error(node, "the header `\(wrong.name)` contains invalid characters")
         }
         return receiver
     }
 
     /// - Parameter known: what an SNS topic implies.
-    private func signature(_ node: Node, _ known: Receiver.Authorization?) throws(ConfigError) -> Receiver.Authorization {
-        var (service, region, profile) = ("aps", "", String?.none)
+    private func signature(_ node: ConfigNode, _ known: Receiver.Authorization?) throws(ConfigError) -> Receiver.Authorization {
+        var (service, region) = ("aps", "")
         if case .signatureV4(let topicService, let topicRegion, _) = known { (service, region) = (topicService, topicRegion) }
-        for (key, value) in node.isNull
-            ? Node.Mapping([]) : try mapping(node, "invalid sigv4: expected the keys region, profile and service")
-        {
-            switch key.string {
-            case "region": region = try text(value)
-            case "profile": profile = try text(value)
-            case "service": service = try text(value)
-            default:
-                throw error(
-                    key,
-                    "invalid sigv4: expected the keys region, profile and service; credentials come from the AWS default chain or the profile"
-                )
-            }
+        do throws(ConfigError) {
+            if !node.isNull { try node.allowKeys(["region", "profile", "service"]) }
+        } catch {
+            let hint = "; credentials come from the AWS default chain or the profile"
+            throw ConfigError(error.place, error.problem + hint)
         }
-        return .signatureV4(service: service, region: region, profile: profile)
+        return .signatureV4(
+            service: try node["service"]?.text() ?? service,
+            region: try node["region"]?.text() ?? region,
+            profile: try node["profile"]?.text())
     }
 
-    private func basic(_ node: Node) throws(ConfigError) -> Receiver.Authorization {
-        var (user, password) = ("", SecretSource.text(Secret("")))
-        for (key, value) in try mapping(node, "invalid basic_auth: expected username, and password or password_file") {
-            switch key.string {
-            case "username": user = try text(value)
-            case "password": password = .text(Secret(try text(value)))
-            case "password_file": password = try secretFile(value)
-            default: throw error(key, "invalid basic_auth: expected username, and password or password_file")
-            }
+    private func basic(_ node: ConfigNode) throws(ConfigError) -> Receiver.Authorization {
+        var password = SecretSource.text(Secret(""))
+        for (key, value) in try node.allowKeys(["username", "password", "password_file"]) {
+            if key == "password" { password = .text(Secret(try value.text())) }
+            if key == "password_file" { password = try secretFile(value) }
         }
-        return .basic(user: user, password: password)
+        return .basic(user: try node["username"]?.text() ?? "", password: password)
     }
 
-    private func tls(_ node: Node) throws(ConfigError) -> TLSOptions {
+    private func tls(_ node: ConfigNode) throws(ConfigError) -> TLSOptions {
+        try node.allowKeys(["ca_file", "cert_file", "key_file", "insecure_skip_verify"])
         var options = TLSOptions()
-        for (key, value) in try mapping(node, "invalid tls: expected the keys ca_file, cert_file, key_file, insecure_skip_verify") {
-            switch key.string {
-            case "ca_file": options.caFile = try text(value)
-            case "cert_file": options.certificateFile = try text(value)
-            case "key_file": options.keyFile = try text(value)
-            case "insecure_skip_verify": options.skipsVerification = try flag(value)
-            default: throw error(key, "invalid tls: expected the keys ca_file, cert_file, key_file, insecure_skip_verify")
-            }
-        }
+        options.caFile = try node["ca_file"]?.text()
+        options.certificateFile = try node["cert_file"]?.text()
+        options.keyFile = try node["key_file"]?.text()
+        options.skipsVerification = try node["insecure_skip_verify"]?.flag() ?? false
         return options
     }
 
     /// `{source_labels: [a], regex: b, action: drop}`, as Prometheus has it.
-    private func relabeling(_ node: Node) throws(ConfigError) -> [Relabeling] {
-        var rules: [Relabeling] = []
-        for item in try list(node) {
-            var rule = Relabeling()
-            for (key, value) in try mapping(item, "a relabeling rule must be a mapping with keys such as action") {
-                switch key.string {
-                case "source_labels": for label in try list(value) { rule.sourceLabels.append(try text(label)) }
-                case "separator": rule.separator = try text(value)
-                case "target_label": rule.targetLabel = try text(value)
-                case "replacement": rule.replacement = try text(value)
-                case "modulus": rule.modulus = Int(try text(value)) ?? 0
-                case "regex":
-                    let pattern = try text(value)
-                    do throws(RegexError) { try rule.match(pattern) } catch { throw self.error(value, error.description) }
-                case "action":
-                    guard let action = Relabeling.Action(rawValue: try text(value).lowercased()) else {
-                        throw error(
-                            value, "invalid action: expected one of " + Relabeling.Action.allCases.map(\.rawValue).joined(separator: ", "))
-                    }
-                    rule.action = action
-                default: throw error(key, "unknown key `\(key.string ?? "")` in a relabeling rule")
-                }
+    private func relabeling(_ node: ConfigNode) throws(ConfigError) -> Relabeling {
+        try node.allowKeys([
+            "source_labels", "separator", "target_label", "replacement", "modulus", "regex",
+            "action",
+        ])
+        var rule = Relabeling()
+        if let value = node["source_labels"] { rule.sourceLabels = try value.list().texts() }
+        if let value = node["separator"] { rule.separator = try value.text() }
+        if let value = node["target_label"] { rule.targetLabel = try value.text() }
+        if let value = node["replacement"] { rule.replacement = try value.text() }
+        if let value = node["modulus"] { rule.modulus = Int(try value.text()) ?? 0 }
+        if let value = node["regex"] {
+            let pattern = try value.text()
+            do throws(RegexError) { try rule.match(pattern) } catch {
+                throw value.error(error.description)
             }
-            if rule.action == .hashmod, rule.modulus < 1 { throw error(item, "invalid modulus for hashmod: expected a positive integer") }
-            rules.append(rule)
         }
-        return rules
+        if let value = node["action"] {
+            rule.action = try value.choice(of: Relabeling.Action.self, ignoresCase: true)
+        }
+        if rule.action == .hashmod, rule.modulus < 1 {
+            throw node.error("invalid modulus for hashmod: expected a positive integer")
+        }
+        return rule
     }
 
     /// It has to be readable now, too.
-    func secretFile(_ node: Node) throws(ConfigError) -> SecretSource {
-        let source = SecretSource.file(try text(node))
+    func secretFile(_ node: ConfigNode) throws(ConfigError) -> SecretSource {
+        let source = SecretSource.file(try node.text())
         _ = try source.read()
         return source
-    }
-
-    func flag(_ node: Node) throws(ConfigError) -> Bool {
-        guard let flag = SettingText.flag(try text(node)) else { throw error(node, "expected true or false") }
-        return flag
-    }
-
-    func text(_ node: Node) throws(ConfigError) -> String {
-        guard case .scalar(let scalar) = node else { throw error(node, "expected a string") }
-        return scalar.string
-    }
-
-    func list(_ node: Node) throws(ConfigError) -> [Node] {
-        if node.isNull { return [] }
-        guard case .sequence(let sequence) = node else { throw error(node, "expected a list") }
-        return Array(sequence)
     }
 }

@@ -1,7 +1,5 @@
 import LogModel
 import LogQL
-import YAMLInput
-import Yams
 
 /// One entry of Loki's `blocked_queries`. It blocks the queries that meet all of its conditions.
 public struct BlockedQuery: Sendable, Equatable {
@@ -13,15 +11,15 @@ public struct BlockedQuery: Sendable, Equatable {
         case limited
     }
 
-    fileprivate var pattern = ""
-    fileprivate var regex: Regex2?
+    private var pattern = ""
+    private var regex: Regex2?
     /// The pattern as a query, so that spaces and quotes make no difference.
-    fileprivate var query: Query?
-    fileprivate var hash: UInt32 = 0
+    private var query: Query?
+    private var hash: UInt32 = 0
     /// Empty: all.
-    fileprivate var kinds: Set<Kind> = []
+    private var kinds: Set<Kind> = []
     /// Lowercase `key=value` pairs.
-    fileprivate var tags: Set<String> = []
+    private var tags: Set<String> = []
 
     public static func == (a: BlockedQuery, b: BlockedQuery) -> Bool {
         a.pattern == b.pattern && a.regex?.pattern == b.regex?.pattern && a.hash == b.hash && a.kinds == b.kinds && a.tags == b.tags
@@ -57,53 +55,38 @@ public struct BlockedQuery: Sendable, Equatable {
     }
 }
 
-/// Reads `blocked_queries` of the overrides file.
-struct BlockedQueryReader: ConfigNodeReader {
-    let name: String
-
-    func entry(_ node: Node) throws(ConfigError) -> BlockedQuery {
-        var entry = BlockedQuery()
-        var isRegex = false
-        for (key, value) in try mapping(node, "blocked_queries must be a list of {pattern, regex, hash, types, tags}") {
-            switch key.string {
-            case "pattern":
-                // An unquoted selector is a YAML mapping; as an empty pattern it would block every query.
-                guard let pattern = value.scalar?.string else { throw error(value, "invalid pattern: expected a quoted query") }
-                entry.pattern = pattern.trimmingSpaces()
-            case "regex":
-                guard let flag = SettingText.flag(value.string ?? "") else { throw error(value, "invalid regex: expected true or false") }
-                isRegex = flag
-            case "hash":
-                guard let hash = UInt32(value.string ?? "") else { throw error(value, "invalid hash: expected a 32-bit query_hash") }
-                entry.hash = hash
-            case "types": entry.kinds = try kinds(value)
-            case "tags", "query_tags": entry.tags = try tags(value)
-            default: throw error(key, "unknown key `\(key.string ?? "")`; valid keys: pattern, regex, hash, types and tags")
-            }
+extension BlockedQuery {
+    /// Reads an entry of `blocked_queries` in the overrides file.
+    init(reading node: ConfigNode) throws(ConfigError) {
+        let fields = try node.allowKeys(["pattern", "regex", "hash", "types", "tags", "query_tags"])
+        // An unquoted selector is a YAML mapping; as an empty pattern it would block every query.
+        let text = try node["pattern"]?.value(expected: "a quoted query") { $0 }
+        pattern = text?.trimmingSpaces() ?? ""
+        hash = try node["hash"]?.value(expected: "a 32-bit query_hash") { UInt32($0) } ?? 0
+        if let types = node["types"] { kinds = try Self.kinds(types) }
+        for (key, value) in fields where key == "tags" || key == "query_tags" {
+            let pairs = try value.entries(expected: "a mapping such as {source: grafana}")
+            tags = Set(pairs.map { "\($0.string ?? "")=\($1.string ?? "")".lowercased() })
         }
-        if isRegex {
-            do throws(RegexError) { entry.regex = try Regex2(entry.pattern) } catch { throw self.error(node, error.description) }
+        if try node["regex"]?.flag() == true {
+            do throws(RegexError) { regex = try Regex2(pattern) } catch {
+                throw node.error(error.description)
+            }
         } else {
             // A pattern that is not a query still matches by its text.
-            entry.query = try? Query(parsing: entry.pattern)
+            query = try? Query(parsing: pattern)
         }
-        return entry
     }
 
-    private func kinds(_ node: Node) throws(ConfigError) -> Set<BlockedQuery.Kind> {
-        let list = node.sequence?.map { $0.string ?? "?" } ?? [node.string ?? "?"]
-        var kinds = Set<BlockedQuery.Kind>()
+    private static func kinds(_ node: ConfigNode) throws(ConfigError) -> Set<Kind> {
+        let list = try (node.elements ?? [node]).texts()
+        var kinds = Set<Kind>()
         for word in list.joined(separator: ",").split(separator: ",") {
-            guard let kind = BlockedQuery.Kind(rawValue: word.trimmingSpaces()) else {
-                throw error(node, "invalid types: expected any of metric, filter and limited")
+            guard let kind = Kind(rawValue: word.trimmingSpaces()) else {
+                throw node.invalid(expected: "any of metric, filter and limited")
             }
             kinds.insert(kind)
         }
         return kinds
-    }
-
-    private func tags(_ node: Node) throws(ConfigError) -> Set<String> {
-        let pairs = try mapping(node, "invalid tags: expected a mapping such as {source: grafana}")
-        return Set(pairs.map { "\($0.key.string ?? "")=\($0.value.string ?? "")".lowercased() })
     }
 }

@@ -9,7 +9,7 @@ import Yams
 ///     - {name: health, action: drop, selector: '{app="shop"} |= "/healthz"'}
 ///     - {name: debug, action: sample, selector: '{app="shop"} | detected_level="debug"', rate: 0.1, by: trace_id}
 ///     - {name: cards, action: redact, presets: [card_number]}
-public struct IngestRuleReader: ConfigNodeReader {
+public enum IngestRuleReader {
     static let key = "ingest_rules"
     /// The keys of a rule.
     public static let settingKeys = ["name", "action", "selector", "after", "rate", "by"] + RedactOptions.settings.map(\.key)
@@ -19,18 +19,16 @@ public struct IngestRuleReader: ConfigNodeReader {
     /// One of them remains in a redaction rule that has a typing error.
     private static let redactionWords = ["redact", "preset", "expression"]
 
-    package let name: String
-
     /// - Returns: these rules, followed by `others`.
-    func rules(_ nodes: [Node], before others: [IngestRule]) throws(ConfigError) -> [IngestRule] {
+    static func rules(_ nodes: [ConfigNode], before others: [IngestRule]) throws(ConfigError) -> [IngestRule] {
         var rules: [IngestRule] = []
         for (index, node) in nodes.enumerated() {
-            guard index + others.count < Self.rulesMax else { throw error(node, "too many ingest rules: the maximum is \(Self.rulesMax)") }
+            guard index + others.count < Self.rulesMax else { throw node.error("too many ingest rules: the maximum is \(Self.rulesMax)") }
             let rule: IngestRule
             do throws(ConfigError) {
-                rule = try Self.rule(node, path: "\(Self.key)[\(index)]") { try? WatchedFiles.read($0) }
-            } catch { throw self.error(node, error.problem) }
-            if (rules + others).contains(where: { $0.name == rule.name }) { throw error(node, "duplicate ingest rule name `\(rule.name)`") }
+                rule = try Self.rule(node.yaml, path: "\(Self.key)[\(index)]") { try? WatchedFiles.read($0) }
+            } catch { throw node.error(error.problem) }
+            if (rules + others).contains(where: { $0.name == rule.name }) { throw node.error("duplicate ingest rule name `\(rule.name)`") }
             rules.append(rule)
         }
         return rules + others

@@ -4,7 +4,6 @@ import LogQL
 import LokiAPI
 import ServerSupport
 import YAMLInput
-import Yams
 
 /// The file of `limits.per_tenant_override_config`, in the shape of Loki's runtime configuration:
 ///
@@ -17,7 +16,7 @@ import Yams
 ///         otlp_config: {…}                     # see ``OTLPConfig``
 ///         ingest_rules: […]                    # see ``IngestRuleReader``
 ///     defaults: {…}                            # of every tenant, below its own; not in Loki's file
-struct OverridesFile: ConfigNodeReader {
+struct OverridesFile {
     /// What the file says of one tenant, on top of what holds without it.
     private struct Draft {
         var config: Config
@@ -45,30 +44,26 @@ struct OverridesFile: ConfigNodeReader {
 
     /// Returns whether the file has no values: only comments, or top-level keys with nothing below them.
     static func isBlank(_ yaml: String, name: String) throws(ConfigError) -> Bool {
-        try ConfigFile.mapping(yaml, name, example: "overrides: {}")?.values.allSatisfy(\.isNull) ?? true
+        let root = try ConfigNode(parsing: yaml, file: name, example: "overrides: {}")
+        return try root.entries(expected: "a mapping").allSatisfy { _, value in value.isNull }
     }
 
     private func read(_ yaml: String, over config: Config) throws(ConfigError) -> Overrides {
         var others = Draft(config: config)
-        var tenantsNode: Node?
-        for (keyNode, node) in try ConfigFile.mapping(yaml, name, example: "overrides: {}") ?? Node.Mapping([]) {
-            switch keyNode.string {
-            case "overrides": tenantsNode = node
-            case "defaults": try apply(node, to: &others)
-            case "configs", "multi_kv_config": others.ignored.insert(keyNode.string ?? "")
-            default: throw error(keyNode, "unknown key `\(keyNode.string ?? "")`; valid keys: `overrides` and `defaults`")
-            }
-        }
+        let root = try ConfigNode(parsing: yaml, file: name, example: "overrides: {}")
+        let ignoredKeys = ["configs", "multi_kv_config"]
+        try root.allowKeys(["overrides", "defaults"] + ignoredKeys)
+        others.ignored = Set(ignoredKeys.filter { root[$0] != nil })
+        if let defaults = root["defaults"] { try apply(defaults, to: &others) }
         var overrides = Overrides(config)
-        overrides.others = try finished(others, nil)
+        overrides.others = try finished(others, at: name)
         overrides.ignored = others.ignored
         var unknown = others.unknown
-        if let tenantsNode, !tenantsNode.isNull {
-            for (keyNode, node) in try mapping(tenantsNode, "`overrides` must map tenant IDs to their limits") {
-                guard case .scalar(let tenant) = keyNode else { throw error(keyNode, "a tenant ID must be a string") }
+        if let tenants = root["overrides"], !tenants.isNull {
+            for (tenant, node) in try tenants.entries(expected: "tenant IDs with their limits") {
                 var draft = others
                 try apply(node, to: &draft)
-                overrides.tenants[tenant.string] = try finished(draft, keyNode)
+                overrides.tenants[try tenant.text()] = try finished(draft, at: tenant.place)
                 overrides.ignored.formUnion(draft.ignored)
                 unknown.merge(draft.unknown) { first, _ in first }
             }
@@ -88,8 +83,7 @@ struct OverridesFile: ConfigNodeReader {
         return overrides
     }
 
-    private func finished(_ draft: Draft, _ node: Node?) throws(ConfigError) -> TenantLimits {
-        let place = node.map { ConfigFile.place($0, in: name) } ?? name
+    private func finished(_ draft: Draft, at place: String) throws(ConfigError) -> TenantLimits {
         if !draft.config.limits.push.allowStructuredMetadata, let rule = draft.ingestRules.first(where: { $0.action.kind == .sample }) {
             throw ConfigError(place, "the ingest rule `\(rule.name)` stores its rate as metadata, so it needs allow_structured_metadata")
         }
@@ -103,23 +97,23 @@ struct OverridesFile: ConfigNodeReader {
         }
     }
 
-    private func apply(_ node: Node, to draft: inout Draft) throws(ConfigError) {
+    private func apply(_ node: ConfigNode, to draft: inout Draft) throws(ConfigError) {
         if node.isNull { return }
-        for (keyNode, value) in try mapping(node, "a tenant's limits must be a mapping") {
+        for (keyNode, value) in try node.entries(expected: "a mapping of limits") {
             let key = keyNode.string ?? ""
             switch key {
             case "retention_period":
                 try set("retention.period", value, &draft.config)
                 if !value.isNull { draft.hasRetentionPeriod = true }
-            case "retention_stream": draft.retentionStreams = try list(value, key).map { node throws(ConfigError) in try stream(node) }
-            case "otlp_config": draft.otlp = try OTLPConfigNode(name: name).config(value, ignored: &draft.ignored)
-            case "blocked_queries": draft.config.limits.blockedQueries = try list(value, key).map(BlockedQueryReader(name: name).entry)
+            case "retention_stream": draft.retentionStreams = try value.list().map(stream)
+            case "otlp_config": draft.otlp = try OTLPConfigNode.config(value, ignored: &draft.ignored)
+            case "blocked_queries": draft.config.limits.blockedQueries = try value.list().map(BlockedQuery.init(reading:))
             case IngestRuleReader.key:
                 // A tenant's rules add to the default ones, so that they cannot switch a redaction off.
-                draft.ingestRules = try IngestRuleReader(name: name).rules(try list(value, key), before: draft.ingestRules)
+                draft.ingestRules = try IngestRuleReader.rules(try value.list(), before: draft.ingestRules)
             case "after":
                 // Without it, the rule would remove new lines.
-                throw error(keyNode, "`after` is a key of an ingest rule: indent it like the rule's `action`")
+                throw keyNode.error("`after` is a key of an ingest rule: indent it like the rule's `action`")
             case "max_query_parallelism", "tsdb_max_query_parallelism":
                 // In Loki, 0 disables a tenant's queries. Other values count subqueries, which Sigyn does not have.
                 if value.string == "0" { draft.disablingKeys.insert(key) } else { draft.disablingKeys.remove(key) }
@@ -129,13 +123,13 @@ struct OverridesFile: ConfigNodeReader {
             default:
                 guard SettingsTable.byKey["limits." + key] != nil else {
                     try checkSpelling(key, keyNode)
-                    if IngestRuleReader.looksLikeRules(key: keyNode, value: value) {
-                        throw error(keyNode, "unknown key `\(key)`, did you mean `\(IngestRuleReader.key)`?")
+                    if IngestRuleReader.looksLikeRules(key: keyNode.yaml, value: value.yaml) {
+                        throw keyNode.error("unknown key `\(key)`, did you mean `\(IngestRuleReader.key)`?")
                     }
                     if LimitNames.isLokiOnly(key) {
                         draft.ignored.insert(key)
                     } else if draft.unknown[key] == nil {
-                        draft.unknown[key] = ConfigFile.place(keyNode, in: name)
+                        draft.unknown[key] = keyNode.place
                     }
                     continue
                 }
@@ -151,52 +145,35 @@ struct OverridesFile: ConfigNodeReader {
 
     /// Loki has over a hundred limits, and more with each release, so an unknown one is only a warning. A misspelled one is an error:
     /// without a tenant's retention period, its data could be deleted.
-    private func checkSpelling(_ key: String, _ node: Node) throws(ConfigError) {
+    private func checkSpelling(_ key: String, _ node: ConfigNode) throws(ConfigError) {
         let isRetention = key.lowercased().contains("retention") || key == "period"
         if let near = SettingText.nearest(to: key, in: LimitNames.supported, within: 2) ?? (isRetention ? "retention_period" : nil) {
-            throw error(node, "unknown key `\(key)`, did you mean `\(near)`?")
+            throw node.error("unknown key `\(key)`, did you mean `\(near)`?")
         }
     }
 
-    private func set(_ key: String, _ node: Node, _ config: inout Config) throws(ConfigError) {
-        guard let setting = SettingsTable.byKey[key] else { throw error(node, "unknown key `\(key)`") }
+    private func set(_ key: String, _ node: ConfigNode, _ config: inout Config) throws(ConfigError) {
+        guard let setting = SettingsTable.byKey[key] else { throw node.error("unknown key `\(key)`") }
         if node.isNull { return }
-        if let problem = setting.set(try ConfigFile.value(node, of: setting, in: name), in: &config) {
-            throw error(node, problem.replacing("retention.period", with: "retention_period"))
+        if let problem = setting.set(try ConfigFile.value(node, of: setting), in: &config) {
+            throw node.error(problem.replacing("retention.period", with: "retention_period"))
         }
     }
 
     /// `{selector: '{env="dev"}', priority: 1, period: 24h}`
-    private func stream(_ node: Node) throws(ConfigError) -> RetentionStream {
-        var stream = RetentionStream(selector: "", matchers: [], priority: 0, period: 0)
-        var hasPeriod = false
-        for (keyNode, value) in try mapping(node, "retention_stream must be a list of {selector, priority, period}") {
-            let text = value.string ?? ""
-            switch keyNode.string {
-            case "selector":
-                do throws(SyntaxError) { stream.matchers = try Query.parseMatchers(text) } catch {
-                    throw self.error(value, "invalid selector `\(text)`: expected one such as {env=\"dev\"} (\(error))")
-                }
-                stream.selector = text
-            case "priority":
-                guard let priority = Int(text) else { throw error(value, "invalid priority `\(text)`: expected an integer") }
-                stream.priority = priority
-            case "period":
-                guard let period = DurationText.parse(text), period >= 0 else {
-                    throw error(value, "invalid period `\(text)`: expected a duration such as 24h or 30d")
-                }
-                stream.period = period
-                hasPeriod = true
-            default: throw error(keyNode, "unknown key `\(keyNode.string ?? "")`; valid keys: selector, priority and period")
-            }
+    private func stream(_ node: ConfigNode) throws(ConfigError) -> RetentionStream {
+        try node.allowKeys(["selector", "priority", "period"])
+        guard let selector = node["selector"], let period = node["period"] else {
+            throw node.error("a retention_stream rule needs a selector and a period")
         }
-        if stream.selector.isEmpty || !hasPeriod { throw error(node, "a retention_stream rule needs a selector and a period") }
-        return stream
-    }
-
-    private func list(_ node: Node, _ key: String) throws(ConfigError) -> [Node] {
-        if node.isNull { return [] }
-        guard case .sequence(let sequence) = node else { throw error(node, "invalid \(key): expected a list") }
-        return Array(sequence)
+        let text = try selector.value(expected: #"a quoted selector such as '{env="dev"}'"#) { $0 }
+        let matchers: [Matcher]
+        do throws(SyntaxError) { matchers = try Query.parseMatchers(text) } catch {
+            throw selector.invalid(expected: "one such as {env=\"dev\"} (\(error))")
+        }
+        return RetentionStream(
+            selector: text, matchers: matchers,
+            priority: try node["priority"]?.value(expected: "an integer") { Int($0) } ?? 0,
+            period: try period.duration(atLeast: 0, expected: "a duration such as 24h or 30d"))
     }
 }

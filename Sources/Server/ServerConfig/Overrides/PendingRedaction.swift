@@ -32,7 +32,7 @@ struct PendingRedaction: Equatable, Sendable {
     /// Returns everything that mentions redaction, or nil if the text is not a YAML mapping.
     private static func rules(in text: String) -> [Rule]? {
         let root: Node.Mapping?
-        do throws(ConfigError) { root = try ConfigFile.mapping(text, "", example: "") } catch { return nil }
+        do throws(ConfigError) { root = try ConfigNode(parsing: text, file: "", example: "").yaml.mapping } catch { return nil }
         var rules: [Rule] = []
         for (key, value) in root ?? Node.Mapping([]) {
             guard key.string == "overrides", let tenants = value.mapping else {

@@ -65,6 +65,15 @@ import Testing
         #expect(try request(to: receivers[0]).url == "https://events.pagerduty.com/v2/enqueue")
     }
 
+    @Test func `the later of two keys applies, and values are literal`() throws {
+        let file = "url_file: '\(folder.write("url", "http://file"))'"
+        let text = "url: 'http://${TEXT}'"
+        let yaml = "chats: [{\(file), \(text)}, {\(text), \(file), name: null}]"
+        let (receivers, _) = try ReceiversFile(name: "r.yaml").read(yaml)
+        #expect(try receivers.map { try $0.url.read() } == ["http://${TEXT}", "http://file"])
+        #expect(receivers.map(\.name) == ["chat-1", "null"])
+    }
+
     @Test func `an address with a user becomes a header`() throws {
         var config = Config.Ruler()
         config.alertmanagerURL = ["http://us%20er:p%40ss@host:1/pre/fix/", "http://plain"].map { Secret(url: $0) }
@@ -86,6 +95,9 @@ import Testing
 
     @Test(arguments: [
         "nonsense: 1", "sns: [{topic_arn: hidden}]", "remote_write: [{url: 'http://x', sigv4: {secret_key: hidden}}]",
+        "chats: [{url: 'http://x', bearer_token hidden}]",
+        "chats: [{url: 'http://x', bearer_token: a,hidden}]",
+        "chats: [{url: 'http://x', headers: {Authorization Bearer hidden}}]",
         "alertmanagers: [{}]", "alertmanagers: [{url: x, foo: hidden}]",
         "remote_write: [{url: 'http://x', write_relabel_configs: [{regex: '('}]}]",
         "alert_relabel_configs: [{action: hashmod, target_label: a, modulus: hidden}]",

@@ -41,8 +41,9 @@ extension Request {
             return nil
         }
         let colons = address.count { $0 == UInt8(ascii: ":") }
-        if colons > 0 { return colons > 1 ? address : nil }
+        if colons > 1 { return address }
         let dots = address.count { $0 == UInt8(ascii: ".") }
-        return dots == 3 ? address : nil
+        // A load balancer can append the client's port.
+        return dots == 3 ? address.prefix { $0 != UInt8(ascii: ":") } : nil
     }
 }

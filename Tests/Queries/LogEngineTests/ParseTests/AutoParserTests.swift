@@ -31,6 +31,7 @@ struct AutoParserTests {
             common + #" "-" "a b=c d" "10.1.1.1" rt=0.2 status=5"#,
             commonFields + "|referer=-|user_agent=a b=c d|forwarded_for=10.1.1.1|rt=0.2"
         ),
+        (common + #" "-" "a" "10.1.1.1:5678""#, commonFields + "|referer=-|user_agent=a|forwarded_for=10.1.1.1"),
         ("pod=p1 shop:443 " + common, commonFields + "|pod=p1"),
         (#"::1 id ann [01/Mar/2026:10:00:01 +0000] "\x16\x03" 400 -"#, "client_ip=::1|user=ann|status=400|bytes=-"),
         (#"Mar 1 host app[1]: web [01/Mar/2026 10:00:01] "GET /a b" 404 7"#, "method=GET|path=/a b|route=/a b|status=404|bytes=7"),

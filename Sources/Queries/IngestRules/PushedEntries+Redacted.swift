@@ -9,20 +9,37 @@ extension PushedEntries {
         var metadata: ArraySlice<UInt8>
     }
 
+    private func identity(ofRow row: Int, in stream: Stream) -> Identity {
+        Identity(
+            labels: stream.labels, time: columns.timestamps[row],
+            line: columns.lines[columns.lineRange(row)],
+            metadata: columns.metadata[columns.metadataRange(row)])
+    }
+
+    public func rows(missingFrom other: PushedEntries) -> Set<UInt32> {
+        var present = Set<Identity>()
+        for stream in other.streams {
+            for row in stream.rows { present.insert(other.identity(ofRow: row, in: stream)) }
+        }
+        return rows { !present.contains(identity(ofRow: $0, in: $1)) }
+    }
+
+    public func rows(where isIncluded: (_ row: Int, Stream) -> Bool) -> Set<UInt32> {
+        let rows = streams.flatMap { stream in stream.rows.filter { isIncluded($0, stream) } }
+        return Set(rows.map { UInt32($0) })
+    }
+
     /// Moves entries that redaction has made equal a nanosecond apart, so that deduplication loses none.
     ///
     /// - Parameter received: the same rows before redaction.
     mutating func separateEntries(thatDifferedIn received: PushedEntries) {
         if timesSeparatingDuplicates() == nil { return }
         // Entries that were received as duplicates still count once: each gets the time of the first.
-        let source = received.columns
-        var originals = Array(source.timestamps.indices)
+        var originals = Array(0..<received.count)
         var firstRows: [Identity: Int] = [:]
         for stream in received.streams {
             for row in stream.rows {
-                let identity = Identity(
-                    labels: stream.labels, time: source.timestamps[row], line: source.lines[source.lineRange(row)],
-                    metadata: source.metadata[source.metadataRange(row)])
+                let identity = received.identity(ofRow: row, in: stream)
                 originals[row] = firstRows[identity] ?? row
                 firstRows[identity] = originals[row]
             }

@@ -104,7 +104,7 @@ extension EntryColumns {
         lines.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[lineRange(row)])) }
     }
 
-    func metadata(ofRow row: Int) -> Labels {
+    public func metadata(ofRow row: Int) -> Labels {
         metadata.withUnsafeBytes { Labels(encodedUnchecked: UnsafeRawBufferPointer(rebasing: $0[metadataRange(row)])) }
     }
 }

@@ -90,6 +90,8 @@ class RedactionTest(RewriteTest):
         lines = [r'{"p":"pass\"w@rd"}', "GET /?p=pass%22w%40rd"]
         node.push([(self.past, SHOP | {"user": SECRET}, line) for line in lines]).checked("push")
         self.assert_response(redact(node, text=SECRET), 400, "stream label `user`")
+        self.assert_response(redact(node, text=SECRET), 400, "without quoting the text")
+        self.assert_response(redact(node, "redact/preview", text="pass"), 200, "p%61ss")
         for wrong in {}, {"expression": "("}, {"text": "RED"}, {"text": "zz", "dry_run": "true"}, {"presets": "none"}:
             self.assert_response(redact(node, **wrong), 400)
         redact(node, text='pass"w@rd').checked("redact")
@@ -151,6 +153,60 @@ class RedactionTest(RewriteTest):
         node.push([*entries, (self.past, SHOP, "new login")]).checked("retry")
         self.assertEqual(stored(node), ["[REDACTED] [REDACTED]", *["login pin=[REDACTED]"] * 2, "new [REDACTED]"])
 
+    def test_a_retry_of_a_deleted_line_does_not_bring_its_text_back(self) -> None:
+        node = self.node()
+        entries = [(self.past, SHOP, line) for line in ("ann pin=1", "bob pin=2")]
+        node.push(entries).checked("push")
+        redact(node, expression=r"pin=(\d)").checked("redact")
+        self.await_processed(node)
+        query = SELECTOR + ' |= "bob"'
+        node.send("POST", LOKI + "delete", query=query, start=1000000000).checked("delete")
+        self.await_processed(node)
+        node.stop()
+        node = self.node()
+        node.push([*entries, (self.past, SHOP, "bob is new")]).checked("retry")
+        self.assertEqual(stored(node), ["ann pin=[REDACTED]", "bob is new"])
+
+    def test_a_new_ingest_rule_doubles_no_waiting_or_aged_line(self) -> None:
+        node = self.node(**self.overrides("rules", MASK_USERS), **{"deletes.cancel_period": "1h"})
+        entries = [(self.past - 4 * DAY, SHOP, "login user=ann"), (self.past, SHOP, "login pin=1")]
+        node.push(entries).checked("push")
+        node.flush()
+        expected = ["login pin=1", "login user=[REDACTED]"]
+        self.until(lambda: stored(node), equals=expected)
+        self.overrides("rules", MASK_USERS, {"name": "new", "action": "redact", "expression": "login"})
+        self.until(lambda: node.metric("sigyn_overrides_reads_total") > 1)
+        node.push(entries[:1]).checked("retry")
+        redact(node, expression=r"pin=(\d)").checked("redact")
+        node.push(entries[1:]).checked("retry")
+        self.assertEqual(stored(node), expected)
+
+    def test_the_history_loses_only_what_a_pattern_finds_in_its_lines(self) -> None:
+        node = self.node()
+        unrelated = ["bob@example.com", "plums"]
+        for line in f"pin={SECRET}", "pin=plum", "mail=ann@example.com":
+            node.push_line(line, app="shop").checked("push")
+        for text in unrelated:
+            node.push_line(f"pin={text}", app="other").checked("push")
+        count = 'count_over_time({app=~".+"} | regexp "=(?P<who>.+)" [1h])'
+        rules = [{"alert": "Seen", "expr": f"sum by (who) ({count})", "keep_firing_for": "1h"},
+                 {"alert": "Quote", "expr": f"sum({count})", "annotations": {"summary": f"a\n{SECRET}"}}]
+        group = {"name": "shop", "interval": "1s", "rules": rules}
+        node.send("POST", LOKI + "rules/test", group).checked("rule")
+
+        def history() -> list[str]:
+            entries = node.entries('{__alert__=~"Seen|Quote", who!="[REDACTED]"}')
+            return sorted(entry.labels.get("who") or json.loads(entry.line)["summary"] for entry in entries)
+
+        self.until(lambda: len(history()), equals=6)
+        self.assert_response(redact(node, expression=r"pin=(\S+)"), 200, "series are not masked")
+        redact(node, presets="email").checked("redact")
+        self.await_processed(node)
+        expected = ["a\n[REDACTED]", *unrelated]
+        self.assertEqual(history(), expected)
+        node.send("DELETE", LOKI + "rules/test/shop").checked("the removal")
+        self.until(history, equals=sorted(expected * 2))
+
     def test_an_alert_that_ends_later_does_not_write_the_text_into_the_history(self) -> None:
         node = self.node()
         for user in SECRET, "erased", "other":
@@ -208,6 +264,7 @@ class AgeRulesTest(RewriteTest):
         self.assertIn("of tenant fake are waiting", retention("status"))
         self.until(lambda: "confirmed" in retention("confirm"))
         self.check_rules_apply(node)
+        self.until(lambda: "lines_after=2" in node.log.read_text())
         self.until(lambda: self.places(SECRET), equals=[])
 
     def test_rules_wait_until_all_nodes_have_them(self) -> None:
@@ -230,6 +287,8 @@ class AgeRulesTest(RewriteTest):
             self.assertIn(text, check(retention_stream=[{"selector": selector, "period": "365d"}]))
         self.assertIn('write `| detected_level!="error"` after', check(DROP_DEBUG | {"selector": '{app="a", detected_level!="error"}'}))
         self.assertIn("`after` is a key of an ingest rule", check(after="3d"))
+        self.assertIn("`users` never applies", check(MASK_USERS, retention_period="2d"))
+        self.assertNotIn("never applies", check(MASK_USERS, retention_period="4d"))
         warnings = check(DROP_DEBUG | {"selector": '{app="a", level!="error"}'}, deletion_mode="disabled",
                          retention_stream=[{"selector": f'{{app="{app}"}}', "period": "0s"} for app in "ab"])
         for text in "without the label level", "deletion_mode is disabled", "retention period is 0":

@@ -48,7 +48,9 @@ struct RedactCommand: ParsableCommand {
         func post(_ path: String) throws -> JSONValue {
             try answered { () throws(LokiClientError) in try client.json(client.post(path, form)) }
         }
-        let summary = EffectText.lines(try post(Self.path + "/preview"))
+        let preview = try post(Self.path + "/preview")
+        let summary = EffectText.lines(preview)
+        server.warn((preview["notes"]?.array ?? []).compactMap(\.string))
         if !allTime && times.from == nil && times.since == nil { server.warn([TimeOptions.defaultRangeNote]) }
         if dryRun {
             OutputBuffer.print(summary.joined(separator: "\n") + "\n")
@@ -57,8 +59,7 @@ struct RedactCommand: ParsableCommand {
         guard let id = try post(Self.path)["request_id"]?.string else {
             throw CommandFailure(sentence: "the response has no request ID: see `logq delete list`")
         }
-        let unchanged = text.isEmpty ? "recorded series and alert history" : "recorded series"
-        server.warn([summary[0], "\(unchanged) are not masked: delete those that have the text"])
+        server.warn([summary[0]])
         OutputBuffer.print(id + "\n")
     }
 

@@ -24,7 +24,7 @@ public struct ReceivedPush: Sendable {
     /// today's without one run of neighbours.
     ///
     /// - Parameter storedRows: returns the rows that are stored.
-    public func hashesOfRetries(_ tag: RedactionTag, storedRows: (PushedEntries) -> [UInt32]) throws
+    public func hashesOfRetries(_ tag: RedactionTag, storedRows: (PushedEntries) -> Set<UInt32>) throws
         -> [(time: Timestamp, hash: String)]
     {
         var retries = Set<UInt32>()

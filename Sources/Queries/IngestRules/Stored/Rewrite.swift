@@ -21,8 +21,8 @@ public struct Rewrite: Sendable {
     public let filters: [Tombstone]
     public let fingerprint: String
     public var time = TimeRange.all
-    /// The entries of streams with this text in a label are removed.
-    public var forbiddenInLabels: [UInt8]?
+    /// The entries of streams with such a label are removed.
+    public var isForbidden: (@Sendable (Label) -> Bool)?
 
     /// - Parameter conditions: one of these pipelines passes every entry that changes; none if unknown.
     public init(_ rules: [IngestRule], in time: TimeRange = .all, conditions: [[Stage]] = [])
@@ -91,8 +91,8 @@ public struct Rewrite: Sendable {
         }
         var thinning = Thinning(isRepeatable: true)
         for rewrite in [self] + others {
-            guard let text = rewrite.forbiddenInLabels else { continue }
-            let streams = entries.streams.map { $0.labels.hasValue(containing: text) }
+            guard let isForbidden = rewrite.isForbidden else { continue }
+            let streams = entries.streams.map { $0.labels.pairs.contains(where: isForbidden) }
             let rows = try rewrite.select(original, for: rewrite.rules[0])
             _ = thinning.decide(EntrySelection(streams: streams, rows: rows), of: entries, sampler: nil)
         }
@@ -129,11 +129,5 @@ public struct Rewrite: Sendable {
             for row in stream.rows { rows[row] = selection.hasRow(row) && time.contains(times[row]) }
         }
         return rows
-    }
-}
-
-extension Labels {
-    fileprivate func hasValue(containing text: [UInt8]) -> Bool {
-        pairs.contains { Array($0.value.utf8).withUnsafeBytes { Bytes.find(text, in: $0) != nil } }
     }
 }

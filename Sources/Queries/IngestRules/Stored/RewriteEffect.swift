@@ -24,13 +24,9 @@ public struct RewriteEffect: Sendable {
 
     /// Tries the rewrite day by day, the newest first. Blocks.
     public init(of rewrite: Rewrite, on snapshot: any LogSnapshot, deadline: ContinuousClock.Instant) throws {
-        let time = rewrite.time
-        let days = snapshot.extents(in: time).map { UTCDay.start(UTCDay.number($0.first)) }
-        let bounds = Set(days.filter(time.contains) + [time.start, time.end]).sorted(by: >)
-        for (end, start) in zip(bounds, bounds.dropFirst()) {
+        for day in snapshot.days(in: rewrite.time) {
             for (index, filter) in rewrite.filters.enumerated() where isComplete {
                 let earlier = Array(rewrite.filters[..<index])
-                let day = TimeRange(start: start, end: end)
                 try filter.forEachEntries(in: snapshot, within: day) { entries in
                     try Budget.forOneBlock { try add(try entries.without(earlier) ?? entries, rewrite) }
                     isComplete = ContinuousClock.now < deadline
@@ -60,6 +56,15 @@ public struct RewriteEffect: Sendable {
         let bytes = columns.lines[columns.lineRange(row)].prefix(Self.exampleBytesMax)
         let line = String(decoding: bytes, as: UTF8.self)
         examples.append(Example(time: columns.timestamps[row], isRemoved: isRemoved, line: line))
+    }
+}
+
+extension LogSnapshot {
+    /// Cuts a range at the start of each day that has segments, the newest part first.
+    public func days(in time: TimeRange) -> [TimeRange] {
+        let starts = extents(in: time).map { UTCDay.start(UTCDay.number($0.first)) }
+        let bounds = Set(starts.filter(time.contains) + [time.start, time.end]).sorted(by: >)
+        return zip(bounds, bounds.dropFirst()).map { TimeRange(start: $1, end: $0) }
     }
 }
 

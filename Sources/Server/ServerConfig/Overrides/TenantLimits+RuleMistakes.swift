@@ -9,7 +9,16 @@ extension TenantLimits {
             rule.selector?.metadataMistake.map { "the selector of the ingest rule `\(rule.name)` \($0)" }
         }
         let removing = ageRules.flatMap(\.rules).filter { $0.action.kind != .redact }
-        return atIngestion + removing.flatMap(mistakes)
+        return atIngestion + removing.flatMap(mistakes) + ageRules.flatMap(\.rules).compactMap(lateAge)
+    }
+
+    private func lateAge(of rule: IngestRule) -> String? {
+        let matchers = rule.selector?.query.matchers ?? []
+        let streams = retentionStreams.filter { !Self.areDisjoint(matchers, $0.matchers) }
+        let periods = [config.retention.period] + streams.map(\.period)
+        guard let age = rule.age, periods.allSatisfy({ $0 > 0 && $0 <= age }) else { return nil }
+        return "the ingest rule `\(rule.name)` never applies, because its lines expire first: "
+            + "lower `after`, or raise retention_period"
     }
 
     private func mistakes(ofAgeRule rule: IngestRule) -> [String] {

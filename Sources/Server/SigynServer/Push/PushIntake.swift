@@ -119,7 +119,7 @@ final class PushIntake: Sendable {
             push = try decode(body, format, attempt)
             // Redaction gives equal entries one timestamp, which would lose their order.
             if hook.redacts(attempt.tenantLimits) { attempt.tenantLimits.validator.separateDuplicates(in: &push) }
-            let original = hook.redacts(attempt.tenantLimits) && deletes.hasRedactions(tenant) ? push.entries : nil
+            let original = hook.redacts(attempt.tenantLimits) && deletes.editsStoredEntries(tenant) ? push.entries : nil
             // The ingest rules come first: validation quotes labels, truncates values and derives fields from them.
             receipt = try hook.apply(to: &push.entries, tenant: tenant, limits: attempt.tenantLimits)
             attempt.received = original.flatMap { receipt.received($0, limits: attempt.tenantLimits) }

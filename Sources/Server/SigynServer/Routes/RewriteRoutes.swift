@@ -35,6 +35,7 @@ enum RewriteRoutes {
         call.trace.update { $0.object = id }
         var object = JSONObject()
         object.string("request_id", id)
+        object.strings("notes", redaction.notes)
         return .json(object.closed)
     }
 
@@ -44,6 +45,7 @@ enum RewriteRoutes {
         var object = JSONObject()
         let hasHidden = try call.ready().deletes.hidesUnmaskedEntries(of: call.tenant(), in: redaction.rewrite.time)
         object.describe(try await effect(of: redaction.rewrite, demand, call, shares: 1), hasHidden: hasHidden)
+        object.strings("notes", redaction.notes)
         return .json(object.closed)
     }
 

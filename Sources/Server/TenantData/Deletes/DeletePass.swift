@@ -45,7 +45,8 @@ struct DeletePass: Sendable {
         logging(nil) {
             try rules.ledger.removeProgress { tenant, job in
                 let current = rules.configured(tenant).map(\.fingerprint) + requests.all(tenant).filter(\.hasWork).map(\.job.name)
-                return store.cluster.work.isOurs(tenant) && !current.contains(job)
+                let keepsTags = job == RewriteLedger.erasedID && !requests.redactions(tenant).isEmpty
+                return store.cluster.work.isOurs(tenant) && !current.contains(job) && !keepsTags
             }
         }
     }
@@ -72,7 +73,12 @@ struct DeletePass: Sendable {
         if !unprepared.isEmpty {
             try flushAllNodes()
             try store.erasure.prepare()
-            for known in unprepared { requests.advance(known.record.id, tenant, to: .erasing) }
+            for known in unprepared {
+                logging(tenant) {
+                    try requests.extendToHistory(known, isStopping: isStopping)
+                    requests.advance(known.record.id, tenant, to: .erasing)
+                }
+            }
         }
         try erase(Set(requests.due(tenant, among: ids).filter { $0.phase == .erasing }.map(\.record.id)), tenant)
     }
@@ -107,7 +113,7 @@ struct DeletePass: Sendable {
         return try store.erasure.purge(late, erasing: known.record.extent)
     }
 
-    private func flushAllNodes() throws {
+    func flushAllNodes() throws {
         try requests.flush()
         // A peer may have joined since the catalog was last read.
         try store.cluster.readCatalog()

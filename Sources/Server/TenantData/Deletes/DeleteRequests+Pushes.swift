@@ -42,7 +42,7 @@ extension DeleteRequests {
     public func flush() throws(StorageError) {
         try store.cluster.readCatalog()
         let tenants = tenantsWithWork()
-        if !tenants.isEmpty { try pushes.waitForCurrent() }
+        if !tenants.isEmpty || ageRules?.tenants.isEmpty == false { try pushes.waitForCurrent() }
         tenants.forEach(removeQuotations)
         try store.flushBlocking()
     }

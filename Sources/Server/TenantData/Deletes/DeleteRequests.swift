@@ -145,10 +145,7 @@ public final class DeleteRequests: Sendable {
         all(tenant).filter { !$0.isRedaction && ($0.hasWork || $0.record.state == .processed) }.map(\.record)
     }
 
-    /// The redaction requests that may have masked entries.
-    func begunRedactions(_ tenant: String) -> [StoredRedaction] {
-        all(tenant).filter { $0.redaction != nil && (!$0.hasWork || isDue($0)) }.compactMap(\.redaction)
-    }
+    func redactions(_ tenant: String) -> [StoredRedaction] { all(tenant).compactMap(\.redaction) }
 
     static func tombstone(_ query: String, _ start: Timestamp, _ end: Timestamp) throws(APIError) -> Tombstone {
         let parsed: Query
@@ -196,10 +193,10 @@ public final class DeleteRequests: Sendable {
     }
 
     /// Returns the copies of a request that apply to the internal streams of its tenant.
-    private func copies(of record: DeleteRecord) -> [Known] {
+    func copies(of record: DeleteRecord) -> [Known] {
         let all = known.withLock { known in InternalTenant.allCases.flatMap { known[$0.name(of: record.tenant)] ?? [] } }
         return all.filter { copy in
-            if copy.isRedaction { return copy.record.id == record.id + Self.historySuffix }
+            if copy.isRedaction { return copy.record.id.hasPrefix(record.id + Self.historySuffix) }
             return (copy.record.created, copy.record.query, copy.record.start, copy.record.end)
                 == (record.created, record.query, record.start, record.end)
         }
@@ -221,15 +218,28 @@ public final class DeleteRequests: Sendable {
     func add(_ record: DeleteRecord) async throws(APIError) {
         let new = try admit(record)
         let tenant = record.tenant
-        let waiting = known.withLock { known in (known[tenant] ?? []).count { $0.record.state == .received } }
+        let waiting = all(tenant).map(\.record).count {
+            $0.state == .received && !$0.id.contains(Self.historySuffix)
+        }
         guard waiting < Self.waitingMax else {
             throw APIError(400, "too many delete requests: \(Self.waitingMax) are pending; \(remedy(for: tenant))")
         }
         try await blocking { [store] () throws(StorageError) in try store.erasure.put(record) }
+        insert(new)
+    }
+
+    /// Adds all or none, whatever the limits. Blocks.
+    func add(copies: [DeleteRecord]) throws(StorageError) {
+        if copies.isEmpty { return }
+        try store.erasure.put(all: copies)
+        for record in copies { insert(Self.read(record, log, clock)) }
+    }
+
+    private func insert(_ new: Known) {
         known.withLock { known in
             // Another server may have brought it back to us already.
-            if known[tenant]?.contains(where: { $0.record.id == record.id }) != true {
-                known[tenant, default: []].append(new)
+            if known[new.record.tenant]?.contains(where: { $0.record.id == new.record.id }) != true {
+                known[new.record.tenant, default: []].append(new)
             }
         }
         arrival.yield()

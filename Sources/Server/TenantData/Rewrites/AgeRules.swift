@@ -12,6 +12,8 @@ public final class AgeRules: Sendable {
         var isAnnounced = false
         /// The monotonic time of the next attempt after a failure.
         var retryAt = Int64.min
+        /// The duplicates of entries before this time are all in segments.
+        var flushedUntil = Timestamp.min
     }
 
     let ledger: RewriteLedger
@@ -38,18 +40,18 @@ public final class AgeRules: Sendable {
         }
     }
 
-    /// Returns the rules in force. The time of each ends where no segment spans it, so that a segment
-    /// is rewritten once, and together with those that may have duplicates of its entries.
-    func due(_ tenant: String) -> [Rewrite] {
-        status(of: tenant).filter(\.isInForce).map { status in
-            let days = store.cluster.segments.tenants[tenant] ?? []
-            var rewrite = status.rewrite
-            while case let end = rewrite.time.end,
-                let first = days.records(from: end, through: end).map(\.firstTime).min(), first < end
-            {
-                rewrite.time.end = first
-            }
-            return rewrite
+    func due(_ tenant: String) -> [Rewrite] { status(of: tenant).filter(\.isInForce).map(\.rewrite) }
+
+    /// The tenants that have segments and rules.
+    var tenants: [String] { store.cluster.segments.tenants.keys.filter { !configured($0).isEmpty } }
+
+    /// Returns the rules that edit entries, limited to those that must get no more duplicates: from
+    /// half of their age on.
+    func approaching(_ tenant: String) -> [Rewrite] {
+        configured(tenant).filter { !$0.onlyDrops }.map { rewrite in
+            var limited = rewrite
+            limited.time.end = store.retention.latestTime.saturatingSubtract(rewrite.age / 2)
+            return limited
         }
     }
 

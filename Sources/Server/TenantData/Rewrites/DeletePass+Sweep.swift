@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogSnapshots
 import LogStorage
 import Logging
 
@@ -29,7 +30,8 @@ extension DeletePass {
         for job in first { requests.ledger?.resume(job, of: tenant, days) }
         while !isStopping() {
             let current = try jobs()
-            let left = days.flatMap(\.records).filter { segment in current.contains { $0.needs(segment) } }
+            let segments = days.flatMap { current.first?.ordered($0.records) ?? [] }
+            let left = segments.filter { segment in current.contains { $0.needs(segment) } }
             if left.allSatisfy({ failed.contains($0.id) }) {
                 return Set(current.filter { !left.contains(where: $0.needs) }.map(\.name))
             }
@@ -59,14 +61,17 @@ extension DeletePass {
         else { return false }
         let rewrites = needing.compactMap(\.rewrite)
         let pending = { requests.pending(segment.tenant) }
+        let tombstones = needing.compactMap(\.tombstone)
+        try requests.keepTags(coveredBy: tombstones, in: rewriting.snapshot, of: segment.tenant)
         let outcome =
             rewrites.isEmpty
-            ? try rewriting.erase(needing.compactMap(\.tombstone), isStopping: isStopping)
+            ? try rewriting.erase(tombstones, isStopping: isStopping)
             : try rewriting.apply(rewrites, pending: pending, isStopping: isStopping)
         for job in jobs where job.concerns(segment) {
             if outcome == .unchanged { job.examined.insert(segment.id) }
             if case .rewritten(let new?) = outcome { job.examined.insert(new) }
         }
+        if case .rewritten(let new) = outcome { logAgeRules(rewrites, from: segment, to: new) }
         return outcome != nil && outcome != .unchanged
     }
 }

@@ -3,17 +3,21 @@ import LogCatalog
 import LogEngine
 import LogModel
 import LogQL
+import LogScan
+import LogSnapshots
 import LogStorage
 import LokiAPI
 import ServerConfig
 
 extension DeleteRequests {
-    /// Appended to the ID of a redaction request for its copy that masks the alert history.
+    /// Appended to the ID of a redaction request for its copies that mask the alert history.
     static let historySuffix = "-history"
     /// An alert that quotes the text may resolve this long after the cancel period.
     private static let historyMargin = 30 * UTCDay.nanoseconds
 
-    public func hasRedactions(_ tenant: String) -> Bool { all(tenant).contains { $0.redaction != nil } }
+    public func editsStoredEntries(_ tenant: String) -> Bool {
+        !redactions(tenant).isEmpty || ageRules?.approaching(tenant).isEmpty == false
+    }
 
     /// Returns whether a pending redaction request hides entries of that time.
     public func hidesUnmaskedEntries(of tenant: String, in time: TimeRange) -> Bool {
@@ -29,24 +33,54 @@ extension DeleteRequests {
         }
         let key = try await blocking { () throws(StorageError) in try ledger.key(of: tenant) }
         let id = makeID()
-        var time = redaction.rewrite.time
-        var record = DeleteRecord(
+        let time = redaction.rewrite.time
+        let isHistory = Matcher(InternalStream.alertHistory.label, .notEqual, "")
+        let history = LogQuery(matchers: [isHistory] + (policy.allowsAll ? [] : redaction.matchers))
+        var redaction = redaction
+        redaction.settings["history"] = history.description
+        redaction.settings["key"] = key
+        let record = DeleteRecord(
             id: id, tenant: tenant, query: StoredRedaction.query(of: redaction, id: id, key: key),
             start: time.start, end: time.end - 1, created: store.retention.latestTime)
         try await add(record)
-
-        // A pattern would also change the history of alerts that have nothing to do with these lines.
-        guard redaction.settings["text"] != nil else { return id }
-        let isHistory = Matcher(InternalStream.alertHistory.label, .notEqual, "")
-        let matchers = [isHistory] + (policy.allowsAll ? [] : redaction.matchers)
-        var settings = redaction.settings
-        settings["selector"] = LogQuery(matchers: matchers).description
-        time.end = record.created.saturatingAdd(cancelPeriod).saturatingAdd(Self.historyMargin)
-        record.id += Self.historySuffix
-        record.tenant = InternalTenant.alertHistory.name(of: tenant)
-        record.query = StoredRedaction.query(of: try Redaction(settings, time: time), id: id, key: key)
-        record.end = time.end - 1
-        try await add(record)
+        if redaction.settings["text"] != nil { try await add(historyCopy(of: record, redaction.settings)) }
         return id
+    }
+
+    /// Makes the copies that a due request lacks, before it masks any line. Blocks.
+    ///
+    /// A pattern gets one for each text that it finds. In the history it would lack its context,
+    /// and match alerts that have nothing to do with its lines.
+    func extendToHistory(_ known: Known, isStopping: () -> Bool) throws {
+        let record = known.record
+        guard let redaction = known.redaction?.pending, let selector = redaction.settings["history"],
+            copies(of: record).isEmpty
+        else { return }
+        let whole = try historyCopy(of: record, redaction.settings)
+        if redaction.settings["text"] != nil { return try add(copies: [whole]) }
+        let history = try Self.tombstone(selector, record.start, .max)
+        var quoted = try QuotedTexts(history, in: store.snapshot(tenant: whole.tenant))
+        try quoted.find(redaction, in: store.snapshot(tenant: record.tenant), isStopping: isStopping)
+        let ofTexts = try quoted.texts.sorted().enumerated().map { number, text in
+            var settings = redaction.settings.filter { $0.key != "expression" && $0.key != "presets" }
+            settings["text"] = text
+            settings["whole_word"] = QuotedTexts.isShortWord(text) ? "true" : nil
+            return try historyCopy(of: record, settings, suffix: "-\(number)")
+        }
+        try add(copies: quoted.isFull ? ofTexts + [whole] : ofTexts)
+    }
+
+    private func historyCopy(of record: DeleteRecord, _ settings: [String: String], suffix: String = "")
+        throws(APIError) -> DeleteRecord
+    {
+        var settings = settings
+        settings["selector"] = settings.removeValue(forKey: "history")
+        var copy = record
+        copy.id += Self.historySuffix + suffix
+        copy.tenant = InternalTenant.alertHistory.name(of: record.tenant)
+        copy.end = record.created.saturatingAdd(cancelPeriod).saturatingAdd(Self.historyMargin)
+        let redaction = try Redaction(settings, time: TimeRange(first: copy.start, last: copy.end))
+        copy.query = StoredRedaction.query(of: redaction, id: copy.id, key: settings["key"] ?? "")
+        return copy
     }
 }

@@ -13,12 +13,12 @@ public struct Redaction: Sendable {
     private static let keys = ruleKeys + ["text", "keep_labels"]
     private static let bytesMax = 16 << 10
 
-    let settings: [String: String]
+    var settings: [String: String]
     public private(set) var rewrite: Rewrite
     /// Hides the entries with a literal text until they are masked.
     let hiding: Tombstone?
     let query: LogQuery
-    private let redactor: Redactor
+    let redactor: Redactor
 
     /// - Parameter selector: that of the form, limited to the caller's streams.
     public init(_ form: FormValues, selector: String, time: TimeRange) throws(APIError) {
@@ -48,7 +48,7 @@ public struct Redaction: Sendable {
         let text = settings["text"]
         let isHistory = !InternalStream.selected(by: query.matchers).isEmpty
         let conditions = isHistory ? [] : try TextSearch.conditions(for: text ?? "")
-        let search = try text.map { (text) throws(APIError) in try TextSearch.search(TextSearch.pattern(of: text)) }
+        let search = try Self.textPattern(settings).map(TextSearch.search)
         do throws(QueryError) {
             rewrite = try Rewrite([rule], in: time, conditions: conditions)
             hiding = try search.map { (search) throws(QueryError) in
@@ -58,7 +58,12 @@ public struct Redaction: Sendable {
         self.settings = settings
         self.query = query
         self.redactor = redactor
-        if isHistory && !keepsLabels { rewrite.forbiddenInLabels = text.map { Array($0.utf8) } }
+        if isHistory && !keepsLabels { rewrite.isForbidden = { redactor.masks($0.name, $0.value) } }
+    }
+
+    private static func textPattern(_ settings: [String: String]) -> String? {
+        let boundary = settings["whole_word"] == nil ? "" : #"\b"#
+        return settings["text"].map { boundary + TextSearch.pattern(of: $0) + boundary }
     }
 
     private static func rule(_ settings: [String: String]) throws(APIError) -> IngestRule {
@@ -74,7 +79,7 @@ public struct Redaction: Sendable {
             if settings["replacement", default: Mask.defaultText].contains(text) {
                 throw APIError(400, "invalid replacement: it contains the text\n")
             }
-            values["expression"] = [TextSearch.pattern(of: text)]
+            values["expression"] = textPattern(settings).map { [$0] }
         }
         do throws(ConfigError) {
             var rule = try IngestRuleReader.preview(values.map { ($0.key, $0.value) })
@@ -85,17 +90,29 @@ public struct Redaction: Sendable {
 
     private var keepsLabels: Bool { redactor.isLineOnly || settings["keep_labels"] == "true" }
 
-    private func masks(_ name: String, _ value: String) -> Bool {
-        Array(name.utf8).withUnsafeBytes { name in
-            Array(value.utf8).withUnsafeBytes { redactor.redacted($0, name: name, copies: []) != nil }
-        }
+    /// Tells the caller where the text may remain, and how to remove it there.
+    public var notes: [String] {
+        let ofText = """
+            a text is not found where only some of its letters are escaped (p%61ss), or only \
+            detected_level has it: mask that with an expression
+            """
+        let ofPattern = """
+            the alert history keeps matches of under \(QuotedTexts.textBytesMin) bytes, and may keep \
+            others if it quotes over \(QuotedTexts.countMax): delete it with {__alert__="NAME"}
+            """
+        return [
+            settings["text"] == nil ? ofPattern : ofText,
+            #"recorded series are not masked: delete those with the text, with {__metric__="NAME"}"#,
+            "an active alert keeps its labels and annotations until 15 minutes after it resolves",
+            "only presets mask the names of labels and metadata: delete lines with the text in a name",
+        ]
     }
 
     public var matchers: [Matcher] { query.matchers }
 
     /// The matchers that do not quote the secret.
     var shownMatchers: [Matcher] {
-        let shown = matchers.filter { !masks($0.name, $0.value) }
+        let shown = matchers.filter { !redactor.masks($0.name, $0.value) }
         return shown.isEmpty ? [Matcher("service_name", .matches, ".*")] : shown
     }
 
@@ -108,11 +125,23 @@ public struct Redaction: Sendable {
     public func checkLabels(in snapshot: any LogSnapshot) throws {
         if keepsLabels { return }
         for labels in try snapshot.streams(matching: try LabelMatching(matchers), in: rewrite.time) {
-            guard let label = labels.pairs.first(where: { masks($0.name, $0.value) }) else { continue }
+            guard let label = labels.pairs.first(where: { redactor.masks($0.name, $0.value) }) else { continue }
             throw APIError(
                 400,
-                "cannot mask the stream label `\(label.name)`: delete the streams that have the text in it "
-                    + "first, or leave it there with keep_labels=true (--keep-labels)\n")
+                """
+                cannot mask the stream label `\(label.name)`: leave the text there with \
+                keep_labels=true (--keep-labels), or delete those streams first; select them \
+                without quoting the text, because a delete request keeps and lists its query
+
+                """)
+        }
+    }
+}
+
+extension Redactor {
+    func masks(_ name: String, _ value: String) -> Bool {
+        Array(name.utf8).withUnsafeBytes { name in
+            Array(value.utf8).withUnsafeBytes { redacted($0, name: name, copies: []) != nil }
         }
     }
 }

@@ -29,6 +29,8 @@ public struct RewriteLedger: Sendable {
     /// Ten years; the days beyond them are examined again after a restart.
     private static let checkpointsMax = 3660
     private static let keyID = "tags"
+    static let erasedID = "erased"
+    static let erasedMax = 4000
 
     private let store: DocumentStore
     private let keys: DocumentTable<Row>
@@ -54,6 +56,20 @@ public struct RewriteLedger: Sendable {
                 return key
             }
         } catch { throw StorageError(wrapping: error) }
+    }
+
+    /// Returns the identities of the masked entries that delete requests have removed.
+    func erased(of tenant: String) -> [String] {
+        progress.rows(of: tenant)[Self.erasedID]??.values ?? []
+    }
+
+    /// Keeps the latest ones. Blocks.
+    func addErased(of tenant: String, _ found: [String]) throws {
+        if found.isEmpty { return }
+        if store.isShared { try store.reload() }
+        let known = erased(of: tenant)
+        let row = Row((known + Set(found).subtracting(known).sorted()).suffix(Self.erasedMax))
+        try store.exclusively { try progress.commit([DocumentKey(tenant, Self.erasedID): row]) }
     }
 
     func resume(_ job: RewriteJob, of tenant: String, _ days: [SegmentIndex.Day]) {

@@ -21,6 +21,9 @@ extension SegmentRewriting {
         }
     }
 
+    /// An entry changes in the last segment that has it, and is removed from the others, because
+    /// queries deduplicate only equal entries.
+    ///
     /// - Parameter pending: returns the tenant's requests that are not processed.
     func apply(_ rewrites: [KeyedRewrite], pending: () -> PendingRequests, isStopping: () -> Bool) throws
         -> Outcome?
@@ -30,12 +33,25 @@ extension SegmentRewriting {
             movesColumns = true
             return try erase(filters, isStopping: isStopping)
         }
+        func rewritten(_ stored: PushedEntries) throws -> PushedEntries {
+            var entries = stored
+            for step in KeyedRewrite.steps(rewrites) {
+                try Budget.forOneBlock { try step.apply(to: &entries, pending: pending()) }
+            }
+            return entries
+        }
+        var duplicates: [Int: [UInt32: UInt64]]?
         return try run(on: filters, extraBytes: Self.editingBytes, isStopping: isStopping) {
-            try edit { entries in
+            try edit { entries, block in
                 if isStopping() { throw BudgetError.cancelled }
-                for step in KeyedRewrite.steps(rewrites) {
-                    try Budget.forOneBlock { try step.apply(to: &entries, pending: pending()) }
-                }
+                let stored = entries
+                entries = try rewritten(stored)
+                if entries == stored { return }
+                duplicates = try duplicates ?? findDuplicates()
+                guard let holders = duplicates?[block] else { return }
+                let leaving = stored.rows(missingFrom: entries).intersection(holders.keys)
+                duplicateHolders.formUnion(leaving.compactMap { holders[$0] })
+                if !leaving.isEmpty { entries = try rewritten(stored.removing(leaving)) }
             }
         }
     }

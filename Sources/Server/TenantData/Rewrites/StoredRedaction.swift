@@ -1,6 +1,5 @@
 import IngestRules
 import LogCatalog
-import LogEngine
 import LogModel
 import LogQL
 import LokiAPI
@@ -11,14 +10,15 @@ struct StoredRedaction: Sendable {
     static let keyword = "redact "
     private static let prefix = keyword + "v1 "
     /// The settings that cannot have the secret.
-    private static let lastingKeys: Set = ["id", "key", "streams", "replacement", "line_only", "keep_labels"]
+    private static let lastingKeys: Set = [
+        "id", "key", "streams", "replacement", "line_only", "keep_labels", "whole_word",
+    ]
 
     private let settings: [String: String]
-    private let key: [UInt8]
+    let key: [UInt8]
     let time: TimeRange
     let shownMatchers: [Matcher]
-    /// Covers the entries of its streams that a request or rule has masked.
-    let masked: Tombstone
+    let streams: LabelMatching
     /// Nil once it is processed.
     let pending: Redaction?
 
@@ -46,8 +46,7 @@ struct StoredRedaction: Sendable {
             settings = Dictionary(members.map { ($0.name, $0.value.string ?? "") }) { $1 }
             key = Array(settings["key", default: ""].utf8)
             shownMatchers = try LogQuery(parsingFilter: settings["streams"] ?? "").matchers
-            let isTagged = Stage.labelFilter(.string(Matcher(RedactionTag.name, .notEqual, "")))
-            masked = try Tombstone(LogQuery(matchers: shownMatchers, stages: [isTagged]), time: time)
+            streams = try LabelMatching(shownMatchers)
             pending = record.state == .received ? try Redaction(settings, time: time) : nil
         } catch { throw invalid }
     }
@@ -56,10 +55,15 @@ struct StoredRedaction: Sendable {
 
     var rewrite: KeyedRewrite? { pending.map { KeyedRewrite(rewrite: $0.rewrite, tag: tag) } }
 
-    /// The query of the processed request. It can go on masking if it needs no filter and no expression.
+    /// Whether it goes on masking once it is processed: it needs no filter and no expression.
+    var masksLateEntries: Bool {
+        guard let pending else { return settings["digest"] != nil || settings["presets"] != nil }
+        return pending.query == LogQuery(matchers: shownMatchers) && settings["expression"] == nil
+    }
+
     var processedQuery: String {
         var kept = settings.filter { Self.lastingKeys.contains($0.key) }
-        if pending?.query == LogQuery(matchers: shownMatchers) && settings["expression"] == nil {
+        if masksLateEntries {
             kept["digest"] = settings["text"].map { TextDigest(of: Array($0.utf8), key: key).stored }
             kept["presets"] = settings["presets"]
         }

@@ -195,10 +195,12 @@ struct Merger: Sendable {
     /// - Parameters:
     ///   - merged: none when nothing is left of the sources.
     ///   - merges: how many groups of several segments there were; the others were written anew.
-    func commit(_ merged: [SegmentRecord], replacing sources: [LiveSegment], _ reason: Retirement.Reason, merges: Int = 0)
-        throws(StorageError)
-    {
+    func commit(
+        _ merged: [SegmentRecord], replacing sources: [LiveSegment], _ reason: Retirement.Reason,
+        merges: Int = 0, basedOn base: UInt64? = nil
+    ) throws(StorageError) {
         var change = CatalogChange(adding: merged, removing: sources.map(\.record.id))
+        change.basedOn = base
         let now = catalog.now
         change.lifecycle.retiring = sources.map(\.record).map { source in
             var retirement = Retirement(source, reason, at: now)

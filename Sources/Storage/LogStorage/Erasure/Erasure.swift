@@ -174,9 +174,11 @@ public struct Erasure: Sendable {
     }
 
     /// Durable when it returns.
-    public func put(_ delete: DeleteRecord) throws(StorageError) {
+    public func put(_ delete: DeleteRecord) throws(StorageError) { try put(all: [delete]) }
+
+    public func put(all deletes: [DeleteRecord]) throws(StorageError) {
         var change = CatalogChange()
-        change.puttingDeletes = [delete]
+        change.puttingDeletes = deletes
         try catalog.commit(change)
     }
 

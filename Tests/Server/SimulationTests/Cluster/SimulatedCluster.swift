@@ -210,13 +210,9 @@ final class SimulatedCluster: @unchecked Sendable {
     private func originals(of found: [String], _ rewrites: SimulatedRewrites) -> [String] {
         let forbidden = found.filter(rewrites.forbids)
         if !forbidden.isEmpty { fault("not rewritten: \(forbidden.sorted())") }
-        let known = Set(found)
-        return found.compactMap { line -> String? in
-            let original = SimulatedRewrites.original(line)
-            if original == line { return line }
-            count("masked")
-            return known.contains(original) && rewrites.mayShowBothForms(line) ? nil : original
-        }
+        let originals = found.map(SimulatedRewrites.original)
+        if originals != found { count("masked") }
+        return originals
     }
 
     /// Tails for a while. Then every acknowledged line arrives, once for each push, unless the tail ends.

@@ -47,9 +47,6 @@ struct SimulatedRewrites {
         return line.contains("debug") && !line.contains("young")
     }
 
-    /// The copies that a retry or a failover has made are masked one segment after the other.
-    func mayShowBothForms(_ line: String) -> Bool { !isSettled && line.contains("user=") }
-
     func forbids(_ line: String) -> Bool {
         if line.contains("secret") { return isProcessed }
         return isSettled && !line.contains("young") && (line.contains("debug") || line.contains("user=name"))

@@ -172,8 +172,9 @@ final class SimulatedServer: @unchecked Sendable {
     }
 
     private func afterRedactions(_ entries: PushedEntries) throws -> PushedEntries {
-        let redactions = deletes.begunRedactions(Self.tenant)
-        return try deletes.applying(redactions: redactions, to: entries, tenant: Self.tenant) ?? entries
+        try wire.simulation.within(group) {
+            try deletes.applyingRedactions(to: entries, tenant: Self.tenant) ?? entries
+        }
     }
 
     /// The lines of one stream, or of all.

@@ -3,6 +3,7 @@ import Glibc
 import LogCatalog
 import LogModel
 import LogSegments
+import LogSnapshots
 import Logging
 import LokiAPI
 import Synchronization
@@ -70,14 +71,14 @@ import Testing
             pass = DeletePass(requests: requests, store: store, flushOthers: { [] }, isStopping: { false }, log: log)
         }
 
-        func push(_ entries: [Entry]) async throws {
+        func push(_ entries: [Entry], flushes: Bool = true) async throws {
             let batches = entries.map { entry in
                 var columns = EntryColumns()
                 columns.append(time: entry.time, line: entry.line)
                 return StreamBatch(labels: Labels([Label("s", entry.stream)]), entries: columns)
             }
             try await pass.requests.append(PushedEntries(batches), tenant: "t")
-            try await simulation.flush()
+            if flushes { try await simulation.flush() }
         }
 
         func redact(_ expression: String, filter: String = "") async throws {
@@ -141,6 +142,44 @@ import Testing
         if entry.line.hasPrefix("debug") || entry.line.hasPrefix("trace") { return nil }
         let isMasked = entry.line.hasPrefix("user") || entry.line.hasPrefix("pin") && entry.stream == "a"
         return "\(entry.stream) \(entry.time) " + (isMasked ? entry.line.dropLast() + "[REDACTED] masked" : entry.line)
+    }
+
+    @Test(arguments: ["user=1", "pin=1", "trace"])
+    func `duplicates count once at every step of a rewrite`(line: String) async throws {
+        let server = try Server(rules: Self.rules)
+        let entries = (1...20).map { Entry(time: $0, line: line) }
+        for flushes in [true, true, false] { try await server.push(entries, flushes: flushes) }
+        if line == "pin=1" { try await server.redact(#"pin=(\d)"#) }
+        server.simulation.turn(9 * Self.day)
+        let store = server.simulation.store
+        store.retention.publish()
+        try await server.push(entries, flushes: false)
+        let check = { @Sendable in
+            let lines = try? SimulatedServer.lines(
+                of: store.snapshot(tenant: "t"), LabelMatching([]), without: [])
+            #expect(line == "trace" ? (1...20).contains(lines?.count ?? 0) : lines?.count == 20)
+            return false
+        }
+        DeletePass(
+            requests: server.pass.requests, store: store, flushOthers: { [] }, isStopping: check,
+            log: server.pass.log
+        ).run()
+        #expect(try server.rows().allSatisfy { $0.contains("masked") || $0.contains("rate=0.5") })
+    }
+
+    @Test func `two rewrites do not leave an entry to each other`() async throws {
+        let server = try Server()
+        for _ in 0..<2 { try await server.push([Entry(time: 1, line: "pin=1")]) }
+        let erasure = server.simulation.store.erasure
+        let rewritings = try erasure.segments(tenant: "t", in: .all).map { id in
+            let rewriting = try #require(try erasure.rewriting(segment: id, tenant: "t"))
+            let holder = try #require(try rewriting.findDuplicates()[0]?[0])
+            rewriting.duplicateHolders = [holder]
+            try rewriting.edit { entries, _ in entries = PushedEntries() }
+            return rewriting
+        }
+        #expect(try rewritings.map { try $0.commit() } == [.rewritten(nil), .superseded])
+        #expect(try server.rows() == ["a 1 pin=1"])
     }
 
     @Test func `a clock jump ages nothing, and a new rule waits for the grace period`() async throws {

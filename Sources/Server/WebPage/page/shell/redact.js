@@ -12,6 +12,7 @@ const address = "sigyn/api/v1/redact";
 const kinds = [["text", "Exact text"], ["expression", "Regular expression"], ["presets", "Presets"]];
 const explanation = "The lines are masked for good after deletes.cancel_period (24 hours by default). "
     + "Until then the request can be cancelled, and only lines with an exact text are hidden.";
+const rangeNote = "lines outside this time range are not masked: widen it to include them";
 
 /** @param {{query: string, from: bigint, to: bigint, zone: string, done: () => void}} search */
 export function openRedact({query, from, to, zone, done}) {
@@ -65,7 +66,10 @@ export function openRedact({query, from, to, zone, done}) {
         result.append(el("p", {}, "Counting…"));
         try {
             const response = await send(`${address}/preview`, {form, signal});
-            result.replaceChildren(...confirmation(await response.json(), form));
+            const effect = await response.json();
+            const notes = [rangeNote, ...effect.notes].map(note => el("li", {}, note));
+            result.replaceChildren(...confirmation(effect, form),
+                el("h3", {}, "What remains"), el("ul", {}, notes));
         } catch (error) {
             if (!signal.aborted) fail(error);
         }

@@ -272,6 +272,8 @@ class AgeRulesTest(RewriteTest):
         two = self.node("two", "a", cluster=True, **self.overrides("two", DROP_DEBUG, MASK_USERS))
         self.push_lines(two)
         two.flush()
+        # These duplicates stay in memory unless the rules flush them.
+        self.push_lines(one)
         self.check_rules_wait(two)
         self.overrides("one", DROP_DEBUG, MASK_USERS)
         for node in one, two:

@@ -71,14 +71,14 @@ import Testing
             pass = DeletePass(requests: requests, store: store, flushOthers: { [] }, isStopping: { false }, log: log)
         }
 
-        func push(_ entries: [Entry], flushes: Bool = true) async throws {
+        func push(_ entries: [Entry]) async throws {
             let batches = entries.map { entry in
                 var columns = EntryColumns()
                 columns.append(time: entry.time, line: entry.line)
                 return StreamBatch(labels: Labels([Label("s", entry.stream)]), entries: columns)
             }
             try await pass.requests.append(PushedEntries(batches), tenant: "t")
-            if flushes { try await simulation.flush() }
+            try await simulation.flush()
         }
 
         func redact(_ expression: String, filter: String = "") async throws {
@@ -148,12 +148,12 @@ import Testing
     func `duplicates count once at every step of a rewrite`(line: String) async throws {
         let server = try Server(rules: Self.rules)
         let entries = (1...20).map { Entry(time: $0, line: line) }
-        for flushes in [true, true, false] { try await server.push(entries, flushes: flushes) }
+        for _ in 0..<3 { try await server.push(entries) }
         if line == "pin=1" { try await server.redact(#"pin=(\d)"#) }
         server.simulation.turn(9 * Self.day)
         let store = server.simulation.store
         store.retention.publish()
-        try await server.push(entries, flushes: false)
+        try await server.push(entries)
         let check = { @Sendable in
             let lines = try? SimulatedServer.lines(
                 of: store.snapshot(tenant: "t"), LabelMatching([]), without: [])

@@ -21,9 +21,12 @@ import { second } from "../common/time.js";
 
 const day = 86_400n * second;
 const unknownUnit =
-    "No matching line with a value was found, so the unit is unknown and the alert may never fire. Select a range with such lines.";
+    "No matching line with a value was found, so the unit is unknown " +
+    "and the alert may never fire. Select a range with such lines.";
+const noLines = "No matching line was found. Select a range with such lines to check the fields.";
 const constantRatio =
-    "The ratio is 100% in every group. If the search selects only failures, move that condition into count(…).";
+    "The ratio is 100% in every group. " +
+    "If the search selects only failures, move that condition into count(…).";
 
 /** @param {string} measure */
 function titleOf(measure) {
@@ -36,7 +39,8 @@ const valuesOf = ({ lines, rows }, index) =>
     lines ? rows.map(({ values }) => values[index]).filter((value) => value !== null) : [];
 
 /**
- * The server takes units and hidden fields from the lines, so the range grows until the measure has values.
+ * The server takes units and hidden fields from the lines, so the range grows until the measure has
+ * values.
  * @type {(text: string, index: number) => Promise<Stats>}
  */
 async function loadWithValues(text, index) {
@@ -55,6 +59,23 @@ async function loadWithValues(text, index) {
     return stats;
 }
 
+/**
+ * @type {(stats: Stats, index: number, search: {hasStats: boolean, hasFilters: boolean}) =>
+ *     string[]}
+ */
+function warningsOf(stats, index, { hasStats, hasFilters }) {
+    const { unit, series } = stats.measures[index];
+    const values = valuesOf(stats, index);
+    const mayBeFiltered = stats.lines > 0 && hasFilters;
+    const lacksUnit = series?.includes("| unwrap ") && !values.length;
+    const isAlwaysOne = values.length > 0 && values.every((value) => value === 1);
+    const warnings = [...stats.warnings];
+    if (lacksUnit && !mayBeFiltered) warnings.push(unknownUnit);
+    else if (hasStats && !stats.lines) warnings.push(noLines);
+    if (unit === "percentunit" && isAlwaysOne) warnings.push(constantRatio);
+    return warnings;
+}
+
 /** @type {(search: string, measure: string, names: string[]) => Promise<Subject>} */
 async function resolve(search, measure, names) {
     const hasStats = Boolean(splitStats(search));
@@ -68,35 +89,29 @@ async function resolve(search, measure, names) {
     const index = clause.measures.indexOf(measure);
     const stats = await loadWithValues(clauseText({ ...clause, time: "" }), index);
     const { name, unit, additive, series, denominator } = stats.measures[index];
-    if (!series)
+    if (!series) {
         throw new Error(
-            "An alert cannot group by buckets: remove bucket(…), and measure a percentile or a count such as count(took>1s).",
+            "An alert cannot group by buckets: remove bucket(…), " +
+                "and measure a percentile or a count such as count(took>1s).",
         );
-    const values = valuesOf(stats, index),
-        warnings = [...stats.warnings];
-    const mayBeFiltered = stats.lines > 0 && clause.filters.length > 0;
-    if (series.includes("| unwrap ") && !values.length && !mayBeFiltered)
-        warnings.push(unknownUnit);
-    else if (hasStats && !stats.lines)
-        warnings.push(
-            "No matching line was found. Select a range with such lines to check the fields.",
-        );
-    if (unit === "percentunit" && values.length && values.every((value) => value === 1))
-        warnings.push(constantRatio);
+    }
+    const hasFilters = clause.filters.length > 0;
+    const isSum = additive && !hasFilters;
     return {
-        warnings,
+        warnings: warningsOf(stats, index, { hasStats, hasFilters }),
         search,
         series,
         denominator,
         query: stats.logql,
         groups: stats.by.map(({ name }) => ({ name, sources: [] })),
-        measure: hasStats
-            ? { text: measure, name, unit, isSum: additive && !clause.filters.length }
-            : undefined,
+        measure: hasStats ? { text: measure, name, unit, isSum } : undefined,
     };
 }
 
-/** @param {string} search a histogram has no value to compare, so it becomes a percentile of its field */
+/**
+ * @param {string} search a histogram has no value to compare,
+ *     so it becomes a percentile of its field
+ */
 function withoutBuckets(search) {
     const clause = parseClause(search);
     const bucket = clause.groups
@@ -145,8 +160,9 @@ export class MeasureInputs {
         this.#read(first.measure?.text);
         // Units depend on the stored logs, so choices that are not edited keep their LogQL.
         const { search, query, groups, series, denominator, measure } = first;
-        if (series || !splitStats(search))
+        if (series || !splitStats(search)) {
             this.#resolved.set(this.#key, { search, query, groups, series, denominator, measure });
+        }
     }
 
     /** @returns {string[]} */
@@ -161,14 +177,11 @@ export class MeasureInputs {
     /** Shows the measures and groups of the search. */
     #read(chosen = this.measure.value) {
         const { measures, groups } = parseClause(this.search.value);
-        const offers = this.#offers.map(
-            (offer) => (offer === errorRate && measures.find(isErrorRate)) || offer,
-        );
-        this.measure.replaceChildren(
-            ...[...new Set([...offers, ...measures])].map((value) =>
-                el("option", { value }, titleOf(value)),
-            ),
-        );
+        const typedRate = measures.find(isErrorRate) ?? errorRate;
+        const offers = this.#offers.map((offer) => (offer === errorRate ? typedRate : offer));
+        const choices = [...new Set([...offers, ...measures])];
+        const options = choices.map((value) => el("option", { value }, titleOf(value)));
+        this.measure.replaceChildren(...options);
         this.measure.value = measures.includes(chosen) ? chosen : measures[0];
         if (splitStats(this.search.value)) this.grouping.value = groups.join(", ");
     }
@@ -184,8 +197,8 @@ export class MeasureInputs {
     }
 
     #chooseMeasure() {
-        const typed = parseClause(this.search.value),
-            chosen = this.measure.value;
+        const typed = parseClause(this.search.value);
+        const chosen = this.measure.value;
         if (typed.measures.includes(chosen)) return;
         const before = typed.lines === this.#moved.after ? this.#moved.before : typed.lines;
         const { lines, measures } =

@@ -11,17 +11,18 @@ import { lasting } from "../common/time.js";
 import { parseDuration } from "../common/timeinput.js";
 import { unitOfQuery } from "./units.js";
 
-const colors = 10,
-    pointsMax = 10_500,
-    height = 280;
+const colors = 10;
+const pointsMax = 10_500;
+const height = 280;
 
 /** @param {Record<string, string>} labels */
-const nameOf = (labels) =>
-    Object.entries(labels)
-        .map(([name, value]) =>
-            Object.keys(labels).length === 1 ? value || `no ${name}` : `${name}=${value}`,
-        )
-        .join("  ") || "all";
+function nameOf(labels) {
+    const entries = Object.entries(labels);
+    if (entries.length === 0) return "all";
+    if (entries.length > 1) return entries.map(([name, value]) => `${name}=${value}`).join("  ");
+    const [[name, value]] = entries;
+    return value || `no ${name}`;
+}
 
 /** @param {import("./plot.js").Series[]} rows */
 function exportCSV(rows) {
@@ -37,14 +38,14 @@ function exportCSV(rows) {
  * @param {import("./figure.js").Hooks} hooks
  */
 export async function runMetric({ query, from, to }, signal, hooks) {
-    const seconds = Number(to - from) / 1e9,
-        window = Number(parseDuration(linesOf(query)?.range ?? "") ?? Infinity) / 1e9;
+    const seconds = Number(to - from) / 1e9;
+    const window = Number(parseDuration(linesOf(query)?.range ?? "") ?? Infinity) / 1e9;
+    const chosen = Number(parseDuration(view.step) ?? 0) / 1e9;
     // A step longer than the query's own range would skip lines.
-    const wanted =
-        Number(parseDuration(view.step) ?? 0) / 1e9 || Math.min(stepFor(from, to, 240), window);
+    const wanted = chosen || Math.min(stepFor(from, to, 240), window);
     const step = seconds / wanted <= pointsMax ? wanted : stepFor(from, to, pointsMax);
-    const grid = gridOf(from, to, step),
-        response = await loadSeries(withIntervals(query, step, seconds), grid, signal);
+    const grid = gridOf(from, to, step);
+    const response = await loadSeries(withIntervals(query, step, seconds), grid, signal);
     const rows = topSeries(query, response.series)
         .map(({ labels, points }) => ({
             name: nameOf(labels),
@@ -63,14 +64,11 @@ export async function runMetric({ query, from, to }, signal, hooks) {
     function showLines(labels, range) {
         const lines = linesOf(query, labels);
         if (!lines) return;
-        const back = parseDuration(lines.offset) ?? 0n,
-            length = parseDuration(lines.range);
-        hooks.show(
-            lines.query,
-            range
-                ? { from: (length ? range.to - length : range.from) - back, to: range.to - back }
-                : {},
-        );
+        if (!range) return hooks.show(lines.query, {});
+        const back = parseDuration(lines.offset) ?? 0n;
+        const length = parseDuration(lines.range);
+        const start = length ? range.to - length : range.from;
+        hooks.show(lines.query, { from: start - back, to: range.to - back });
     }
 
     const tools = chartTools(hooks, {
@@ -78,6 +76,7 @@ export async function runMetric({ query, from, to }, signal, hooks) {
         lines: linesOf(query) && (() => showLines({})),
         csv: () => exportCSV(rows),
     });
+    const note = `Not shown: ${number(leftOut)} more series that the query chose at fewer steps.`;
     showChart((width) => [
         tools,
         ...figure(rows, unitOfQuery(query), {
@@ -88,23 +87,14 @@ export async function runMetric({ query, from, to }, signal, hooks) {
             zoom: (from, to) => hooks.go({ from, to }),
             pick: ({ labels }, from, to) => showLines(labels, { from, to }),
         }),
-        leftOut
-            ? el(
-                  "p",
-                  {},
-                  `Not shown: ${number(leftOut)} more series that the query chose at fewer steps.`,
-              )
-            : "",
+        leftOut ? el("p", {}, note) : "",
     ]);
-    const gaps =
-        step > window
-            ? [
-                  `The step of ${lasting(instantOf(step))} is longer than the query's range, so lines are skipped. Use [$__auto] as the range.`,
-              ]
-            : [];
-    return {
-        count: rows.length,
-        warnings: [...response.warnings, ...gaps],
-        summary: response.stats?.summary ?? {},
-    };
+    const warnings = [...response.warnings];
+    if (step > window) {
+        warnings.push(
+            `The step of ${lasting(instantOf(step))} is longer than the query's range, ` +
+                "so lines are skipped. Use [$__auto] as the range.",
+        );
+    }
+    return { count: rows.length, warnings, summary: response.stats?.summary ?? {} };
 }

@@ -14,8 +14,8 @@ import { formats, withUnit } from "./units.js";
  */
 
 export const drawnMax = 20;
-const rowsMax = 500,
-    padding = 28;
+const rowsMax = 500;
+const padding = 28;
 const steps = ["", "1s", "10s", "1m", "5m", "15m", "1h", "6h", "1d"];
 
 /** @type {(text: string, onclick: (event: Event) => unknown, more?: object) => HTMLElement} */
@@ -89,30 +89,28 @@ export function figure(rows, unit, options) {
         plot(drawn.slice(0, drawnMax), { ...options, format: formats[unit] ?? short });
     const picture = el("div", {}, draw(rows));
     if (!rows.length) return [picture];
-    const body = el(
-        "tbody",
-        {},
-        rows.slice(0, rowsMax).map((row) => {
-            const name = el("span", {});
-            appendText(name, row.name);
-            const onclick = () => {
-                const pressed = body.querySelector("[aria-pressed=true]");
-                pressed?.setAttribute("aria-pressed", false);
-                toggle.setAttribute("aria-pressed", pressed !== toggle);
-                picture.replaceChildren(draw(pressed === toggle ? rows : [row]));
-            };
-            const toggle = el(
-                "button",
-                { type: "button", "aria-pressed": false, title: "Show only this series", onclick },
-                el("i", { class: row.color }),
-                name,
-            );
-            const cells = Object.values(statistics(row)).map((value) =>
-                el("td", {}, withUnit(value, unit)),
-            );
-            return el("tr", {}, el("th", { scope: "row" }, toggle), cells);
-        }),
-    );
+    /** @type {(row: Row) => HTMLElement} */
+    const tableRow = (row) => {
+        const name = el("span", {});
+        appendText(name, row.name);
+        const onclick = () => {
+            const pressed = body.querySelector("[aria-pressed=true]");
+            pressed?.setAttribute("aria-pressed", false);
+            toggle.setAttribute("aria-pressed", pressed !== toggle);
+            picture.replaceChildren(draw(pressed === toggle ? rows : [row]));
+        };
+        const toggle = el(
+            "button",
+            { type: "button", "aria-pressed": false, title: "Show only this series", onclick },
+            el("i", { class: row.color }),
+            name,
+        );
+        const cells = Object.values(statistics(row)).map((value) =>
+            el("td", {}, withUnit(value, unit)),
+        );
+        return el("tr", {}, el("th", { scope: "row" }, toggle), cells);
+    };
+    const body = el("tbody", {}, rows.slice(0, rowsMax).map(tableRow));
     const heads = ["series", ...Object.keys(statistics(rows[0]))].map((title) =>
         el("th", { scope: "col" }, title),
     );
@@ -122,14 +120,6 @@ export function figure(rows, unit, options) {
         {},
         `The ${drawnMax} largest of ${number(rows.length)} series are drawn${listed}.`,
     );
-    return [
-        picture,
-        el(
-            "table",
-            {},
-            el("thead", {}, el("tr", {}, heads)),
-            body,
-            rows.length > drawnMax && caption,
-        ),
-    ];
+    const head = el("thead", {}, el("tr", {}, heads));
+    return [picture, el("table", {}, head, body, rows.length > drawnMax && caption)];
 }

@@ -41,7 +41,8 @@ export const formats = {
 /** @type {(value: number | null | undefined, unit?: string) => string} */
 export function withUnit(value, unit = "") {
     if (!Number.isFinite(value)) return "–";
-    return (Object.hasOwn(formats, unit) ? formats[unit] : number)(Number(value));
+    const format = Object.hasOwn(formats, unit) ? formats[unit] : number;
+    return format(Number(value));
 }
 
 /** @type {(name: string) => string} "ms" for `duration_ms` and `tookMs`; empty without a unit */
@@ -62,7 +63,6 @@ export function unitOfQuery(query) {
     if (changesUnit) return "";
     if (code.includes("bytes_rate (")) return "Bps";
     if (code.includes("bytes_over_time (")) return "bytes";
-    return code.includes("unwrap duration (")
-        ? "s"
-        : unitInName(/unwrap (\w+)/.exec(code)?.[1] ?? "");
+    if (code.includes("unwrap duration (")) return "s";
+    return unitInName(/unwrap (\w+)/.exec(code)?.[1] ?? "");
 }

@@ -28,6 +28,18 @@ async function shippedBoards({ from, to, signal }) {
     ].filter(({ id, hasData }) => hasData || id === view.dashboard);
 }
 
+/** @type {(board: {id: string, name: string}, context: import("./own.js").Context) => Node} */
+function boardButton({ id, name }, context) {
+    const properties = {
+        type: "button",
+        id: `board-${id}`,
+        class: "quiet",
+        "aria-pressed": id === view.dashboard,
+        onclick: () => context.go({ dashboard: id, variables: {} }),
+    };
+    return el("button", properties, name);
+}
+
 /**
  * Returns its title.
  * @param {import("./own.js").Context} context
@@ -43,35 +55,18 @@ export async function showDashboard(context, progress) {
         };
     });
     const shipped = await shippedBoards(context);
-    const board =
-        view.dashboard === "first"
-            ? dashboards[0]
-            : dashboards.find(({ id }) => id === view.dashboard);
-    notice(
-        [
-            ...warnings,
-            ...(isOwn && !board ? ["The dashboard of this link has been renamed or deleted."] : []),
-        ].join("\n"),
-    );
-    view.dashboard = (board ?? shipped.find(({ id }) => id === view.dashboard) ?? shipped[0]).id;
-    byId("boards").replaceChildren(
-        ...[...dashboards, ...shipped].map(({ id, name }) => {
-            const onclick = () => context.go({ dashboard: id, variables: {} });
-            return el(
-                "button",
-                {
-                    type: "button",
-                    id: `board-${id}`,
-                    class: "quiet",
-                    "aria-pressed": id === view.dashboard,
-                    onclick,
-                },
-                name,
-            );
-        }),
-    );
+    const isChosen = (/** @type {{id: string}} */ { id }) => id === view.dashboard;
+    const board = view.dashboard === "first" ? dashboards[0] : dashboards.find(isChosen);
+    const notes = [...warnings];
+    if (isOwn && !board) notes.push("The dashboard of this link has been renamed or deleted.");
+    notice(notes.join("\n"));
+    view.dashboard = (board ?? shipped.find(isChosen) ?? shipped[0]).id;
+    const buttons = [...dashboards, ...shipped].map((each) => boardButton(each, context));
+    byId("boards").replaceChildren(...buttons);
     if (board) return showOwn(board, context, progress);
-    if (["metrics", "aws"].includes(view.dashboard))
-        return (await import("./metrics.js")).showMetrics(context, progress);
+    if (["metrics", "aws"].includes(view.dashboard)) {
+        const { showMetrics } = await import("./metrics.js");
+        return showMetrics(context, progress);
+    }
     return showBuiltIn(context, progress);
 }

@@ -4,11 +4,19 @@ import { quote } from "../logql/query.js";
 
 /**
  * @typedef {{service: string, fingerprint: string, title: string}} Group
- * @typedef {{id: string, comment: string, hasEarlierGrouping?: boolean, status: {state: string}, matchers: {name: string, value: string, isRegex: boolean, isEqual: boolean}[]}} Silence
- * @typedef {{id: string, comment: string, hasEarlierGrouping?: boolean, service?: string, fingerprint?: string}} Mute
+ * @typedef {{id: string, comment: string, hasEarlierGrouping?: boolean, status: {state: string},
+ *     matchers: {name: string, value: string, isRegex: boolean, isEqual: boolean}[]}} Silence
+ * @typedef {{id: string, comment: string, hasEarlierGrouping?: boolean, service?: string,
+ *     fingerprint?: string}} Mute
  */
 
 const path = "sigyn/api/v1/silences";
+
+/** @type {(silence: Silence, label: string) => string | undefined} */
+function exactValue({ matchers }, label) {
+    const exact = matchers.filter(({ isEqual, isRegex }) => isEqual && !isRegex);
+    return exact.find(({ name }) => name === label)?.value;
+}
 
 /** @type {(signal: AbortSignal) => Promise<Mute[]>} */
 export async function loadMutes(signal) {
@@ -16,17 +24,11 @@ export async function loadMutes(signal) {
     const { silences } = await (await send(path, { signal })).json();
     return silences
         .filter(({ status }) => status.state === "active")
-        .map((silence) => {
-            const value = (/** @type {string} */ label) =>
-                silence.matchers.find(
-                    ({ name, isEqual, isRegex }) => name === label && isEqual && !isRegex,
-                )?.value;
-            return {
-                ...silence,
-                service: value("service_name"),
-                fingerprint: value("error_fingerprint"),
-            };
-        });
+        .map((silence) => ({
+            ...silence,
+            service: exactValue(silence, "service_name"),
+            fingerprint: exactValue(silence, "error_fingerprint"),
+        }));
 }
 
 /** @type {(group: Group, createdBy: string) => Promise<string>} */
@@ -41,8 +43,8 @@ export async function mute({ service, fingerprint, title }, createdBy) {
         comment: `Muted error: ${title}`,
         createdBy,
     });
-    return (await (await send(path, { method: "POST", body, type: "application/json" })).json())
-        .silenceID;
+    const response = await send(path, { method: "POST", body, type: "application/json" });
+    return (await response.json()).silenceID;
 }
 
 /** @param {string[]} ids */
@@ -59,23 +61,23 @@ export async function staleMutes(mutes, signal) {
             hasEarlierGrouping && service && /^\w+$/.test(fingerprint ?? ""),
     );
     if (!earlier.length) return [];
-    const lines = `{service_name=~".+"} | errors | fingerprint | error_fingerprint=~${quote(earlier.map(({ fingerprint }) => fingerprint).join("|"))}`;
-    const found = await series(
-        "query",
-        { query: `sum by (service_name, error_fingerprint) (count_over_time(${lines} [7d]))` },
-        signal,
-        incidental,
-    );
+    const pattern = quote(earlier.map(({ fingerprint }) => fingerprint).join("|"));
+    const lines = `{service_name=~".+"} | errors | fingerprint | error_fingerprint=~${pattern}`;
+    const query = `sum by (service_name, error_fingerprint) (count_over_time(${lines} [7d]))`;
+    /** @type {{series: {labels: Record<string, string>}[]}} */
+    const found = await series("query", { query }, signal, incidental);
+    /** @param {Mute} mute */
+    const isStale = ({ service, fingerprint }) =>
+        !found.series.some(
+            ({ labels }) =>
+                labels.service_name === service && labels.error_fingerprint === fingerprint,
+        );
     return earlier
-        .filter(
-            ({ service, fingerprint }) =>
-                !found.series.some(
-                    (/** @type {{labels: Record<string, string>}} */ { labels }) =>
-                        labels.service_name === service && labels.error_fingerprint === fingerprint,
-                ),
-        )
+        .filter(isStale)
         .map(
             ({ service, comment }) =>
-                `A mute for ${service} matches no error of the past week, and an upgrade may have regrouped its error. Mute that again, and expire “${comment}” under Alerts.`,
+                `A mute for ${service} matches no error of the past week, and an upgrade may ` +
+                `have regrouped its error. Mute that again, ` +
+                `and expire “${comment}” under Alerts.`,
         );
 }

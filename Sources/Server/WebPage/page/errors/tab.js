@@ -10,8 +10,9 @@ import { withMatcher, withStage } from "../logql/query.js";
 import { loadMutes, mute, staleMutes, unmute } from "./mutes.js";
 
 /**
- * @typedef {{service: string, fingerprint: string, title: string, state: string, count: number, trend: number[], firstSeen: string,
- *     lastSeen: string, firstVersion: string, term: string, example: string}} Group
+ * @typedef {{service: string, fingerprint: string, title: string, state: string, count: number,
+ *     trend: number[], firstSeen: string, lastSeen: string, firstVersion: string, term: string,
+ *     example: string}} Group
  * @typedef {{name?: string, permissions?: string[]}} Session
  * @typedef {import("../logql/plain.js").Translation} Search
  */
@@ -24,7 +25,7 @@ const heads = [
     ["Trend", "trend"],
     ["First seen", "first"],
     ["Last seen", "last"],
-    ["Actions", "away"],
+    ["Actions", "actions"],
 ];
 
 /** @type {(search: Search, group: Group) => string} */
@@ -38,11 +39,12 @@ function linesOf({ text, plain, query }, { term, service, fingerprint }) {
 
 /**
  * A button that switches a state of a group.
- * @type {(options: {labels: [string, string], title: string, isOn: boolean, session: Session}, change: (isOn: boolean) => Promise<string>) => HTMLElement}
+ * @type {(options: {labels: [string, string], title: string, isOn: boolean, session: Session},
+ *     change: (isOn: boolean) => Promise<string>) => HTMLElement}
  */
 function switchButton({ labels, title, isOn, session }, change) {
-    const mayChange =
-        !session.name || session.permissions?.some((word) => word === "rules" || word === "admin");
+    const hasPermission = session.permissions?.some((word) => ["rules", "admin"].includes(word));
+    const mayChange = !session.name || hasPermission;
     let isBusy = false;
     const button = el("button", {
         type: "button",
@@ -70,11 +72,14 @@ function switchButton({ labels, title, isOn, session }, change) {
     return button;
 }
 
-/** @type {(group: Group, search: Search, mutes: import("./mutes.js").Mute[], session: Session) => HTMLElement} */
+/**
+ * @type {(group: Group, search: Search, mutes: import("./mutes.js").Mute[], session: Session) =>
+ *     HTMLElement}
+ */
 function row(group, search, mutes, session) {
-    const title = el("code", {}),
-        example = el("code", {}),
-        badge = el("span", {});
+    const title = el("code", {});
+    const example = el("code", {});
+    const badge = el("span", {});
     appendPattern(title, group.title);
     appendLine(example, group.example, true);
     const showState = (/** @type {string} */ state) =>
@@ -96,7 +101,8 @@ function row(group, search, mutes, session) {
             await send(`${path}/resolution?${new URLSearchParams({ group: group.term })}`, {
                 method: isOn ? "POST" : "DELETE",
             });
-            showState(isOn ? "resolved" : group.state === "new" ? "new" : "known");
+            const openState = group.state === "new" ? "new" : "known";
+            showState(isOn ? "resolved" : openState);
             return isOn ? "Resolved" : "Reopened";
         },
     );
@@ -153,11 +159,14 @@ function row(group, search, mutes, session) {
     );
 }
 
-/** @type {(question: import("../logql/search.js").Question, search: Search, session: Session, signal: AbortSignal) => Promise<void>} */
+/**
+ * @type {(question: import("../logql/search.js").Question, search: Search, session: Session,
+ *     signal: AbortSignal) => Promise<void>}
+ */
 export async function showErrors({ query, from, to }, search, session, signal) {
-    const body = el("tbody", {}),
-        summary = el("span", {}),
-        problems = el("div", { role: "status" });
+    const body = el("tbody", {});
+    const summary = el("span", {});
+    const problems = el("div", { role: "status" });
     /** @type {Set<string>} late lines can move a group to another page */
     const shown = new Set();
     const warnings = new Set();
@@ -181,10 +190,10 @@ export async function showErrors({ query, from, to }, search, session, signal) {
 
     async function extend() {
         const offset = shown.size;
+        const form = { query, start: from, end: to, offset };
+        const response = await send(path, { form, signal });
         /** @type {{groups: Group[], total: number, warnings: string[]}} */
-        const page = await (
-            await send(path, { form: { query, start: from, end: to, offset }, signal })
-        ).json();
+        const page = await response.json();
         const known = await mutes;
         for (const group of page.groups) {
             if (!shown.has(group.term)) body.append(row(group, search, known, session));
@@ -192,22 +201,17 @@ export async function showErrors({ query, from, to }, search, session, signal) {
         }
         warn(page.warnings);
         more.hidden = offset + page.groups.length >= page.total;
-        summary.textContent = `${more.hidden ? "" : `${number(shown.size)} of `}${plural(page.total, "distinct error")}. `;
+        const total = plural(page.total, "distinct error");
+        summary.textContent = more.hidden ? `${total}. ` : `${number(shown.size)} of ${total}. `;
     }
 
     await Promise.all([extend(), styles]);
     if (signal.aborted) return;
-    const head = el(
-        "tr",
-        {},
-        heads.map(([text, name]) =>
-            el(
-                "th",
-                { scope: "col", class: name === "away" ? "actions" : name },
-                el("span", { class: name === "away" && name }, text),
-            ),
-        ),
-    );
+    const headings = heads.map(([text, name]) => {
+        const label = el("span", { class: name === "actions" && "away" }, text);
+        return el("th", { scope: "col", class: name }, label);
+    });
+    const head = el("tr", {}, headings);
     byId("errors").replaceChildren(
         problems,
         shown.size ? el("table", {}, el("thead", {}, head), body) : "",

@@ -21,18 +21,13 @@ export async function distribution(search, name, range, show) {
         loadStats(text, range),
         loadStats(withStats(search, functions.map((each) => `${each}(${name})`).join(", ")), range),
     ]);
-    const count = buckets.rows.reduce(
-        (sum, row) => sum + (row.bucket ? Number(row.values[0]) : 0),
-        0,
-    );
-    const figures = functions.map((title, index) =>
-        el(
-            "div",
-            {},
-            el("dt", {}, title),
-            el("dd", {}, withUnit(rows[0]?.values[index], measures[index].unit)),
-        ),
-    );
+    const count = buckets.rows
+        .filter((row) => row.bucket)
+        .reduce((sum, row) => sum + Number(row.values[0]), 0);
+    const figures = functions.map((title, index) => {
+        const value = withUnit(rows[0]?.values[index], measures[index].unit);
+        return el("div", {}, el("dt", {}, title), el("dd", {}, value));
+    });
     return el(
         "div",
         { class: "distribution" },

@@ -8,17 +8,18 @@ import { read } from "../logql/search.js";
 
 /** @typedef {import("../logql/counts.js").Field & {values: Map<string, number>}} Field */
 
-const idsMax = 2000,
-    sampledIDs = 100,
-    sampledLines = 500;
+const idsMax = 2000;
+const sampledIDs = 100;
+const sampledLines = 500;
 /** Below the server's limits for a plain search and for LogQL. */
-const searchLengthMax = 8000,
-    queryLengthMax = 80_000;
+const searchLengthMax = 8000;
+const queryLengthMax = 80_000;
 /** A shorter value may occur in other text by chance. */
 const distinctive = /^[\w=.-]{12,}$/;
 
 /**
- * The search for the lines of all services that have a value of the field in common with a line of the query.
+ * The search for the lines of all services that have a value of the field in common with a line of
+ * the query.
  * @param {import("../logql/search.js").Question} question
  * @param {Field} field
  * @returns {Promise<{text: string, note?: string}>} `note` says what the search cannot find
@@ -35,26 +36,29 @@ export async function sameRequests(question, { name, sources }) {
     /** @param {string[]} some */
     const anyOf = (some) =>
         `${selector} | search ${quote(`(?i)${some.map(escapeRegex).join("|")}`)}`;
+    const hasAllIDs = ids.length > 0 && ids.length <= idsMax;
     // As words, the IDs are found under any name and in any text.
-    if (ids.length > 0 && ids.length <= idsMax && ids.every((id) => distinctive.test(id))) {
+    if (hasAllIDs && ids.every((id) => distinctive.test(id))) {
         const words = ids.map(phrase).join(" OR ");
         if (words.length <= searchLengthMax) return { text: words };
         if (anyOf(ids).length <= queryLengthMax) return { text: anyOf(ids) };
     }
     // A subquery takes any number of IDs, but needs the names that the services have for them.
     const sample = ids.slice(0, sampledIDs);
-    const others = summarise(
-        await read({ ...question, query: anyOf(sample), limit: sampledLines }),
-    ).filter((field) =>
-        sample.some(
-            (id) => field.values.has(id) && (distinctive.test(id) || traceKey.test(field.name)),
-        ),
-    );
+    const sampled = await read({ ...question, query: anyOf(sample), limit: sampledLines });
+    const distinctiveIDs = sample.filter((id) => distinctive.test(id));
+    const others = summarise(sampled).filter((field) => {
+        const candidates = traceKey.test(field.name) ? sample : distinctiveIDs;
+        return candidates.some((id) => field.values.has(id));
+    });
     const names = [...new Set([name, ...others.map((field) => field.name)])];
     const merged =
         names.length > 1 ? ` | label_format ${name}="{{ or .${names.join(" .")} }}"` : "";
+    const outer = withExtracted(selector, [...sources, "autoparse"]);
     return {
-        text: `${withExtracted(selector, [...sources, "autoparse"])}${merged}\n| ${name} in (${appended(inner, ")")}`,
-        note: `Matched by the field ${names.join(" or ")} only. To find an ID in other text, open one of its lines and choose "Follow trace".`,
+        text: `${outer}${merged}\n| ${name} in (${appended(inner, ")")}`,
+        note:
+            `Matched by the field ${names.join(" or ")} only. ` +
+            `To find an ID in other text, open one of its lines and choose "Follow trace".`,
     };
 }

@@ -10,11 +10,14 @@ import { read } from "../logql/search.js";
 import { shownRange, view } from "../common/state.js";
 import { unitInName } from "../charts/units.js";
 
-/** @typedef {{line: string, value: string, before: string}} Selected `before` is what the row shows before the value */
+/**
+ * @typedef {{line: string, value: string, before: string}} Selected
+ *     `before` is what the row shows before the value
+ */
 
-const contextMax = 200,
-    examplesMax = 5,
-    exampleLengthMax = 60;
+const contextMax = 200;
+const examplesMax = 5;
+const exampleLengthMax = 60;
 const piece = /<\w+>|[\p{L}\w]+(?:[.:-]\d\w*)*|./gsu;
 /** Pieces that differ from line to line, or that a pattern cannot spell. */
 const variable = /\d|<\w|[^\t\P{Cc}]/u;
@@ -22,8 +25,8 @@ const variable = /\d|<\w|[^\t\P{Cc}]/u;
 /** @param {Selected} selected the occurrence that has most of the row's text before it */
 function offsetOf({ line, value, before }) {
     for (let length = contextMax; length > 0; length--) {
-        const context = before.slice(-length),
-            at = line.indexOf(context + value);
+        const context = before.slice(-length);
+        const at = line.indexOf(context + value);
         if (at >= 0) return at + context.length;
     }
     return line.indexOf(value);
@@ -33,10 +36,13 @@ function offsetOf({ line, value, before }) {
 const endOf = (line, prefix) =>
     prefix.split("<_>").reduce((at, literal) => line.indexOf(literal, at) + literal.length, 0);
 
-/** @type {(line: string, offset: number) => string} the shortest pattern from a word to the offset */
+/**
+ * @type {(line: string, offset: number) => string} the shortest pattern from a word to the offset
+ */
 function prefixOf(line, offset) {
+    const pieces = line.slice(0, offset).slice(-contextMax).match(piece) ?? [];
     let prefix = "";
-    for (const text of line.slice(0, offset).slice(-contextMax).match(piece)?.reverse() ?? []) {
+    for (const text of pieces.reverse()) {
         if (!prefix || !variable.test(text)) prefix = text + prefix;
         else if (!prefix.startsWith("<_>")) prefix = `<_>${prefix}`;
         if (/^\p{L}/u.test(prefix) && endOf(line, prefix) === offset) break;
@@ -46,15 +52,17 @@ function prefixOf(line, offset) {
 
 /** @type {(selected: Selected) => {name: string, pattern: string}} */
 export function suggest(selected) {
-    const { line, value } = selected,
-        offset = offsetOf(selected);
-    const prefix = prefixOf(line, offset),
-        rest = line.slice(offset + value.length).split(/[\r\n]/)[0];
+    const { line, value } = selected;
+    const offset = offsetOf(selected);
+    const prefix = prefixOf(line, offset);
+    const rest = line.slice(offset + value.length).split(/[\r\n]/)[0];
     const [unitText = "", unitWord = ""] = /^ ?([a-z]+)\b/.exec(rest) ?? [];
-    const unit = /\d$/.test(value) && unitInName(unitWord) ? unitWord : "";
+    const hasUnit = /\d$/.test(value) && unitInName(unitWord);
+    const unit = hasUnit ? unitWord : "";
+    const pieces = rest.slice(0, contextMax).match(piece) ?? [];
     // The first occurrence of the suffix ends the value.
     let suffix = "";
-    for (const text of unit ? [unitText] : (rest.slice(0, contextMax).match(piece) ?? [])) {
+    for (const text of unit ? [unitText] : pieces) {
         suffix += text;
         if (line.indexOf(suffix, offset) === offset + value.length) break;
     }
@@ -65,8 +73,8 @@ export function suggest(selected) {
 
 /** @type {(pattern: string) => Promise<import("../logql/plain.js").Translation>} */
 async function searchWith(pattern) {
-    const term = `extract:${phrase(pattern)}`,
-        range = shownRange();
+    const term = `extract:${phrase(pattern)}`;
+    const range = shownRange();
     const { plain, text, terms } = await translate(view.text, range);
     if (!plain) {
         const { query } = await translate(term, range);
@@ -79,8 +87,8 @@ async function searchWith(pattern) {
 /** @type {(selected: Selected, show: (text: string, changes: object) => void) => Promise<void>} */
 export async function openExtract(selected, show) {
     await styles;
-    const first = suggest(selected),
-        examples = new Check();
+    const first = suggest(selected);
+    const examples = new Check();
     const typing = {
         required: true,
         autocomplete: "off",
@@ -106,15 +114,16 @@ export async function openExtract(selected, show) {
             const values = entries.flatMap(
                 ({ parsed }) => parsed[capture]?.slice(0, exampleLengthMax) ?? [],
             );
-            if (values.length)
+            if (values.length) {
                 return { text: `Newest values: ${values.join(", ")}`, isWarning: false };
+            }
             return {
                 text: `No line gets the field ${capture}: change the pattern or the name.`,
                 isWarning: true,
             };
         });
-    const sort =
-        /^-?\d/.test(selected.value) && el("button", {}, `${largestTitle(first.name)} first`);
+    const isNumber = /^-?\d/.test(selected.value);
+    const sort = isNumber && el("button", {}, `${largestTitle(first.name)} first`);
     /** @param {SubmitEvent} event */
     const onsubmit = (event) => {
         event.preventDefault();

@@ -15,31 +15,28 @@ const lineOf = (node) =>
 export function offerSelection(query) {
     document.getElementById("offer")?.remove();
     const selection = /** @type {Selection} */ (getSelection());
-    const line = lineOf(selection.anchorNode),
-        text = selection.toString();
-    if (!line || line !== lineOf(selection.focusNode) || !text.trim() || text.length > lengthMax)
-        return;
+    const line = lineOf(selection.anchorNode);
+    const text = selection.toString();
+    if (!line || line !== lineOf(selection.focusNode)) return;
+    if (!text.trim() || text.length > lengthMax) return;
     const { entry } = /** @type {{entry?: {text: string}}} */ (line.closest(".row"));
+    if (!entry) return;
     // A row may show text that the stored line does not have.
-    if (!entry || (!entry.text.includes(text) && !bare(entry.text).includes(text))) return;
-    const range = selection.getRangeAt(0),
-        before = new Range();
+    const isStored = entry.text.includes(text);
+    if (!isStored && !bare(entry.text).includes(text)) return;
+    const range = selection.getRangeAt(0);
+    const before = new Range();
     before.setStart(line, 0);
     before.setEnd(range.startContainer, range.startOffset);
     const selected = { line: entry.text, value: text.trim(), before: before.toString() };
     /** @type {(label: string, action: () => void) => HTMLElement} */
-    const button = (label, action) =>
-        el(
-            "button",
-            {
-                type: "button",
-                onclick: () => {
-                    selection.removeAllRanges();
-                    action();
-                },
-            },
-            label,
-        );
+    const button = (label, action) => {
+        const onclick = () => {
+            selection.removeAllRanges();
+            action();
+        };
+        return el("button", { type: "button", onclick }, label);
+    };
     /** @param {Event} event */
     const onpointerdown = (event) => event.preventDefault();
     const bar = el(
@@ -47,12 +44,15 @@ export function offerSelection(query) {
         { id: "offer", role: "toolbar", "aria-label": "Selected text", onpointerdown },
         button("Include", () => query(withStage(view.query, `|= ${quote(text)}`))),
         button("Exclude", () => query(withStage(view.query, `!= ${quote(text)}`))),
-        entry.text.includes(text) && button("Extract field", () => openExtract(selected, query)),
+        isStored && button("Extract field", () => openExtract(selected, query)),
         button("Copy", () => copy(text)),
     );
     byId("result").append(bar);
-    const box = byId("result").getBoundingClientRect(),
-        place = range.getBoundingClientRect();
-    bar.style.left = `${Math.max(8, Math.min(place.left - box.left, box.width - bar.offsetWidth - 8))}px`;
-    bar.style.top = `${place.top - box.top > 44 ? place.top - box.top - 38 : place.bottom - box.top + 6}px`;
+    const box = byId("result").getBoundingClientRect();
+    const place = range.getBoundingClientRect();
+    const left = Math.min(place.left - box.left, box.width - bar.offsetWidth - 8);
+    const fitsAbove = place.top - box.top > 44;
+    const top = fitsAbove ? place.top - 38 : place.bottom + 6;
+    bar.style.left = `${Math.max(8, left)}px`;
+    bar.style.top = `${top - box.top}px`;
 }

@@ -7,7 +7,8 @@ import { showServer } from "./server.js";
 import { auditTenant, view } from "../common/state.js";
 
 /**
- * @param {{box: HTMLElement, signal: AbortSignal, go: (changes: object) => void, selectTenant: (tenant: string) => void,
+ * @param {{box: HTMLElement, signal: AbortSignal, go: (changes: object) => void,
+ *     selectTenant: (tenant: string) => void,
  *     session: {name?: string, permissions?: string[], audit?: boolean}}} options
  */
 export async function showPage({ box, signal, session, go, selectTenant }) {
@@ -28,6 +29,7 @@ export async function showPage({ box, signal, session, go, selectTenant }) {
     box.replaceChildren(el("div", { class: "alerts admin" }, heading, server, queries, rejections));
     byId("result").classList.remove("stale");
     showServer(server);
-    showQueries(queries, !session.name || Boolean(session.permissions?.includes("admin")));
+    const isAdmin = !session.name || Boolean(session.permissions?.includes("admin"));
+    showQueries(queries, isAdmin);
     await showRejections(rejections, view.zone);
 }

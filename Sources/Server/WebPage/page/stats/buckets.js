@@ -21,8 +21,11 @@ export function boundsOf({ bucket }) {
 }
 
 /** @param {Stats} stats */
-export const isHistogram = ({ by, step, sort }) =>
-    by.length === 1 && by[0].bucket && !step && sort.name === by[0].name && !sort.descending;
+export function isHistogram({ by, step, sort }) {
+    if (step || by.length !== 1) return false;
+    const ascends = sort.name === by[0].name && !sort.descending;
+    return by[0].bucket && ascends;
+}
 
 /**
  * Bars of the first measure, each beside its earlier value if there is one.
@@ -44,8 +47,8 @@ export function histogram({ measures, rows: all }, width, pick) {
     const color = (index) => (index ? "c9" : "c0");
     const bars = rows.map((row, place) => {
         const fills = columns.map((index) => {
-            const fill = el("i", { class: color(index) }),
-                value = row.values[index] ?? 0;
+            const fill = el("i", { class: color(index) });
+            const value = row.values[index] ?? 0;
             fill.style.height = value > 0 ? `max(2px, ${(value / largest) * 100}%)` : "0";
             return fill;
         });

@@ -1,4 +1,5 @@
-// The text of a search that ends in `| stats`: its parts, and the search for the lines of one row. The server validates it.
+// The text of a search that ends in `| stats`: its parts, and the search for the lines of one row.
+// The server validates it.
 import { phrase, termName } from "../logql/plain.js";
 import { isPlain, quote, withoutSort } from "../logql/query.js";
 import { levelClass } from "../common/text.js";
@@ -12,8 +13,8 @@ import { levelClass } from "../common/text.js";
 const quotedOrStage =
     /\\.|"(?:[^"\\]|\\.)*"|`[^`]*`|“[^“”]*”|(?:^|[\s=:(-])'[^']*'|(\|\s*stats(?:\s*$|\s+(?=\w|\(+\s*(?:\d|[\w.]+\())(?!in\s*\()))/g;
 const quoted = /\\.|"(?:[^"\\]|\\.)*"|`[^`]*`|“[^“”]*”|(?<=^|[\s=:(~,-])'[^']*'/g;
-const word = String.raw`[\p{L}\w.@][\p{L}\p{M}\w.@-]*(?:\s*%)?`,
-    parentheses = String.raw`\(_*\)`;
+const word = String.raw`[\p{L}\w.@][\p{L}\p{M}\w.@-]*(?:\s*%)?`;
+const parentheses = String.raw`\(_*\)`;
 const call = String.raw`${word}(?:\s*${parentheses})?`;
 const modifiers = String.raw`(?:\s*if\s*${parentheses})?(?:\s*offset\s+${word})?`;
 const operand = String.raw`(?:-\s*)?(?:${call}|${parentheses})${modifiers}`;
@@ -42,7 +43,10 @@ const outerMatches = (text, pattern) =>
         text.slice(index, index + found.length).trim(),
     );
 
-/** @type {(text: string, pattern: RegExp, change: (found: string) => string) => string} the same matches */
+/**
+ * @type {(text: string, pattern: RegExp, change: (found: string) => string) => string}
+ *     the same matches
+ */
 const replaceOuter = (text, pattern, change) =>
     [...masked(text).matchAll(pattern)].reduceRight(
         (result, { 0: { length }, index }) =>
@@ -68,12 +72,11 @@ export function splitStats(text) {
     const found =
         /^\s*stats\s+(?=\w+\()/.exec(text) ??
         [...text.matchAll(quotedOrStage)].find((match) => match[1]);
-    return found
-        ? {
-              lines: text.slice(0, found.index).trimEnd(),
-              rest: text.slice(found.index + found[0].length),
-          }
-        : null;
+    if (!found) return null;
+    return {
+        lines: text.slice(0, found.index).trimEnd(),
+        rest: text.slice(found.index + found[0].length),
+    };
 }
 
 /**
@@ -98,6 +101,7 @@ export function parseClause(text) {
         stages
             .filter((stage) => keyword.test(stage))
             .map((stage) => stage.replace(keyword, "").trim());
+    const limits = after(/^(head|limit)/i).map((count) => count || "10");
     return {
         lines,
         time,
@@ -106,16 +110,15 @@ export function parseClause(text) {
         filters: after(/^(filter|where)/i),
         compares: after(/^compare/i),
         sort: after(/^sort/i)[0] ?? "",
-        limit:
-            after(/^(head|limit)/i)
-                .map((count) => count || "10")
-                .sort((a, b) => Number(a) - Number(b))[0] ?? "",
+        limit: limits.sort((a, b) => Number(a) - Number(b))[0] ?? "",
     };
 }
 
 /** @type {(lines: string, stage: string) => string} a line feed ends a comment of LogQL */
-export const appended = (lines, stage) =>
-    `${lines}${!isPlain(lines) && lines.includes("#") ? "\n" : " "}${stage}`.trim();
+export function appended(lines, stage) {
+    const mayHaveComment = !isPlain(lines) && lines.includes("#");
+    return `${lines}${mayHaveComment ? "\n" : " "}${stage}`.trim();
+}
 
 /** @type {(lines: string, clause: string) => string} the order of the lines no longer matters */
 export function withStats(lines, clause) {
@@ -148,10 +151,9 @@ export function linesOfRow(text, { by, logql, rows }, { by: values, bucket }) {
     const { lines } = parseClause(text);
     if (!values.length) return lines;
     // A term cannot follow a stage, and cannot spell every value.
-    const takesTerms =
-        isPlain(lines) &&
-        !/\||![=~>] /.test(masked(lines)) &&
-        values.every((value) => /^[^\p{Cc}\uFFFD]+$/u.test(value));
+    const hasStage = /\||![=~>] /.test(masked(lines));
+    const arePrintable = values.every((value) => /^[^\p{Cc}\uFFFD]+$/u.test(value));
+    const takesTerms = isPlain(lines) && !hasStage && arePrintable;
     const filters = by.map(({ field, bucket: isBucket }, index) => {
         const value = values[index];
         if (isBucket && bucket) {
@@ -160,19 +162,18 @@ export function linesOfRow(text, { by, logql, rows }, { by: values, bucket }) {
         }
         if (!takesTerms) return `| ${field}=${quote(value)}`;
         // A term on `level` finds all spellings of that level.
+        /** @param {string} other */
+        const isSynonym = (other) =>
+            levelClass(other) === levelClass(value) && other !== levelClass(value);
         const hasSynonym =
-            field === "detected_level" &&
-            rows.some(
-                (row) =>
-                    levelClass(row.by[index]) === levelClass(value) &&
-                    row.by[index] !== levelClass(value),
-            );
+            field === "detected_level" && rows.some((row) => isSynonym(row.by[index]));
         return `${hasSynonym ? field : termName(field)}==${phrase(value)}`;
     });
     return appended(takesTerms ? lines : logql, filters.join(" "));
 }
 
-// The error rate of a search. Terms that select failures belong in its numerator, or it would always be 100 %.
+// The error rate of a search. Terms that select failures belong in its numerator, or it would
+// always be 100 %.
 
 /** @param {string} condition */
 const rateOf = (condition) => `count(${condition}) / count() as error_rate`;

@@ -16,11 +16,16 @@ await loadStyles("stats/stats.css");
  * @typedef {{name: string, unit: string, additive: boolean, logql: string | null, earlier?: number,
  *     series?: string, denominator?: string}} Measure `unit` is a key of `formats`, or empty
  * @typedef {{by: string[], values: (number | null)[], points?: (number | null)[][],
- *     bucket?: {from: string, to: string, terms: string}}} Row a point is the start of its step in seconds, and its values
- * @typedef {{logql: string, by: {name: string, field: string, bucket?: boolean}[], measures: Measure[], sort: {name: string, descending: boolean}, limit: number,
- *     step: number | null, rows: Row[], groups: number, lines: number, warnings: string[], cost: {bytes: number, seconds: number}}} Stats
- * @typedef {{text: string, from: bigint, to: bigint, zone: string, width: number, isPanel?: boolean, go: (changes: object) => void,
- *     show: (query: string, changes?: object) => void, sort?: (name: string, isDescending: boolean) => void}} Context
+ *     bucket?: {from: string, to: string, terms: string}}} Row
+ *     a point is the start of its step in seconds, and its values
+ * @typedef {{logql: string, by: {name: string, field: string, bucket?: boolean}[],
+ *     measures: Measure[], sort: {name: string, descending: boolean}, limit: number,
+ *     step: number | null, rows: Row[], groups: number, lines: number, warnings: string[],
+ *     cost: {bytes: number, seconds: number}}} Stats
+ * @typedef {{text: string, from: bigint, to: bigint, zone: string, width: number,
+ *     isPanel?: boolean, go: (changes: object) => void,
+ *     show: (query: string, changes?: object) => void,
+ *     sort?: (name: string, isDescending: boolean) => void}} Context
  */
 
 /** As many series as there are colors. */
@@ -34,27 +39,31 @@ function namedUnit(measure) {
     const [, field = ""] =
         /^(?:sum|avg|mean|min|max|median|p[\d.]+)\s*\(\s*([^\s)]+)/i.exec(measure) ?? [];
     const isScaled = /[*/]/.test(masked(measure));
-    return (!isScaled && unitInName(field)) || unitInName(alias);
+    if (isScaled) return unitInName(alias);
+    return unitInName(field) || unitInName(alias);
 }
 
-/** @type {(text: string, request: {from: bigint, to: bigint, alert?: boolean}, signal?: AbortSignal) => Promise<Stats>} */
+/**
+ * @type {(text: string, request: {from: bigint, to: bigint, alert?: boolean},
+ *     signal?: AbortSignal) => Promise<Stats>}
+ */
 export async function loadStats(text, { from, to, alert }, signal) {
+    const form = { query: text, start: from, end: to, alert };
+    const response = await send("sigyn/api/v1/stats", { form, signal });
     /** @type {Stats} */
-    const stats = await (
-        await send("sigyn/api/v1/stats", {
-            form: { query: text, start: from, end: to, alert },
-            signal,
-        })
-    ).json();
+    const stats = await response.json();
     const typed = parseClause(text).measures;
     for (const [index, measure] of stats.measures.entries()) {
-        measure.unit =
-            serverUnits[measure.unit] ?? namedUnit(typed[measure.earlier ?? index] ?? "");
+        const expression = typed[measure.earlier ?? index] ?? "";
+        measure.unit = serverUnits[measure.unit] ?? namedUnit(expression);
     }
     return stats;
 }
 
-/** @type {(stats: Stats) => number[][]} the index of each measure, followed by that of its earlier value */
+/**
+ * @type {(stats: Stats) => number[][]} the index of each measure,
+ *     followed by that of its earlier value
+ */
 const pairs = ({ measures }) =>
     measures
         .map((_, present) =>
@@ -76,13 +85,13 @@ function valueText(value) {
 /** @type {(stats: Stats, context: Context) => HTMLElement} */
 function table(stats, { text, show, sort }) {
     const { by, measures, rows } = stats;
-    const barColumn = Math.max(
-        0,
-        measures.findIndex(({ name }) => name === stats.sort.name),
-    );
+    const sortedColumn = measures.findIndex(({ name }) => name === stats.sort.name);
+    const barColumn = Math.max(0, sortedColumn);
+    const direction = stats.sort.descending ? "descending" : "ascending";
     const largest = Math.max(...rows.map(({ values }) => values[barColumn] ?? 0)) || 1;
     /** @type {(column: {name: string, earlier?: number}, isMeasure: boolean) => HTMLElement} */
     const heading = ({ name, earlier }, isMeasure) => {
+        const isSortable = sort && earlier == null;
         const isSorted = name === stats.sort.name;
         const onclick = () => sort?.(name, isSorted ? !stats.sort.descending : isMeasure);
         return el(
@@ -90,9 +99,9 @@ function table(stats, { text, show, sort }) {
             {
                 scope: "col",
                 class: isMeasure ? "measure" : "group",
-                "aria-sort": isSorted ? (stats.sort.descending ? "descending" : "ascending") : null,
+                "aria-sort": isSorted ? direction : null,
             },
-            sort && earlier == null
+            isSortable
                 ? el("button", { type: "button", title: `Sort by ${name}`, onclick }, name)
                 : name,
         );
@@ -110,40 +119,23 @@ function table(stats, { text, show, sort }) {
         const onclick = () => {
             if (getSelection()?.isCollapsed) show(linesOfRow(text, stats, row), { tab: "lines" });
         };
-        return el(
-            "tr",
-            { onclick },
-            cells.map((cell, index) =>
-                el(
-                    "td",
-                    { class: index < by.length ? "group" : "measure" },
-                    by.length > 0 && index - by.length === barColumn && bar,
-                    cell,
-                ),
-            ),
-        );
+        const columns = cells.map((cell, index) => {
+            const hasBar = by.length > 0 && index === by.length + barColumn;
+            const kind = index < by.length ? "group" : "measure";
+            return el("td", { class: kind }, hasBar && bar, cell);
+        });
+        return el("tr", { onclick }, columns);
     };
-    return el(
-        "table",
-        { class: "stats-table" },
-        el(
-            "thead",
-            {},
-            el(
-                "tr",
-                {},
-                by.map((column) => heading(column, false)),
-                measures.map((column) => heading(column, true)),
-            ),
-        ),
-        el("tbody", {}, rows.map(line)),
-    );
+    const groupHeadings = by.map((column) => heading(column, false));
+    const measureHeadings = measures.map((column) => heading(column, true));
+    const head = el("thead", {}, el("tr", {}, groupHeadings, measureHeadings));
+    return el("table", { class: "stats-table" }, head, el("tbody", {}, rows.map(line)));
 }
 
 /** @type {(stats: Stats, context: Context) => HTMLElement} */
 function largeNumbers(stats, { text, show }) {
-    const { lines, compares } = parseClause(text),
-        onclick = () => show(lines, { tab: "lines" });
+    const { lines, compares } = parseClause(text);
+    const onclick = () => show(lines, { tab: "lines" });
     const values = stats.rows[0].values.map((value, index) =>
         withUnit(value, stats.measures[index].unit),
     );
@@ -164,35 +156,48 @@ function largeNumbers(stats, { text, show }) {
     );
 }
 
-/** @type {(stats: Stats, context: Context, columns: number[]) => HTMLElement} the columns have one unit */
+/**
+ * @param {Stats} stats
+ * @param {number} place of the row
+ * @param {number} index of the measure
+ */
+function seriesOf(stats, place, index) {
+    const row = stats.rows[place];
+    const { name, earlier } = stats.measures[index];
+    const isEarlier = earlier != null;
+    const group = groupTexts(stats, row)
+        .map((value) => value || "(none)")
+        .join(", ");
+    const period = name.split(" ").at(-2) ?? "";
+    const ago = isEarlier ? period : "";
+    const groupName = ago ? `${group}, ${ago} ago` : group;
+    const present = earlier ?? index;
+    const color = group ? place : present % seriesMax;
+    const step = stats.step ?? 1;
+    const points = (row.points ?? []).filter((point) => point[index + 1] !== null);
+    return {
+        row,
+        labels: {},
+        overall: row.values[index],
+        back: parseDuration(ago) ?? 0n,
+        name: group ? groupName : name,
+        color: isEarlier ? `c${color} dashed` : `c${color}`,
+        // A plot has each value at the end of its step.
+        points: new Map(points.map((point) => [Number(point[0]) + step, Number(point[index + 1])])),
+    };
+}
+
+/**
+ * @type {(stats: Stats, context: Context, columns: number[]) => HTMLElement}
+ *     the columns have one unit
+ */
 function chart(stats, { text, from, to, zone, width, isPanel, go, show }, columns) {
-    const { unit, additive } = stats.measures[columns[0]],
-        step = stats.step ?? 1;
+    const { unit, additive } = stats.measures[columns[0]];
+    const step = stats.step ?? 1;
     const title = columns.map((index) => stats.measures[index].name).join(", ");
-    const drawn = stats.rows.slice(0, seriesMax).flatMap((row, place) =>
-        columns.map((index) => {
-            const { name, earlier } = stats.measures[index],
-                isEarlier = earlier != null;
-            const group = groupTexts(stats, row)
-                .map((value) => value || "(none)")
-                .join(", ");
-            const ago = (isEarlier && name.split(" ").at(-2)) || "";
-            return {
-                row,
-                labels: {},
-                overall: row.values[index],
-                back: parseDuration(ago) ?? 0n,
-                name: group ? `${group}${ago && `, ${ago} ago`}` : name,
-                color: `c${group ? place : (earlier ?? index) % seriesMax}${isEarlier ? " dashed" : ""}`,
-                // A plot has each value at the end of its step.
-                points: new Map(
-                    (row.points ?? [])
-                        .filter((point) => point[index + 1] !== null)
-                        .map((point) => [Number(point[0]) + step, Number(point[index + 1])]),
-                ),
-            };
-        }),
-    );
+    const drawn = stats.rows
+        .slice(0, seriesMax)
+        .flatMap((_, place) => columns.map((index) => seriesOf(stats, place, index)));
     /** @type {(series: typeof drawn[0], start: bigint, end: bigint) => void} */
     const showLines = ({ row, back }, start, end) =>
         show(linesOfRow(text, stats, row), { tab: "lines", from: start - back, to: end - back });
@@ -239,34 +244,29 @@ function chart(stats, { text, from, to, zone, width, isPanel, go, show }, column
 function content(stats, context) {
     const { by, measures, step } = stats;
     if (step) {
-        const sharesAxis =
-            !by.length &&
-            measures.every(({ unit, additive }) => !additive && unit === measures[0].unit);
-        return (sharesAxis ? [pairs(stats).flat()] : pairs(stats)).map((columns) =>
-            chart(stats, context, columns),
-        );
+        const hasOneUnit = measures.every(({ unit }) => unit === measures[0].unit);
+        const hasSums = measures.some(({ additive }) => additive);
+        const sharesAxis = !by.length && hasOneUnit && !hasSums;
+        const charts = sharesAxis ? [pairs(stats).flat()] : pairs(stats);
+        return charts.map((columns) => chart(stats, context, columns));
     }
     if (!by.length) return [largeNumbers(stats, context)];
     if (!isHistogram(stats)) return [table(stats, context)];
     const bars = histogram(stats, context.width, (row) =>
         context.show(linesOfRow(context.text, stats, row), { tab: "lines" }),
     );
-    return context.isPanel && pairs(stats).length === 1 ? [bars] : [bars, table(stats, context)];
+    if (context.isPanel && pairs(stats).length === 1) return [bars];
+    return [bars, table(stats, context)];
 }
 
 /** @type {(stats: Stats, context: Context) => HTMLElement[]} */
 export function renderStats(stats, context) {
     if (!stats.rows.length) return [el("p", { class: "stats-note" }, "No data")];
     const shown = stats.step ? Math.min(seriesMax, stats.rows.length) : stats.rows.length;
-    const note =
-        shown < stats.groups
-            ? [
-                  el(
-                      "p",
-                      { class: "stats-note" },
-                      `${number(shown)} of ${number(stats.groups)} groups`,
-                  ),
-              ]
-            : [];
-    return [...content(stats, context), ...note];
+    const parts = content(stats, context);
+    if (shown < stats.groups) {
+        const note = `${number(shown)} of ${number(stats.groups)} groups`;
+        parts.push(el("p", { class: "stats-note" }, note));
+    }
+    return parts;
 }

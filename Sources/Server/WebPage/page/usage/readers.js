@@ -16,7 +16,10 @@ function intersection(first, second) {
     return `{${matchers.join(", ")}}${stages.join("")}`;
 }
 
-/** @type {(tenant: string, dropped: string, signal: AbortSignal) => Promise<{text: string, isWarning: boolean}>} */
+/**
+ * @type {(tenant: string, dropped: string, signal: AbortSignal) =>
+ *     Promise<{text: string, isWarning: boolean}>}
+ */
 export async function readers(tenant, dropped, signal) {
     const more = { ...incidental, "X-Scope-OrgID": tenant };
     /** @type {(path: string, form?: object) => Promise<any>} */
@@ -32,17 +35,18 @@ export async function readers(tenant, dropped, signal) {
                     since: "24h",
                     limit: 1,
                 };
-                overlaps.set(
-                    query,
-                    (await load("loki/api/v1/query_range", form)).data.result.length > 0,
-                );
+                const { data } = await load("loki/api/v1/query_range", form);
+                overlaps.set(query, data.result.length > 0);
             }
             if (overlaps.get(query)) return true;
         }
         return false;
     }
 
-    /** @type {[{dashboards: import("../dashboards/stored.js").Board[], warnings: string[]}, {rules: import("../alerts/api.js").Rule[]}]} */
+    /**
+     * @type {[{dashboards: import("../dashboards/stored.js").Board[], warnings: string[]},
+     *     {rules: import("../alerts/api.js").Rule[]}]}
+     */
     const [{ dashboards, warnings }, { rules }] = await Promise.all([
         load("sigyn/api/v1/dashboards"),
         load("sigyn/api/v1/alerts"),
@@ -53,8 +57,8 @@ export async function readers(tenant, dropped, signal) {
             panels.map(({ title, query }) => [`dashboard ${name} (${title})`, query]),
         ),
     ];
-    const certain = [],
-        possible = [];
+    const certain = [];
+    const possible = [];
     for (const [name, text] of all) {
         try {
             const { query } = await load("sigyn/api/v1/translate", {
@@ -72,7 +76,8 @@ export async function readers(tenant, dropped, signal) {
     const text = [
         certain.length && `A drop would blind, and a sample would skew: ${certain.join(", ")}.`,
         possible.length &&
-            `These read the same streams, but matched none of these lines in 24 hours: ${possible.join(", ")}.`,
+            `These read the same streams, but matched none of these lines in 24 hours: ` +
+                `${possible.join(", ")}.`,
         ...warnings,
     ]
         .filter(Boolean)

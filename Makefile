@@ -14,7 +14,7 @@ $(if $(filter dev release,$(BUILD)),,$(error invalid BUILD "$(BUILD)": expected 
 IS_DEV      = $(filter dev,$(BUILD))
 BINARIES    = $(if $(IS_DEV),.build-dev/release,.build/release)
 SWIFT_BUILD = swift build $(if $(IS_DEV),$(DEV_FLAGS),$(RELEASE_FLAGS))
-SWIFT_TEST  = env SIGYN_BINARIES=$(abspath $(BINARIES)) scripts/test/swift-test $(DEV_FLAGS) --skip-build
+SWIFT_TEST  = env SIGYN_BINARIES=$(abspath $(BINARIES)) scripts/test/swift-test .build-dev/release/sigynPackageTests.xctest
 # A target that defaults to the development build runs this after build-tests, which has compiled those programs already.
 BUILD_IF_RELEASE = $(if $(IS_DEV),,$(MAKE) build BUILD=release)
 TIMED       := scripts/lib/timed
@@ -49,7 +49,7 @@ ACCIDENTS := scripts/setup/python -m accidents
 .DEFAULT_GOAL := help
 .PHONY: help run test build quick lint format server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
 .PHONY: test-recipes test-fluent-bit conformance cluster-conformance samples faults crash cluster-crash accidents accidents-safeguards upgrade-test
-.PHONY: soak cluster-soak streams tenants sanitize fuzz bench latency steady install package package-test logship lambda references man dashboards clean
+.PHONY: soak cluster-soak streams tenants test-assertions sanitize fuzz bench latency steady install package package-test logship lambda references man dashboards clean
 
 help:
 	@awk -F ':.*## ' '/^##@ / { print (seen++ ? "\n" : "") substr($$0, 5) } \
@@ -94,8 +94,7 @@ format:           ## format the files that are new since 0.5.0 at 100 columns [F
 
 server:
 	@scripts/setup/system-packages build
-	@[ -e $(BINARIES)/sigyn ] || echo "The first build compiles the server and its dependencies, which takes minutes. Later ones compile only what has changed."
-	@$(TIMED) server $(SWIFT_BUILD) --product sigyn
+	@$(TIMED) server scripts/lib/build-progress $(BINARIES)/sigyn $(SWIFT_BUILD) --product sigyn
 
 build-tests:
 	@scripts/setup/system-packages build tests
@@ -104,14 +103,17 @@ build-tests:
 ##@ More tests
 
 test-all: export SIGYN_TEST_ALL_SEEDS = 1
-test-all:         ## make test with eight times the random seeds, then make test-rest
+test-all:         ## make test with eight times the random seeds, then make test-rest and make test-assertions
 	@$(MAKE) test
 	@$(MAKE) test-rest
+	@$(MAKE) test-assertions
 
-test-rest: build-tests build ## the tests that need outside servers, WebKit, nginx, qemu or Kubernetes; accidents, migration, access, the manual, most of the web UI
+test-rest: build-tests build ## the tests that need outside servers, WebKit, nginx, qemu or Kubernetes; simulations, accidents, migration, access, the manual, most of the web UI
 	@$(TIMED) "system packages" scripts/setup/system-packages python alertmanager arm64 web web-rest
 	@$(TIMED) "test servers" sh -c 'scripts/setup/test-servers >/dev/null && scripts/test/clients/install'
-	@$(TIMED) "library tests with outside servers" $(SWIFT_TEST) --skip EndToEndTests --filter '$(HEAVY_TESTS)'
+	@$(TIMED) "library tests with outside servers" $(SWIFT_TEST) --skip EndToEndTests \
+	  --skip '$(HEAVY_SIMULATIONS)' --filter '$(HEAVY_TESTS)'
+	@$(TIMED) simulations $(SWIFT_TEST) --filter '$(HEAVY_SIMULATIONS)'
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) $(if $(SIGYN_TEST_LONG),--seed 0 --rounds 300,--seed 800)
 	@$(CONCURRENTLY) stage-web-rest stage-end-to-end-rest $(addprefix stage-,$(filter-out shipping web,$(TEST_FOLDERS))) \
 	  stage-advice stage-arm64
@@ -146,6 +148,10 @@ test-recipes: build ## run the logging recipes of each language; needs micromamb
 test-fluent-bit: build ## run the Fluent Bit recipes; needs fluent-bit on the PATH
 	@SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest -v recipes.fluent_bit
 
+test-assertions:  ## run the tests of parsers and columns with assertions and bounds checks, in a small unoptimized build
+	@scripts/setup/system-packages build tests
+	@$(TIMED) assertions scripts/test/assertions
+
 sanitize:         ## run library tests under AddressSanitizer and ThreadSanitizer [SANITIZER=address|thread ONLY=regex]
 	@scripts/setup/system-packages build tests
 	@for sanitizer in $(or $(SANITIZER),address thread); do $(TIMED) "$$sanitizer sanitizer" scripts/test/sanitize $$sanitizer '$(ONLY)' || exit; done
@@ -161,6 +167,7 @@ STAGE        = scripts/test/stage $(@:stage-%=%)
 HEAVY_LIST   = sed '/^\#/d' scripts/test/heavy-tests.txt
 HEAVY_TESTS  = $(shell $(HEAVY_LIST) | paste -sd '|')
 HEAVY_END_TO_END_TESTS = $(shell $(HEAVY_LIST) | grep '^EndToEnd/' | paste -sd '|')
+HEAVY_SIMULATIONS      = $(shell $(HEAVY_LIST) | grep '^SimulationTests' | paste -sd '|')
 NO_OUTSIDE_SERVERS := SIGYN_TEST_OUTSIDE_SERVERS=0
 
 stage-%:

@@ -329,3 +329,29 @@ let package = Package(
     targets: folders.flatMap(\.value),
     cxxLanguageStandard: .cxx17
 )
+
+// For scripts/test/assertions: keeps only the named test targets and what they use, because SwiftPM
+// builds all tests of a package into one bundle.
+if let names = Context.environment["SIGYN_TEST_TARGETS"] {
+    var pending = names.split(whereSeparator: \.isWhitespace).map(String.init)
+    var needed: Set<String> = []
+    while let name = pending.popLast() {
+        guard needed.insert(name).inserted else { continue }
+        let target = package.targets.first { $0.name == name }
+        for dependency in target?.dependencies ?? [] {
+            if case .byNameItem(let module, _) = dependency { pending.append(module) }
+            if case .productItem(let module, _, _, _) = dependency { pending.append(module) }
+        }
+    }
+    let neededPackages = needed.compactMap { packages[$0] }
+    package.products = []
+    package.targets.removeAll { !needed.contains($0.name) }
+    package.dependencies.removeAll { dependency in
+        guard case .sourceControl(_, let url, _) = dependency.kind else { return false }
+        return !neededPackages.contains { url.hasSuffix("/\($0)") }
+    }
+    // No module is optimized, whatever its heat.
+    for target in package.targets where target.swiftSettings != nil {
+        target.swiftSettings = house
+    }
+}

@@ -1,4 +1,4 @@
-# Runs the linters and `make test` for each pull request, and every night `make test-all`, with all random seeds, crash rounds and the sanitizers.
+# Runs the linters and `make test test-assertions` for each pull request, and every night `make test-all`, with all random seeds, crash rounds and the sanitizers.
 name: test
 
 on:
@@ -41,7 +41,7 @@ jobs:
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
       - run: make lint
-      - run: make ${{ github.event_name == 'pull_request' && 'test' || 'test-all' }}
+      - run: make ${{ github.event_name == 'pull_request' && 'test test-assertions' || 'test-all' }}
       - name: Crash rounds
         if: github.event_name != 'pull_request' && !cancelled()
         run: |

@@ -43,10 +43,6 @@ struct AutoparseTests {
         "stream", "status_extracted", "app", "route", "route", "forwarded_for", "message", "user",
     ]
 
-    static func escaped(_ line: String) -> String {
-        line.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\u{1B}", with: "\\u001b")
-    }
-
     private static func batch(_ number: Int, _ random: inout SeededRandom) -> StreamBatch {
         var entries = EntryColumns()
         let hasMetadata = random.oneIn(8)
@@ -68,7 +64,7 @@ struct AutoparseTests {
                 var line = StoredColumnsTests.line(&random, shape, ["500", "error", "PUT"] + odd, scalars)
                 if wrapper != "@" {
                     let outer = StoredColumnsTests.line(&random, wrapper, ["warn"], odd.isEmpty ? ["404"] : ["404", "null"])
-                    line = outer.replacing("@", with: escaped(line))
+                    line = outer.replacing("@", with: AutoParserTests.escaped(line))
                 }
                 let metadata = hasMetadata && random.oneIn(9) ? [Label(random.oneIn(2) ? "log" : "status", "500")] : []
                 entries.append(time: Int64(entries.count * 2 + number) * 1_000_000, line: line, metadata: metadata)
@@ -154,7 +150,8 @@ struct AutoparseTests {
     @Test(arguments: costShapes, [false, true])
     func `filters and groups cost one evaluation per value`(shape: String, isWrapped: Bool) async throws {
         let folder = TemporaryFolder()
-        let store = try await Self.store(isWrapped ? #"{"log":"\#(Self.escaped(shape))\n","time":"@"}"# : shape, in: folder)
+        let wrapped = #"{"log":"\#(AutoParserTests.escaped(shape))\n","time":"@"}"#
+        let store = try await Self.store(isWrapped ? wrapped : shape, in: folder)
         let counted = try await Self.run(#"sum by (app, status) (count_over_time({app="a"} | autoparse [50ms]))"#, store)
         #expect(counted.outcome.values == [396, 4])
         #expect(counted.statistics.evaluations <= 4 && counted.statistics.bytesRendered < 1000, "\(counted.statistics.explanation)")

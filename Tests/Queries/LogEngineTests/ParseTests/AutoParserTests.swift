@@ -44,10 +44,14 @@ struct AutoParserTests {
         ("a=\"b\u{1B}[0m\u{1B}[1mc\"", "a=b c"),
     ]
 
+    static func escaped(_ line: String) -> String {
+        line.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\u{1B}", with: "\\u001b")
+    }
+
     @Test(arguments: examples) func `each format gives its fields, also in Docker's wrapper`(line: String, fields: String) {
         let expected = fields.split(separator: "|").map(String.init)
         #expect(Self.fields(line) == expected)
-        let wrapped = #"{"log":"\#(AutoparseTests.escaped(line))\n","stream":"stdout"}"#
+        let wrapped = #"{"log":"\#(Self.escaped(line))\n","stream":"stdout"}"#
         #expect(Self.fields(wrapped) == ["log=\(line)\n", "stream=stdout"] + expected)
     }
 

@@ -115,7 +115,7 @@ final class TenantMetrics: Sendable {
         }
         page.family("sigyn_ingest_rule_lines_total", .counter, "Lines that an ingest rule has dropped or redacted.")
         write("sigyn_ingest_rule_lines_total", \.lines, to: &page)
-        page.family("sigyn_ingest_rule_bytes_total", .counter, "Bytes of those lines and their metadata.")
+        page.family("sigyn_ingest_rule_bytes_total", .counter, "Bytes of the entries that an ingest rule has dropped or redacted.")
         write("sigyn_ingest_rule_bytes_total", \.bytes, to: &page)
     }
 

@@ -25,9 +25,13 @@ public struct ConfigFile: Sendable {
             // Without a value, or a section whose keys are all commented out: the default.
             if (isSetting || isSection) && node.isNull { continue }
             if let setting = SettingsTable.byKey[key] {
-                entries.append(Entry(setting: key, value: try Self.value(node, of: setting), place: node.place))
+                entries.append(
+                    Entry(setting: key, value: try Self.value(node, of: setting), place: node.place)
+                )
             } else if isSection {
-                if !node.isMapping { throw node.error("\(key) is a section: indent its keys below it") }
+                if !node.isMapping {
+                    throw node.error("\(key) is a section: indent its keys below it")
+                }
                 try read(node, prefix: key + ".")
             } else if let colon = key.firstIndex(of: ":") {
                 // The value may be a secret.
@@ -56,14 +60,22 @@ public struct ConfigFile: Sendable {
     /// `, did you mean …?` when a known key is near.
     static func suggestion(_ key: String) -> String {
         let fromLoki = [
-            "limits_config": "limits", "limits.retention_period": "retention.period", "server.http_listen_port": "server.listen",
-            "server.http_listen_address": "server.listen", "runtime_config": "limits.per_tenant_override_config",
+            "limits_config": "limits", "limits.retention_period": "retention.period",
+            "server.http_listen_port": "server.listen",
+            "server.http_listen_address": "server.listen",
+            "runtime_config": "limits.per_tenant_override_config",
             "storage_config": "storage",
         ]
-        if let near = fromLoki[key] ?? SettingText.nearest(to: key, in: SettingsTable.all.map(\.key)) { return ", did you mean `\(near)`?" }
+        if let near = fromLoki[key]
+            ?? SettingText.nearest(to: key, in: SettingsTable.all.map(\.key))
+        {
+            return ", did you mean `\(near)`?"
+        }
         // The right word in the wrong section.
         let word = key.split(separator: ".").last.map(String.init) ?? key
-        if let known = SettingsTable.all.first(where: { $0.key.split(separator: ".").last.map(String.init) == word }) {
+        if let known = SettingsTable.all.first(where: {
+            $0.key.split(separator: ".").last.map(String.init) == word
+        }) {
             return ", did you mean `\(known.key)`?"
         }
         return "; `sigyn check --template` lists the valid keys"

@@ -7,7 +7,11 @@ import Testing
 @testable import LogEngine
 
 @Suite struct FieldStateTests {
-    @Test func `approximate percentiles are within 1 %, bounded in memory, and independent of the workers`() throws {
+    @Test
+    func
+        `approximate percentiles are within 1 %, bounded in memory, and independent of the workers`()
+        throws
+    {
         var random = SeededRandom(seed: 1)
         var exact = Distribution()
         var parts = [Distribution(), Distribution()]
@@ -24,7 +28,9 @@ import Testing
         merged.compact()
         #expect(whole.heapBytes < exact.heapBytes / 3)
         for rank in [0, 0.01, 0.12, 0.5, 0.95, 0.999, 1] {
-            let context = QueryContext(MemorySnapshot([], rowsPerUnit: 1), limits: QueryLimits(), passes: [], parallelism: 1)
+            let context = QueryContext(
+                MemorySnapshot([], rowsPerUnit: 1), limits: QueryLimits(), passes: [],
+                parallelism: 1)
             let expected = try #require(exact.value(of: .quantile(rank), context))
             #expect(context.statistics.warnings.isEmpty)
             let found = try #require(whole.value(of: .quantile(rank), context))
@@ -35,7 +41,8 @@ import Testing
     }
 
     @Test(arguments: [
-        "", "-", "0", "-1e-230", "1.7e308", "0s", "-1ns", "2562047h", "-2562047h", "0B", "1B", "15EiB",
+        "", "-", "0", "-1e-230", "1.7e308", "0s", "-1ns", "2562047h", "-2562047h", "0B", "1B",
+        "15EiB",
         "0 s", "-9223372036 s",
     ])
     func `a sample keeps the kind and the number of its value`(text: String) {

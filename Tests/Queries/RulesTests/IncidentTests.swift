@@ -19,15 +19,20 @@ private struct PagerWorld {
     private(set) var time: Timestamp = 0
 
     init(groups: Int = 1, groupBy: [String]? = nil) throws {
-        let yaml = "name: g\nrules:\n- {alert: A, expr: 'sum by (zone, pod) (count_over_time({app=\"shop\"}[1m]))'}"
-        runs = try (0..<groups).map { _ in try GroupRun(RuleGroupReader().group(Array(yaml.utf8)).group) }
+        let yaml =
+            "name: g\nrules:\n- {alert: A, expr: 'sum by (zone, pod) (count_over_time({app=\"shop\"}[1m]))'}"
+        runs = try (0..<groups).map { _ in
+            try GroupRun(RuleGroupReader().group(Array(yaml.utf8)).group)
+        }
         var pager = DirectReceiver(name: "pager")
         pager.hasIncidents = true
         pager.groupBy = groupBy
         routes.direct = [pager]
     }
 
-    static func series(_ pod: Int) -> Labels { Labels([Label("pod", "p\(pod)"), Label("zone", "z\(pod % 3)")]) }
+    static func series(_ pod: Int) -> Labels {
+        Labels([Label("pod", "p\(pod)"), Label("zone", "z\(pod % 3)")])
+    }
 
     /// - Parameter isConcurrent: each group sees the others as they were before this step.
     mutating func step(_ pods: [[Int]], isConcurrent: Bool = false) async throws {
@@ -35,15 +40,20 @@ private struct PagerWorld {
         notices = []
         let before = runs
         for (number, own) in pods.enumerated() {
-            var evaluation = RuleEvaluation(clock: WallClock { 0 }) { _, _ in .samples(own.map { RuleSample(Self.series($0), 1) }) }
+            var evaluation = RuleEvaluation(clock: WallClock { 0 }) { _, _ in
+                .samples(own.map { RuleSample(Self.series($0), 1) })
+            }
             evaluation.gaps = { [gaps] _ in gaps }
             _ = await runs[number].evaluate(at: time, evaluation)
-            let others = (isConcurrent ? before : runs).enumerated().filter { $0.offset != number }.flatMap(\.element.allAlerts)
+            let others = (isConcurrent ? before : runs).enumerated().filter { $0.offset != number }
+                .flatMap(\.element.allAlerts)
             var planner = NotificationPlanner(routes, at: time, interval: Self.second)
             planner.silences = silences
             planner.otherAlerts = { others }
             for notice in planner.plan(&runs[number]).flatMap(\.notices) { receive(notice) }
-            runs[number] = try GroupSnapshot(restoring: try #require(GroupSnapshot(runs[number]).text), into: runs[number]).run
+            runs[number] = try GroupSnapshot(
+                restoring: try #require(GroupSnapshot(runs[number]).text), into: runs[number]
+            ).run
         }
     }
 
@@ -57,17 +67,24 @@ private struct PagerWorld {
     }
 
     mutating func silence(_ selector: String, seconds: Int) throws {
-        let json = #"{"matchers":\#(GoQuote.quoted(selector)),"duration":"\#(seconds)s","comment":"x"}"#
+        let json =
+            #"{"matchers":\#(GoQuote.quoted(selector)),"duration":"\#(seconds)s","comment":"x"}"#
         silences = [try Silence(id: "1", json: Array(json.utf8), now: time)]
     }
 
     func withdrawal(of notices: [AlertNotice]) -> Withdrawal {
-        Withdrawal(notices, to: "pager", from: runs[0], isReport: false, routes: routes, silences: silences, now: time) { [] }
+        Withdrawal(
+            notices, to: "pager", from: runs[0], isReport: false, routes: routes,
+            silences: silences, now: time
+        ) { [] }
     }
 }
 
 @Suite struct IncidentTests {
-    @Test func `an outage of 5,000 series opens 11 incidents, however its series change, and all close`() async throws {
+    @Test
+    func `an outage of 5,000 series opens 11 incidents, however its series change, and all close`()
+        async throws
+    {
         var world = try PagerWorld()
         try await world.step([Array(0..<4)])
         try await world.step([Array(0..<5000)])
@@ -79,15 +96,21 @@ private struct PagerWorld {
         #expect(world.open.isEmpty)
     }
 
-    @Test func `group_by makes one incident of each value, which ends with its last alert`() async throws {
+    @Test func `group_by makes one incident of each value, which ends with its last alert`()
+        async throws
+    {
         var world = try PagerWorld(groupBy: ["zone"])
         try await world.step([Array(0..<60)])
-        #expect(world.notices.map { $0.labels["zone"] } == ["z0", "z1", "z2"] && world.notices.allSatisfy { $0.value == 20 })
+        #expect(
+            world.notices.map { $0.labels["zone"] } == ["z0", "z1", "z2"]
+                && world.notices.allSatisfy { $0.value == 20 })
         try await world.step([[3]])
         #expect(world.open.count == 1 && world.opened == 3)
     }
 
-    @Test func `incidents close under the keys that opened them, after group_by has changed`() async throws {
+    @Test func `incidents close under the keys that opened them, after group_by has changed`()
+        async throws
+    {
         var world = try PagerWorld(groupBy: ["zone"])
         try await world.step([Array(0..<9)])
         world.routes.direct[0].groupBy = nil
@@ -98,20 +121,28 @@ private struct PagerWorld {
     }
 
     @Test(arguments: SeededRandom.seeds(60))
-    func `no incident closes while an alert in it fires, and none stays open`(seed: UInt64) async throws {
+    func `no incident closes while an alert in it fires, and none stays open`(seed: UInt64)
+        async throws
+    {
         var random = SeededRandom(seed: seed)
         let groupBy = [nil, ["zone"], [], ["..."]][Int(seed % 4)]
         var world = try PagerWorld(groups: 3, groupBy: groupBy)
         var pods: [[Int]] = [[], [], []]
         for _ in 0..<40 {
             for group in pods.indices where random.oneIn(3) {
-                pods[group] = (0..<[0, 3, 16][Int.random(in: 0...2, using: &random)]).filter { _ in !random.oneIn(3) }
+                pods[group] = (0..<[0, 3, 16][Int.random(in: 0...2, using: &random)]).filter { _ in
+                    !random.oneIn(3)
+                }
             }
             try await world.step(pods, isConcurrent: random.oneIn(2))
             // A group that fires while another resolves has opened the incident again, possibly before that resolution.
-            let alerts = world.runs.flatMap(\.allAlerts).filter { $0.state == .firing && $0.firedAt != world.time }
+            let alerts = world.runs.flatMap(\.allAlerts).filter {
+                $0.state == .firing && $0.firedAt != world.time
+            }
             let keys = alerts.map { $0.incidents[.direct("pager")] ?? $0.labels.fingerprint }
-            #expect(world.notices.allSatisfy { !$0.isResolved || !keys.contains($0.incidentKey) }, "seed \(seed)")
+            #expect(
+                world.notices.allSatisfy { !$0.isResolved || !keys.contains($0.incidentKey) },
+                "seed \(seed)")
         }
         for _ in 0..<2 { try await world.step([[], [], []], isConcurrent: true) }
         #expect(world.opened > 0 && world.open.isEmpty, "seed \(seed)")
@@ -128,13 +159,17 @@ private struct PagerWorld {
         #expect(world.open.isEmpty)
     }
 
-    @Test func `a silence withdraws a waiting notice, which is sent when the silence ends`() async throws {
+    @Test func `a silence withdraws a waiting notice, which is sent when the silence ends`()
+        async throws
+    {
         var world = try PagerWorld()
         try await world.step([Array(0..<30)])
         let waiting = world.notices
         try world.silence(#"{zone="z0"}"#, seconds: 2)
         let kept = world.withdrawal(of: waiting).remaining
-        #expect(kept.count < waiting.count && kept.contains { $0.incident != nil } && !kept.contains { $0.labels["zone"] == "z0" })
+        #expect(
+            kept.count < waiting.count && kept.contains { $0.incident != nil }
+                && !kept.contains { $0.labels["zone"] == "z0" })
         try world.silence(#"{alertname="A"}"#, seconds: 2)
         let withdrawal = world.withdrawal(of: waiting)
         #expect(withdrawal.remaining.isEmpty)
@@ -161,11 +196,14 @@ private struct PagerWorld {
         }
         try await world.step([[]])
         #expect(world.runs[0].firingLabels.map { $0["pod"] } == ["p1"])
-        #expect(world.runs[0].rules[0].alerts[0].annotation("sigyn_held")?.hasSuffix("a limit") == true)
+        #expect(
+            world.runs[0].rules[0].alerts[0].annotation("sigyn_held")?.hasSuffix("a limit") == true)
         world.gaps = [IngestGap(stream: nil, reason: nil)]
         try await world.step([[4]])
         try await world.step([[]])
-        #expect(world.runs[0].firingLabels.map { $0["pod"] } == ["p1"], "after a restart, only what was held stays held")
+        #expect(
+            world.runs[0].firingLabels.map { $0["pod"] } == ["p1"],
+            "after a restart, only what was held stays held")
         world.gaps = []
         try await world.step([[]])
         #expect(world.open.isEmpty)

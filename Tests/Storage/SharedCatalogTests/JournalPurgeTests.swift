@@ -20,7 +20,9 @@ import Testing
             guard name.hasPrefix(Checkpoint.prefix) else {
                 return String(decoding: stored, as: UTF8.self).contains(text)
             }
-            return try Checkpoint.decode(stored, name).deletes.values.contains { $0.query.contains(text) }
+            return try Checkpoint.decode(stored, name).deletes.values.contains {
+                $0.query.contains(text)
+            }
         }
     }
 
@@ -32,11 +34,14 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `an ended redaction request leaves the journal, also across restarts`(isCancelled: Bool) throws {
+    func `an ended redaction request leaves the journal, also across restarts`(isCancelled: Bool)
+        throws
+    {
         let catalog = try start()
         var change = CatalogChange()
         change.puttingDeletes = [
-            DeleteRecord(id: "a", tenant: "t", query: "redact v1 secret", start: 0, end: 1, created: 1)
+            DeleteRecord(
+                id: "a", tenant: "t", query: "redact v1 secret", start: 0, end: 1, created: 1)
         ]
         try catalog.commit(change).get()
         try JournalStorage(journal: BucketJournal(bytes), bytes: bytes).checkpoint(catalog.state)

@@ -29,9 +29,18 @@ ALL = '{service_name=~".+"}'
 DEBUG = ALL + ' | detected_level="debug"'
 ADDRESS = r"\b\d+\.\d+\.\d+\.\d+\b"
 ABSENT_ID, CLOSE_ID, SPREAD_ID = "9f3c2b7a51d04e66", "5be1d09c7a3f4e21", "c47a90e3b15d4f82"
-SETTINGS = {"deletes.cancel_period": "0s", "retention.grace_period": "0s", "storage.maintenance_interval": "1s",
-            "limits.reject_old_samples": "false"}
-BUCKET = {"storage.store": "s3://logs/week", "s3.region": "us-east-1", "s3.orphan_grace": "3s", "limits.query_timeout": "2s"}
+SETTINGS = {
+    "deletes.cancel_period": "0s",
+    "retention.grace_period": "0s",
+    "storage.maintenance_interval": "1s",
+    "limits.reject_old_samples": "false",
+}
+BUCKET = {
+    "storage.store": "s3://logs/week",
+    "s3.region": "us-east-1",
+    "s3.orphan_grace": "3s",
+    "limits.query_timeout": "2s",
+}
 
 
 class Case(NamedTuple):
@@ -53,16 +62,26 @@ CASES = [
     Case("mask 10 lines of one minute", f'{ALL} |= "{CLOSE_ID}"', CLOSE_ID),
     Case("erase 10 lines of 5 days", f'{ALL} |= "{SPREAD_ID}"'),
     Case("rule: drop debug lines", DEBUG, rule={"action": "drop", "selector": DEBUG}),
-    Case("rule: mask IP addresses", f"{ALL} |~ `{ADDRESS}`", rule={"action": "redact", "expression": ADDRESS}),
+    Case(
+        "rule: mask IP addresses",
+        f"{ALL} |~ `{ADDRESS}`",
+        rule={"action": "redact", "expression": ADDRESS},
+    ),
 ]
 
 
 def ingest(store: Sigyn, cloud: FakeAWS, gigabytes: float) -> Cost:
     end = int(time.time()) // HOUR * HOUR
-    times = {CLOSE_ID: [end * SECOND - 3 * DAY + n * SECOND for n in range(10)],
-             SPREAD_ID: [end * SECOND - DAY - n * DAY // 2 for n in range(10)]}
+    times = {
+        CLOSE_ID: [end * SECOND - 3 * DAY + n * SECOND for n in range(10)],
+        SPREAD_ID: [end * SECOND - DAY - n * DAY // 2 for n in range(10)],
+    }
     with store.running():
-        lines = [(at, {"service_name": "shop"}, f"order paid customer={name}") for name in times for at in times[name]]
+        lines = [
+            (at, {"service_name": "shop"}, f"order paid customer={name}")
+            for name in times
+            for at in times[name]
+        ]
         Client(store.url).push(lines).checked("the push")
         for body in Week([Truth("1h", end - HOUR, end, 60)]).generate(gigabytes, 1):
             store.push(body, PROTOBUF_BODY)
@@ -84,20 +103,40 @@ def measure(case: Case, store: Sigyn, cloud: FakeAWS) -> Cost:
         client = Client(store.url)
         client.timeout = WAIT_SECONDS
         if case.text:
-            client.send("POST", SIGYN + "redact", selector=ALL, text=case.text, start=0, end=time.time_ns()).checked(case.title)
+            client.send(
+                "POST", SIGYN + "redact", selector=ALL, text=case.text, start=0, end=time.time_ns()
+            ).checked(case.title)
         elif not case.rule:
-            client.send("POST", SIGYN + "delete", query=case.query, start=0, end=time.time_ns()).checked(case.title)
-        is_done = wait_for(lambda: all(request["status"] == "processed" for request in client.get(LOKI + "delete")), WAIT_SECONDS, 1)
+            client.send(
+                "POST", SIGYN + "delete", query=case.query, start=0, end=time.time_ns()
+            ).checked(case.title)
+        is_done = wait_for(
+            lambda: all(
+                request["status"] == "processed" for request in client.get(LOKI + "delete")
+            ),
+            WAIT_SECONDS,
+            1,
+        )
         store.settle(seconds=5 if case.rule else 2)
         cost = Cost(store.cpu(), len(cloud.requests))
-        if not is_done or client.get(SIGYN + "delete/count", query=case.query, start=0, end=time.time_ns())["lines"]:
+        if (
+            not is_done
+            or client.get(SIGYN + "delete/count", query=case.query, start=0, end=time.time_ns())[
+                "lines"
+            ]
+        ):
             sys.exit(f"{case.title}: lines are left")
     return cost
 
 
 def report(title: str, cost: Cost, base: Cost, base_name: str) -> None:
-    requests = f", {cost.requests} requests ({cost.requests / base.requests:.0%})" if base.requests else ""
-    print(f"{title:42} {cost.cpu:7.2f} CPU s ({cost.cpu / base.cpu:.0%} of {base_name}){requests}", flush=True)
+    requests = (
+        f", {cost.requests} requests ({cost.requests / base.requests:.0%})" if base.requests else ""
+    )
+    print(
+        f"{title:42} {cost.cpu:7.2f} CPU s ({cost.cpu / base.cpu:.0%} of {base_name}){requests}",
+        flush=True,
+    )
 
 
 def run(program: Path, place: str, gigabytes: float) -> None:
@@ -109,7 +148,9 @@ def run(program: Path, place: str, gigabytes: float) -> None:
             store.environment |= {"AWS_ACCESS_KEY_ID": "bench", "AWS_SECRET_ACCESS_KEY": "secret"}
         ingestion = ingest(store, cloud, gigabytes)
         report(f"{place}: ingestion", ingestion, ingestion, "ingestion")
-        original = shutil.copytree(store.data, Path(temporary, "original"), ignore=shutil.ignore_patterns("cache"))
+        original = shutil.copytree(
+            store.data, Path(temporary, "original"), ignore=shutil.ignore_patterns("cache")
+        )
         objects = dict(cloud.objects)
         costs = []
         for case in CASES:
@@ -124,7 +165,9 @@ def run(program: Path, place: str, gigabytes: float) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("sigyn", type=sigyn_in, metavar="BINARIES")
     parser.add_argument("--gigabytes", type=positive_size, default=3)
     parser.add_argument("--only", choices=("disk", "bucket"))

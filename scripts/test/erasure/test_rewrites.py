@@ -1,4 +1,5 @@
 """Redaction requests and ingest rules with `after`, on running servers."""
+
 import json
 from urllib.parse import urlencode
 
@@ -10,7 +11,12 @@ from server_process import Response
 
 SHOP = {"app": "shop"}
 SELECTOR = '{app="shop"}'
-DROP_DEBUG = {"name": "debug", "action": "drop", "after": "3d", "selector": SELECTOR + ' | detected_level="debug"'}
+DROP_DEBUG = {
+    "name": "debug",
+    "action": "drop",
+    "after": "3d",
+    "selector": SELECTOR + ' | detected_level="debug"',
+}
 MASK_USERS = {"name": "users", "action": "redact", "after": "3d", "expression": r"user=(\w+)"}
 
 
@@ -20,29 +26,50 @@ def stored(node: Node) -> list[str]:
 
 def redact(node: Node, route: str = "redact", **parameters: str) -> Response:
     form = urlencode({"selector": SELECTOR, "start": "0", "end": "9000000000"} | parameters)
-    return node.send("POST", SIGYN + route, form.encode(), {"Content-Type": "application/x-www-form-urlencoded"})
+    return node.send(
+        "POST", SIGYN + route, form.encode(), {"Content-Type": "application/x-www-form-urlencoded"}
+    )
 
 
 class RewriteTest(StoreTest):
     def overrides(self, name: str, *rules: object, **limits: object) -> dict[str, str]:
-        path = self.write(name + ".json", {"overrides": {"fake": {"ingest_rules": rules, **limits}}})
-        return {"limits.per_tenant_override_config": path, "limits.per_tenant_override_period": "100ms"}
+        path = self.write(
+            name + ".json", {"overrides": {"fake": {"ingest_rules": rules, **limits}}}
+        )
+        return {
+            "limits.per_tenant_override_config": path,
+            "limits.per_tenant_override_period": "100ms",
+        }
 
 
 class RedactionTest(RewriteTest):
     def await_processed(self, *nodes: Node) -> None:
-        self.until(lambda: {request["status"] for node in nodes for request in node.get(LOKI + "delete")} == {"processed"})
+        self.until(
+            lambda: (
+                {request["status"] for node in nodes for request in node.get(LOKI + "delete")}
+                == {"processed"}
+            )
+        )
 
     def check_text_is_masked(self, *nodes: Node) -> None:
-        entries = [(self.past, SHOP, f"error login {SECRET} failed", {}), (self.past, SHOP, "error login [REDACTED] failed", {}),
-                   (self.past, SHOP, "header", {"token": SECRET}), (self.past + 1, SHOP, "kept", {})]
+        entries = [
+            (self.past, SHOP, f"error login {SECRET} failed", {}),
+            (self.past, SHOP, "error login [REDACTED] failed", {}),
+            (self.past, SHOP, "header", {"token": SECRET}),
+            (self.past + 1, SHOP, "kept", {}),
+        ]
         expected = ["error login [REDACTED] failed"] * 2 + ["header", "kept"]
         for node in nodes:
             node.push(entries).checked("push")
             node.flush()
             self.assertEqual(len(stored(node)), 4)
         self.assertNotEqual(self.places(SECRET), [])
-        self.assertEqual(json.loads(redact(nodes[0], "redact/preview", text=SECRET).checked("preview"))["maskedLines"], 2)
+        self.assertEqual(
+            json.loads(redact(nodes[0], "redact/preview", text=SECRET).checked("preview"))[
+                "maskedLines"
+            ],
+            2,
+        )
         redact(nodes[0], text=SECRET).checked("redact")
         self.await_processed(*nodes)
         for node in nodes:
@@ -80,7 +107,9 @@ class RedactionTest(RewriteTest):
         redact(node, selector=f'{SELECTOR} |= "{SECRET}"', text=SECRET).checked("redact")
         (request,) = node.get(LOKI + "delete")
         self.assertEqual((request["query"], stored(node)), ("redact " + SELECTOR, []))
-        self.assertFalse(json.loads(redact(node, "redact/preview", text="b ").checked("preview"))["complete"])
+        self.assertFalse(
+            json.loads(redact(node, "redact/preview", text="b ").checked("preview"))["complete"]
+        )
         self.assertEqual(node.lines(SELECTOR, {"X-Scope-OrgID": "a"}, since="3h"), [f"a {SECRET}"])
         node.send("DELETE", LOKI + "delete", request_id=request["request_id"]).checked("cancel")
         self.assertEqual(stored(node), [f"b {SECRET}"])
@@ -92,7 +121,13 @@ class RedactionTest(RewriteTest):
         self.assert_response(redact(node, text=SECRET), 400, "stream label `user`")
         self.assert_response(redact(node, text=SECRET), 400, "without quoting the text")
         self.assert_response(redact(node, "redact/preview", text="pass"), 200, "p%61ss")
-        for wrong in {}, {"expression": "("}, {"text": "RED"}, {"text": "zz", "dry_run": "true"}, {"presets": "none"}:
+        for wrong in (
+            {},
+            {"expression": "("},
+            {"text": "RED"},
+            {"text": "zz", "dry_run": "true"},
+            {"presets": "none"},
+        ):
             self.assert_response(redact(node, **wrong), 400)
         redact(node, text='pass"w@rd').checked("redact")
         self.await_processed(node)
@@ -101,49 +136,82 @@ class RedactionTest(RewriteTest):
     def test_the_index_finds_escaped_and_colored_text(self) -> None:
         node = self.node(**{"limits.reject_old_samples": "false", "limits.max_query_length": "0s"})
         text = "Plum-Tree_42 x"
-        forms = ["".join(escape.format(ord(letter)) for letter in text)
-                 for escape in ("%{:02x}", "%25{:02X}", r"\u{:04x}", r"\\u{:04X}", r"\x{:02x}")]
-        forms += ["Plum%2DTree%5F42%20x", "Plum%2dTree_42 x", "Plum-Tree_42+x", "P\x1b[1mlum-\x1b[0mTree_42 x",
-                  r"Plum-Tr\u001b[0mee_42 x"]
-        places = [(form, {"level": "info"}) for form in forms] + [("line", {"level": form}) for form in [text, *forms]]
+        forms = [
+            "".join(escape.format(ord(letter)) for letter in text)
+            for escape in ("%{:02x}", "%25{:02X}", r"\u{:04x}", r"\\u{:04X}", r"\x{:02x}")
+        ]
+        forms += [
+            "Plum%2DTree%5F42%20x",
+            "Plum%2dTree_42 x",
+            "Plum-Tree_42+x",
+            "P\x1b[1mlum-\x1b[0mTree_42 x",
+            r"Plum-Tr\u001b[0mee_42 x",
+        ]
+        places = [(form, {"level": "info"}) for form in forms] + [
+            ("line", {"level": form}) for form in [text, *forms]
+        ]
         # Each day has a segment of its own.
-        node.push([(self.past - days * DAY, SHOP, *place) for days, place in enumerate(places)]).checked("push")
+        node.push(
+            [(self.past - days * DAY, SHOP, *place) for days, place in enumerate(places)]
+        ).checked("push")
         node.flush()
         redact(node, text=text).checked("redact")
         self.await_processed(node)
         entries = node.entries(SELECTOR, since="30d")
         self.assertEqual(len(entries), len(places))
-        self.assertEqual({(entry.line, entry.labels["level"]) for entry in entries}, {("[REDACTED]", "info"), ("line", "[REDACTED]")})
-        self.assertEqual({entry.labels["detected_level"] for entry in entries}, {"info", "unknown", "[REDACTED]"})
+        self.assertEqual(
+            {(entry.line, entry.labels["level"]) for entry in entries},
+            {("[REDACTED]", "info"), ("line", "[REDACTED]")},
+        )
+        self.assertEqual(
+            {entry.labels["detected_level"] for entry in entries}, {"info", "unknown", "[REDACTED]"}
+        )
 
     def test_masked_lines_stay_apart_and_in_their_series(self) -> None:
         node = self.node(**{"limits.max_query_series": "5"})
         metadata = {"redaction_id": "own", "sigyn_redaction_id": "z"}
-        node.push([(self.past, SHOP, f"n=1 pin={pin}", metadata) for pin in range(20)]).checked("push")
+        node.push([(self.past, SHOP, f"n=1 pin={pin}", metadata) for pin in range(20)]).checked(
+            "push"
+        )
         redact(node, expression=r"pin=(\d+)").checked("redact")
         self.await_processed(node)
         self.assertEqual(stored(node), ["n=1 pin=[REDACTED]"] * 20)
         count = f"count_over_time({SELECTOR}[3h])"
-        for query in count, f"max without (app) ({count})", f"sum_over_time({SELECTOR} | logfmt | unwrap n [3h])":
+        for query in (
+            count,
+            f"max without (app) ({count})",
+            f"sum_over_time({SELECTOR} | logfmt | unwrap n [3h])",
+        ):
             for headers in {}, {"X-Sigyn-Plain": "1"}:
                 (series,) = node.get(LOKI + "query", headers, query=query)["data"]["result"]
-                self.assertEqual((series["metric"]["redaction_id"], series["value"][1]), ("own", "20"))
+                self.assertEqual(
+                    (series["metric"]["redaction_id"], series["value"][1]), ("own", "20")
+                )
 
     def test_overlapping_requests_mask_metadata(self) -> None:
         node = self.node(**{"deletes.cancel_period": "1h"})
-        node.push([(self.past, SHOP, "line", {"db": "to ann:word now", "user": "ann"})]).checked("push")
+        node.push([(self.past, SHOP, "line", {"db": "to ann:word now", "user": "ann"})]).checked(
+            "push"
+        )
         for text in "ann", "ann:word":
             redact(node, text=text).checked("redact")
         node.stop()
         node = self.node()
         self.await_processed(node)
         (entry,) = node.entries(SELECTOR, since="3h")
-        self.assertEqual((entry.labels["db"], entry.labels["user"]), ("to [REDACTED] now", "[REDACTED]"))
+        self.assertEqual(
+            (entry.labels["db"], entry.labels["user"]), ("to [REDACTED] now", "[REDACTED]")
+        )
 
     def test_a_retry_is_recognized_under_newer_ingest_rules(self) -> None:
-        old, *new = ({"name": word, "action": "redact", "expression": word} for word in ("ann", "login", SECRET))
+        old, *new = (
+            {"name": word, "action": "redact", "expression": word}
+            for word in ("ann", "login", SECRET)
+        )
         node = self.node(**self.overrides("rules", old))
-        entries = [(self.past, SHOP, line) for line in (f"ann {SECRET}", "login pin=1", "login pin=2")]
+        entries = [
+            (self.past, SHOP, line) for line in (f"ann {SECRET}", "login pin=1", "login pin=2")
+        ]
         node.push(entries).checked("push")
         redact(node, text=SECRET).checked("redact")
         redact(node, expression=r"pin=(\d)").checked("redact")
@@ -151,7 +219,9 @@ class RedactionTest(RewriteTest):
         self.overrides("rules", old, *new)
         self.until(lambda: node.metric("sigyn_overrides_reads_total") > 1)
         node.push([*entries, (self.past, SHOP, "new login")]).checked("retry")
-        self.assertEqual(stored(node), ["[REDACTED] [REDACTED]", *["login pin=[REDACTED]"] * 2, "new [REDACTED]"])
+        self.assertEqual(
+            stored(node), ["[REDACTED] [REDACTED]", *["login pin=[REDACTED]"] * 2, "new [REDACTED]"]
+        )
 
     def test_a_retry_of_a_deleted_line_does_not_bring_its_text_back(self) -> None:
         node = self.node()
@@ -174,7 +244,9 @@ class RedactionTest(RewriteTest):
         node.flush()
         expected = ["login pin=1", "login user=[REDACTED]"]
         self.until(lambda: stored(node), equals=expected)
-        self.overrides("rules", MASK_USERS, {"name": "new", "action": "redact", "expression": "login"})
+        self.overrides(
+            "rules", MASK_USERS, {"name": "new", "action": "redact", "expression": "login"}
+        )
         self.until(lambda: node.metric("sigyn_overrides_reads_total") > 1)
         node.push(entries[:1]).checked("retry")
         redact(node, expression=r"pin=(\d)").checked("redact")
@@ -189,14 +261,18 @@ class RedactionTest(RewriteTest):
         for text in unrelated:
             node.push_line(f"pin={text}", app="other").checked("push")
         count = 'count_over_time({app=~".+"} | regexp "=(?P<who>.+)" [1h])'
-        rules = [{"alert": "Seen", "expr": f"sum by (who) ({count})", "keep_firing_for": "1h"},
-                 {"alert": "Quote", "expr": f"sum({count})", "annotations": {"summary": f"a\n{SECRET}"}}]
+        rules = [
+            {"alert": "Seen", "expr": f"sum by (who) ({count})", "keep_firing_for": "1h"},
+            {"alert": "Quote", "expr": f"sum({count})", "annotations": {"summary": f"a\n{SECRET}"}},
+        ]
         group = {"name": "shop", "interval": "1s", "rules": rules}
         node.send("POST", LOKI + "rules/test", group).checked("rule")
 
         def history() -> list[str]:
             entries = node.entries('{__alert__=~"Seen|Quote", who!="[REDACTED]"}')
-            return sorted(entry.labels.get("who") or json.loads(entry.line)["summary"] for entry in entries)
+            return sorted(
+                entry.labels.get("who") or json.loads(entry.line)["summary"] for entry in entries
+            )
 
         self.until(lambda: len(history()), equals=6)
         self.assert_response(redact(node, expression=r"pin=(\S+)"), 200, "series are not masked")
@@ -211,15 +287,26 @@ class RedactionTest(RewriteTest):
         node = self.node()
         for user in SECRET, "erased", "other":
             node.push_line(f"user={user}", app="shop").checked("push")
-        rule = {"alert": "Seen", "expr": f"sum by (user) (count_over_time({SELECTOR} | logfmt [1h]))", "keep_firing_for": "1h"}
-        node.send("POST", LOKI + "rules/test", {"name": "shop", "interval": "1s", "rules": [rule]}).checked("rule")
+        rule = {
+            "alert": "Seen",
+            "expr": f"sum by (user) (count_over_time({SELECTOR} | logfmt [1h]))",
+            "keep_firing_for": "1h",
+        }
+        node.send(
+            "POST", LOKI + "rules/test", {"name": "shop", "interval": "1s", "rules": [rule]}
+        ).checked("rule")
 
         def history() -> list[str]:
-            return sorted(entry.labels["user"] for entry in node.entries('{__alert__="Seen", user!="[REDACTED]"}'))
+            return sorted(
+                entry.labels["user"]
+                for entry in node.entries('{__alert__="Seen", user!="[REDACTED]"}')
+            )
 
         self.until(history, equals=["erased", "other", SECRET])
         redact(node, text=SECRET).checked("redact")
-        node.send("POST", LOKI + "delete", query='{__alert__="Seen"} | user="erased"', start=1000000000).checked("delete")
+        node.send(
+            "POST", LOKI + "delete", query='{__alert__="Seen"} | user="erased"', start=1000000000
+        ).checked("delete")
         self.await_processed(node)
         node.send("DELETE", LOKI + "rules/test/shop").checked("the removal")
         self.until(history, equals=["other", "other"])
@@ -227,13 +314,18 @@ class RedactionTest(RewriteTest):
     def test_a_refusal_with_filter_only_names_the_mode(self) -> None:
         node = self.node(**{"limits.deletion_mode": "filter-only"})
         self.assert_response(redact(node, text=SECRET), 403, "filter-and-delete")
-        responses = [node.send("POST", LOKI + "delete", query=SELECTOR, start=1000000000) for _ in range(101)]
+        responses = [
+            node.send("POST", LOKI + "delete", query=SELECTOR, start=1000000000) for _ in range(101)
+        ]
         self.assert_response(responses[-1], 400, "filter-and-delete")
 
 
 class AgeRulesTest(RewriteTest):
     def push_lines(self, node: Node) -> None:
-        old = [(self.past - 4 * DAY, SHOP, line) for line in ("level=debug old", f"user={SECRET}", "user=bob")]
+        old = [
+            (self.past - 4 * DAY, SHOP, line)
+            for line in ("level=debug old", f"user={SECRET}", "user=bob")
+        ]
         node.push([*old, (self.past, SHOP, "level=debug user=new")]).checked("push")
 
     def check_rules_wait(self, node: Node) -> None:
@@ -259,7 +351,9 @@ class AgeRulesTest(RewriteTest):
 
         def retention(command: str) -> str:
             variables = self.variables(None, False, **settings)
-            return self.run_program("sigyn", "retention", command, "--config", node.config_file, **variables).stdout
+            return self.run_program(
+                "sigyn", "retention", command, "--config", node.config_file, **variables
+            ).stdout
 
         self.assertIn("of tenant fake are waiting", retention("status"))
         self.until(lambda: "confirmed" in retention("confirm"))
@@ -281,17 +375,30 @@ class AgeRulesTest(RewriteTest):
 
     def test_check_reports_mistakes(self) -> None:
         def check(*rules: object, **limits: object) -> str:
-            return self.shell("sigyn check", status=None, **self.variables(None, False, **self.overrides("rules", *rules, **limits)))
+            return self.shell(
+                "sigyn check",
+                status=None,
+                **self.variables(None, False, **self.overrides("rules", *rules, **limits)),
+            )
 
         for age in None, "0s", "3":
             self.assertIn("after must be a positive duration", check(DROP_DEBUG | {"after": age}))
-        for selector, text in ('{detected_level="error"}', "`action: drop` and `after`"), ('{a="b", a="c"}', "never matches"):
+        for selector, text in (
+            ('{detected_level="error"}', "`action: drop` and `after`"),
+            ('{a="b", a="c"}', "never matches"),
+        ):
             self.assertIn(text, check(retention_stream=[{"selector": selector, "period": "365d"}]))
-        self.assertIn('write `| detected_level!="error"` after', check(DROP_DEBUG | {"selector": '{app="a", detected_level!="error"}'}))
+        self.assertIn(
+            'write `| detected_level!="error"` after',
+            check(DROP_DEBUG | {"selector": '{app="a", detected_level!="error"}'}),
+        )
         self.assertIn("`after` is a key of an ingest rule", check(after="3d"))
         self.assertIn("`users` never applies", check(MASK_USERS, retention_period="2d"))
         self.assertNotIn("never applies", check(MASK_USERS, retention_period="4d"))
-        warnings = check(DROP_DEBUG | {"selector": '{app="a", level!="error"}'}, deletion_mode="disabled",
-                         retention_stream=[{"selector": f'{{app="{app}"}}', "period": "0s"} for app in "ab"])
+        warnings = check(
+            DROP_DEBUG | {"selector": '{app="a", level!="error"}'},
+            deletion_mode="disabled",
+            retention_stream=[{"selector": f'{{app="{app}"}}', "period": "0s"} for app in "ab"],
+        )
         for text in "without the label level", "deletion_mode is disabled", "retention period is 0":
             self.assertEqual(warnings.count(text), 1, warnings)

@@ -7,7 +7,8 @@ import LokiAPI
 /// `logq redact '{app="shop"}' --text - --all-time --dry-run`
 struct RedactCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "redact", abstract: "Create a request to mask text in stored lines, and print its ID.",
+        commandName: "redact",
+        abstract: "Create a request to mask text in stored lines, and print its ID.",
         discussion: """
             The range is that of `logq query`: by default the last hour. `logq delete list` shows the \
             request, and `logq delete cancel` cancels it.
@@ -15,19 +16,25 @@ struct RedactCommand: ParsableCommand {
 
     private static let path = "/sigyn/api/v1/redact"
 
-    @Argument(help: ArgumentHelp("LogQL of the lines to search, e.g. '{app=\"shop\"}'.", valueName: "query"))
+    @Argument(
+        help: ArgumentHelp(
+            "LogQL of the lines to search, e.g. '{app=\"shop\"}'.", valueName: "query"))
     var query: String
 
-    @Option(parsing: .unconditionalSingleValue, help: "Exact text to mask; `-` reads one line from stdin.")
+    @Option(
+        parsing: .unconditionalSingleValue,
+        help: "Exact text to mask; `-` reads one line from stdin.")
     var text: [String] = []
 
-    @Option(help: ArgumentHelp("Mask the groups of this expression, or its match.", valueName: "regex"))
+    @Option(
+        help: ArgumentHelp("Mask the groups of this expression, or its match.", valueName: "regex"))
     var expression: String?
 
     @Option(help: ArgumentHelp("Presets to mask, e.g. email,jwt or all.", valueName: "names"))
     var presets: String?
 
-    @Option(help: ArgumentHelp("Text in place of a match, instead of [REDACTED].", valueName: "text"))
+    @Option(
+        help: ArgumentHelp("Text in place of a match, instead of [REDACTED].", valueName: "text"))
     var replacement: String?
 
     @Flag(help: "Accept that the text stays in stream labels, which cannot be masked.")
@@ -51,7 +58,9 @@ struct RedactCommand: ParsableCommand {
         let preview = try post(Self.path + "/preview")
         let summary = EffectText.lines(preview)
         server.warn((preview["notes"]?.array ?? []).compactMap(\.string))
-        if !allTime && times.from == nil && times.since == nil { server.warn([TimeOptions.defaultRangeNote]) }
+        if !allTime && times.from == nil && times.since == nil {
+            server.warn([TimeOptions.defaultRangeNote])
+        }
         if dryRun {
             OutputBuffer.print(summary.joined(separator: "\n") + "\n")
             return server.warn(["dry run: nothing is changed"])
@@ -71,7 +80,8 @@ struct RedactCommand: ParsableCommand {
             throw CommandFailure(sentence: "--text takes one line: make a request for each secret")
         }
         let parameters: [(String, String?)] = [
-            ("selector", query), ("text", texts.first), ("expression", expression), ("presets", presets),
+            ("selector", query), ("text", texts.first), ("expression", expression),
+            ("presets", presets),
             ("replacement", replacement), ("keep_labels", keepLabels ? "true" : nil),
         ]
         var form = FormValues()

@@ -33,27 +33,37 @@ struct Masking {
         let counts = try redactor.apply(to: &entries, in: EntrySelection(rows: rows))
         let result = entries.columns
         let isChanged = rows.indices.map { row in
-            guard counts.lines > 0, rows[row], Self.differs(row, in: result, from: source) else { return false }
+            guard counts.lines > 0, rows[row], Self.differs(row, in: result, from: source) else {
+                return false
+            }
             return !RedactionTag.parts(ofRow: row, in: source).contains(mark)
         }
         return Outcome(redactor: redactor, columns: result, isChanged: isChanged)
     }
 
-    private static func differs(_ row: Int, in result: EntryColumns, from source: EntryColumns) -> Bool {
-        if result.lines[result.lineRange(row)] != source.lines[source.lineRange(row)] { return true }
+    private static func differs(_ row: Int, in result: EntryColumns, from source: EntryColumns)
+        -> Bool
+    {
+        if result.lines[result.lineRange(row)] != source.lines[source.lineRange(row)] {
+            return true
+        }
         let before = source.metadata[source.metadataRange(row)]
         if result.metadata[result.metadataRange(row)] == before { return false }
         return metadata(ofRow: row, in: result, protecting: source).encoded[...] != before
     }
 
-    private static func metadata(ofRow row: Int, in masked: EntryColumns, protecting source: EntryColumns)
+    private static func metadata(
+        ofRow row: Int, in masked: EntryColumns, protecting source: EntryColumns
+    )
         -> Labels
     {
         let original = source.metadata(ofRow: row)
         var metadata = masked.metadata(ofRow: row)
         if metadata == original { return metadata }
         for name in protectedNames { metadata[name] = original[name] }
-        if let level = original[levelName], protectedLevels.contains(level) { metadata[levelName] = level }
+        if let level = original[levelName], protectedLevels.contains(level) {
+            metadata[levelName] = level
+        }
         return metadata
     }
 }
@@ -62,16 +72,21 @@ struct Masking {
 extension Masking {
     private typealias Version = (redactor: Redactor, text: [UInt8])
 
-    static func line(ofRow row: Int, in source: EntryColumns, after outcomes: [Outcome]) -> [UInt8] {
+    static func line(ofRow row: Int, in source: EntryColumns, after outcomes: [Outcome]) -> [UInt8]
+    {
         if outcomes.count == 1 {
             let columns = outcomes[0].columns
             return Array(columns.lines[columns.lineRange(row)])
         }
-        let versions = outcomes.map { Version($0.redactor, Array($0.columns.lines[$0.columns.lineRange(row)])) }
+        let versions = outcomes.map {
+            Version($0.redactor, Array($0.columns.lines[$0.columns.lineRange(row)]))
+        }
         return join(versions, of: Array(source.lines[source.lineRange(row)]))
     }
 
-    static func metadata(ofRow row: Int, in source: EntryColumns, after outcomes: [Outcome]) -> Labels {
+    static func metadata(ofRow row: Int, in source: EntryColumns, after outcomes: [Outcome])
+        -> Labels
+    {
         let sets = outcomes.map { metadata(ofRow: row, in: $0.columns, protecting: source) }
         if sets.allSatisfy({ $0 == sets[0] }) { return sets[0] }
         let original = source.metadata(ofRow: row)
@@ -92,7 +107,9 @@ extension Masking {
 
     private static func join(_ versions: [Version], of original: [UInt8]) -> [UInt8] {
         let changed = versions.filter { $0.text != original }
-        if changed.allSatisfy({ $0.text == changed[0].text }) { return changed.first?.text ?? original }
+        if changed.allSatisfy({ $0.text == changed[0].text }) {
+            return changed.first?.text ?? original
+        }
         var edits: [MaskedText.Edit] = []
         for (redactor, text) in changed {
             var found: [Redactor.Found] = []
@@ -104,7 +121,8 @@ extension Masking {
         var merged: [MaskedText.Edit] = []
         for edit in edits.sorted(by: { $0.range.lowerBound < $1.range.lowerBound }) {
             if let last = merged.last?.range, edit.range.lowerBound < last.upperBound {
-                merged[merged.count - 1].range = last.lowerBound..<max(last.upperBound, edit.range.upperBound)
+                merged[merged.count - 1].range =
+                    last.lowerBound..<max(last.upperBound, edit.range.upperBound)
             } else {
                 merged.append(edit)
             }

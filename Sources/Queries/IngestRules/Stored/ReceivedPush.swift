@@ -24,27 +24,34 @@ public struct ReceivedPush: Sendable {
     /// today's without one run of neighbours.
     ///
     /// - Parameter storedRows: returns the rows that are stored.
-    public func hashesOfRetries(_ tag: RedactionTag, storedRows: (PushedEntries) -> Set<UInt32>) throws
+    public func hashesOfRetries(_ tag: RedactionTag, storedRows: (PushedEntries) -> Set<UInt32>)
+        throws
         -> [(time: Timestamp, hash: String)]
     {
         var retries = Set<UInt32>()
         for start in rules.indices {
             for end in start + 1...rules.count {
-                retries.formUnion(storedRows(try entries(after: Array(rules[..<start] + rules[end...]))))
+                retries.formUnion(
+                    storedRows(try entries(after: Array(rules[..<start] + rules[end...]))))
             }
         }
         if retries.isEmpty { return [] }
         let current = try entries(after: rules)
         return current.streams.flatMap { stream in
             stream.rows.filter { retries.contains(UInt32($0)) }.map { row in
-                (current.columns.timestamps[row], tag.hash(ofRow: row, in: current.columns, labels: stream.labels))
+                (
+                    current.columns.timestamps[row],
+                    tag.hash(ofRow: row, in: current.columns, labels: stream.labels)
+                )
             }
         }
     }
 
     private func entries(after rules: [IngestRule]) throws -> PushedEntries {
         var result = entries
-        _ = try Budget.forOneBlock { try IngestRuleSet(rules).apply(to: &result, validator: validator) }
+        _ = try Budget.forOneBlock {
+            try IngestRuleSet(rules).apply(to: &result, validator: validator)
+        }
         return validator.withDerivedFields(result)
     }
 }

@@ -44,7 +44,9 @@ public struct RedactionTag: Sendable {
             let again = try masking.limited(to: outcome.isChanged).apply(to: outcome.columns)
             steps.append((masking.mark, outcome, again.isChanged))
         }
-        let isChanged = source.timestamps.indices.map { row in steps.contains { $0.outcome.isChanged[row] } }
+        let isChanged = source.timestamps.indices.map { row in
+            steps.contains { $0.outcome.isChanged[row] }
+        }
         if steps.isEmpty { return isChanged }
         var columns = EntryColumns()
         for stream in entries.streams {
@@ -56,7 +58,8 @@ public struct RedactionTag: Sendable {
                 let line = Masking.line(ofRow: row, in: source, after: outcomes)
                 var metadata = Masking.metadata(ofRow: row, in: source, after: outcomes)
                 metadata[Self.name] = parts.joined(separator: ".")
-                let totalBytes = columns.byteCount + source.byteCount + line.count + metadata.encoded.count
+                let totalBytes =
+                    columns.byteCount + source.byteCount + line.count + metadata.encoded.count
                 guard totalBytes < Int(Int32.max) else { throw BudgetError.columnOverflow }
                 if columns.count < row { columns.append(source, rows: columns.count..<row) }
                 line.withUnsafeBytes { line in
@@ -66,7 +69,9 @@ public struct RedactionTag: Sendable {
                 }
             }
         }
-        if columns.count < source.count { columns.append(source, rows: columns.count..<source.count) }
+        if columns.count < source.count {
+            columns.append(source, rows: columns.count..<source.count)
+        }
         entries = PushedEntries(streams: entries.streams, columns: columns)
         // The replacement of a JSON number repeats its other digits, which another rule may match.
         for masking in maskings where maskings.count > 1 {

@@ -94,7 +94,8 @@ public struct Rewrite: Sendable {
             guard let isForbidden = rewrite.isForbidden else { continue }
             let streams = entries.streams.map { $0.labels.pairs.contains(where: isForbidden) }
             let rows = try rewrite.select(original, for: rewrite.rules[0])
-            _ = thinning.decide(EntrySelection(streams: streams, rows: rows), of: entries, sampler: nil)
+            _ = thinning.decide(
+                EntrySelection(streams: streams, rows: rows), of: entries, sampler: nil)
         }
         for rule in rules where rule.action.kind != .redact {
             let selection = EntrySelection(rows: try select(entries, for: rule))
@@ -120,13 +121,16 @@ public struct Rewrite: Sendable {
         }
     }
 
-    private func select(_ entries: PushedEntries, for rule: IngestRule) throws(QueryError) -> [Bool] {
+    private func select(_ entries: PushedEntries, for rule: IngestRule) throws(QueryError) -> [Bool]
+    {
         let labels = entries.streams.map(\.labels)
         let selection = try rule.selector?.select(entries, labels: labels) ?? EntrySelection()
         let times = entries.columns.timestamps
         var rows = [Bool](repeating: false, count: entries.count)
         for (index, stream) in entries.streams.enumerated() where selection.hasStream(index) {
-            for row in stream.rows { rows[row] = selection.hasRow(row) && time.contains(times[row]) }
+            for row in stream.rows {
+                rows[row] = selection.hasRow(row) && time.contains(times[row])
+            }
         }
         return rows
     }

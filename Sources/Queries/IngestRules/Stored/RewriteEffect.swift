@@ -23,12 +23,16 @@ public struct RewriteEffect: Sendable {
     public private(set) var isComplete = true
 
     /// Tries the rewrite day by day, the newest first. Blocks.
-    public init(of rewrite: Rewrite, on snapshot: any LogSnapshot, deadline: ContinuousClock.Instant) throws {
+    public init(
+        of rewrite: Rewrite, on snapshot: any LogSnapshot, deadline: ContinuousClock.Instant
+    ) throws {
         for day in snapshot.days(in: rewrite.time) {
             for (index, filter) in rewrite.filters.enumerated() where isComplete {
                 let earlier = Array(rewrite.filters[..<index])
                 try filter.forEachEntries(in: snapshot, within: day) { entries in
-                    try Budget.forOneBlock { try add(try entries.without(earlier) ?? entries, rewrite) }
+                    try Budget.forOneBlock {
+                        try add(try entries.without(earlier) ?? entries, rewrite)
+                    }
                     isComplete = ContinuousClock.now < deadline
                     return isComplete
                 }
@@ -44,7 +48,8 @@ public struct RewriteEffect: Sendable {
         maskedLines += changes.masked.count
         savedBytes += before.byteCount - after.byteCount
         for row in changes.masked.sorted().prefix(Self.examplesMax) {
-            addExample(row - changes.removed.count { $0 < row }, of: after.columns, isRemoved: false)
+            addExample(
+                row - changes.removed.count { $0 < row }, of: after.columns, isRemoved: false)
         }
         for row in changes.removed.prefix(Self.examplesMax) {
             addExample(row, of: before.columns, isRemoved: true)
@@ -52,7 +57,9 @@ public struct RewriteEffect: Sendable {
     }
 
     private mutating func addExample(_ row: Int, of columns: EntryColumns, isRemoved: Bool) {
-        guard examples.count(where: { $0.isRemoved == isRemoved }) < Self.examplesMax else { return }
+        guard examples.count(where: { $0.isRemoved == isRemoved }) < Self.examplesMax else {
+            return
+        }
         let bytes = columns.lines[columns.lineRange(row)].prefix(Self.exampleBytesMax)
         let line = String(decoding: bytes, as: UTF8.self)
         examples.append(Example(time: columns.timestamps[row], isRemoved: isRemoved, line: line))

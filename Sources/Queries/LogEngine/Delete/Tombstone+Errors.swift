@@ -8,13 +8,20 @@ extension Tombstone {
 
     /// Returns whether it may cover an error of a stream in some time. Its filters usually prune storage, so that this search costs far
     /// less than fingerprinting all errors again.
-    func errorTest(for request: ScanRequest, in snapshot: any LogSnapshot) throws(StorageError) -> @Sendable (Labels, TimeRange) -> Bool {
-        guard needsRows, !time.intersection(request.time).isEmpty else { return { !time.intersection($1).isEmpty && matching.matches($0) } }
+    func errorTest(for request: ScanRequest, in snapshot: any LogSnapshot) throws(StorageError)
+        -> @Sendable (Labels, TimeRange) -> Bool
+    {
+        guard needsRows, !time.intersection(request.time).isEmpty else {
+            return { !time.intersection($1).isEmpty && matching.matches($0) }
+        }
         do {
             let periods = try coveredErrors(within: request, of: snapshot)
-            return { stream, time in periods[stream]?.contains { !$0.intersection(time).isEmpty } ?? false }
+            return { stream, time in
+                periods[stream]?.contains { !$0.intersection(time).isEmpty } ?? false
+            }
         } catch {
-            throw error as? StorageError ?? StorageError(.unavailable, "cannot apply a delete request: \(error)")
+            throw error as? StorageError
+                ?? StorageError(.unavailable, "cannot apply a delete request: \(error)")
         }
     }
 
@@ -23,7 +30,9 @@ extension Tombstone {
         try !coveredErrors(within: plan.request(time), of: snapshot).isEmpty
     }
 
-    private func coveredErrors(within outer: ScanRequest, of snapshot: any LogSnapshot) throws -> [Labels: [TimeRange]] {
+    private func coveredErrors(within outer: ScanRequest, of snapshot: any LogSnapshot) throws
+        -> [Labels: [TimeRange]]
+    {
         let filters = query.stages.prefix { if case .lineFilter = $0 { true } else { false } }
         let stages = Array(filters) + [Stage.errors] + query.stages[filters.endIndex...]
         let errors = LogQuery(matchers: query.matchers + outer.matching.matchers, stages: stages)
@@ -35,12 +44,18 @@ extension Tombstone {
         try snapshot.forEachBatch(request, plan.scanHints) { batch, streams in
             let rows = try pipeline.passingRows(of: batch, streams: streams)
             for run in batch.runs {
-                let own = rows[rows.partition { $0 < run.rows.lowerBound }..<rows.partition { $0 < run.rows.upperBound }]
+                let own = rows[
+                    rows.partition {
+                        $0 < run.rows.lowerBound
+                    }..<rows.partition { $0 < run.rows.upperBound }]
                 var times = own.map { batch.timestamps[Int($0)] }
                 if times.isEmpty { continue }
                 var known = periods[streams[run.stream]] ?? []
-                if known.count == Self.periodsMax, let last = known.popLast() { times += [last.start, last.end - 1] }
-                periods[streams[run.stream]] = known + [TimeRange(first: times.min() ?? .min, last: times.max() ?? .max)]
+                if known.count == Self.periodsMax, let last = known.popLast() {
+                    times += [last.start, last.end - 1]
+                }
+                periods[streams[run.stream]] =
+                    known + [TimeRange(first: times.min() ?? .min, last: times.max() ?? .max)]
             }
             return true
         }

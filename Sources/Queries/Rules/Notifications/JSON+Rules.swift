@@ -2,7 +2,9 @@ import LogModel
 
 extension JSONValue {
     func required<T>(_ name: String, _ read: (JSONValue) -> T?) throws(FormatError) -> T {
-        guard let value = self[name].flatMap(read) else { throw FormatError(.invalid("\"\(name)\" is missing or invalid"), at: 0) }
+        guard let value = self[name].flatMap(read) else {
+            throw FormatError(.invalid("\"\(name)\" is missing or invalid"), at: 0)
+        }
         return value
     }
 

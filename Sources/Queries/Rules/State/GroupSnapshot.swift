@@ -34,10 +34,13 @@ extension GroupRun {
         object.int("time", Int(lastTime))
         // What changes with every evaluation comes first, so that a shared catalog stores only that.
         let timings = [(evaluatedAt, seconds)] + rules.map { ($0.evaluatedAt, $0.seconds) }
-        object.array("timings", timings.map { Array("[\($0.map(String.init) ?? "null"),\($1)]".utf8) })
+        object.array(
+            "timings", timings.map { Array("[\($0.map(String.init) ?? "null"),\($1)]".utf8) })
         if let outbox = outbox.json { object.raw("outbox", outbox) }
         object.array("rules", rules.map(\.snapshot))
-        for (name, alerts) in [("abandoned", abandoned), ("self", failures.all), ("announced", announced.all)] where !alerts.isEmpty {
+        for (name, alerts) in [
+            ("abandoned", abandoned), ("self", failures.all), ("announced", announced.all),
+        ] where !alerts.isEmpty {
             object.array(name, alerts.map(\.snapshot))
         }
         if !orphans.isEmpty { object.array("orphans", orphans.sorted().map(Self.object)) }
@@ -70,7 +73,10 @@ extension GroupRun {
         (evaluatedAt, seconds) = timing(0)
         for index in rules.indices {
             let rule = rules[index].rule
-            let found = known.firstIndex { $0.kind == rule.kind.rawValue && $0.name == rule.name && $0.labels == Labels(rule.labels) }
+            let found = known.firstIndex {
+                $0.kind == rule.kind.rawValue && $0.name == rule.name
+                    && $0.labels == Labels(rule.labels)
+            }
             guard let found else { continue }
             let stored = known.remove(at: found)
             rules[index].book = ActiveAlerts(stored.alerts)
@@ -78,7 +84,9 @@ extension GroupRun {
             rules[index].late.state = stored.late
             rules[index].blindness = stored.blindness
             let (start, seconds) = timing(stored.number + 1)
-            (rules[index].evaluatedAt, rules[index].seconds, rules[index].lastError) = (start, seconds, stored.error ?? "")
+            (rules[index].evaluatedAt, rules[index].seconds, rules[index].lastError) = (
+                start, seconds, stored.error ?? ""
+            )
             rules[index].health = start == nil ? .unknown : stored.error == nil ? .ok : .err
         }
         abandon(known.flatMap(\.alerts), at: lastTime ?? 0)
@@ -113,11 +121,18 @@ extension Alert {
         object.string("value", "\(value)")
         object.string("state", state.rawValue)
         object.int("active", Int(activeAt))
-        for (name, time) in [("fired", firedAt), ("resolved", resolvedAt), ("missing", missingSince), ("value_at", valueAt)] {
+        for (name, time) in [
+            ("fired", firedAt), ("resolved", resolvedAt), ("missing", missingSince),
+            ("value_at", valueAt),
+        ] {
             if let time { object.int(name, Int(time)) }
         }
-        for (receiver, time) in lastSentAt.sorted(by: { $0.key.rawValue < $1.key.rawValue }) { object.int(receiver.rawValue, Int(time)) }
-        if !incidents.isEmpty { object.pairs("incidents", incidents.map { Label($0.key.rawValue, $0.value) }.sorted()) }
+        for (receiver, time) in lastSentAt.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
+            object.int(receiver.rawValue, Int(time))
+        }
+        if !incidents.isEmpty {
+            object.pairs("incidents", incidents.map { Label($0.key.rawValue, $0.value) }.sorted())
+        }
         if isResolutionDeferred { object.bool("deferred", true) }
         return object.closed
     }
@@ -136,7 +151,9 @@ extension Alert {
         missingSince = try json.optional("missing", \.integer)
         isResolutionDeferred = json["deferred"] == .boolean(true)
         for pair in try json.optional("incidents", \.stringPairs) ?? [] {
-            if let receiver = AlertReceiver(rawValue: pair.name) { incidents[receiver] = pair.value }
+            if let receiver = AlertReceiver(rawValue: pair.name) {
+                incidents[receiver] = pair.value
+            }
         }
         for (name, _) in json.object ?? [] {
             guard let receiver = AlertReceiver(rawValue: name) else { continue }

@@ -32,7 +32,10 @@ struct ReceiversFile {
 
         /// Default names are this and a number.
         var prefix: String {
-            [.alertmanagers: "alertmanager", .chats: "chat", .webhooks: "webhook", .remoteWrite: "write", .heartbeats: "heartbeat"][self]
+            [
+                .alertmanagers: "alertmanager", .chats: "chat", .webhooks: "webhook",
+                .remoteWrite: "write", .heartbeats: "heartbeat",
+            ][self]
                 ?? rawValue
         }
 
@@ -57,7 +60,9 @@ struct ReceiversFile {
 
     let name: String
 
-    func read(_ yaml: String) throws(ConfigError) -> (receivers: [Receiver], alertRelabeling: [Relabeling]) {
+    func read(_ yaml: String) throws(ConfigError) -> (
+        receivers: [Receiver], alertRelabeling: [Relabeling]
+    ) {
         var (receivers, alertRelabeling) = ([Receiver](), [Relabeling]())
         let root = try ConfigNode(
             parsing: yaml, file: name, example: "alertmanagers: []", hasSecrets: true)
@@ -68,14 +73,17 @@ struct ReceiversFile {
                 continue
             }
             for (index, node) in try node.list().enumerated() {
-                receivers += try receiver(node, "\(section.prefix)-\(index + 1)", section).perRecipient
+                receivers += try receiver(node, "\(section.prefix)-\(index + 1)", section)
+                    .perRecipient
             }
         }
         return (receivers, alertRelabeling)
     }
 
     /// Returns a receiver with its kind and the defaults of its section.
-    private func initial(_ node: ConfigNode, _ standardName: String, _ section: Section) throws(ConfigError) -> Receiver {
+    private func initial(_ node: ConfigNode, _ standardName: String, _ section: Section)
+        throws(ConfigError) -> Receiver
+    {
         var receiver = Receiver(name: standardName, kind: .alertmanager, url: .text(Secret("")))
         switch section {
         case .alertmanagers: break
@@ -90,8 +98,13 @@ struct ReceiversFile {
             receiver.kind = try mail(node)
             receiver.timeoutSeconds = 30
         case .sns:
-            guard let topic = node["topic_arn"]?.string.flatMap({ Receiver(name: standardName, topic: $0) }) else {
-                throw (node["topic_arn"] ?? node).error("invalid topic_arn: expected \(Receiver.topicExample)")
+            guard
+                let topic = node["topic_arn"]?.string.flatMap({
+                    Receiver(name: standardName, topic: $0)
+                })
+            else {
+                throw (node["topic_arn"] ?? node).error(
+                    "invalid topic_arn: expected \(Receiver.topicExample)")
             }
             receiver = topic
         }
@@ -99,20 +112,31 @@ struct ReceiversFile {
         return receiver
     }
 
-    private func receiver(_ node: ConfigNode, _ standardName: String, _ section: Section) throws(ConfigError) -> Receiver {
+    private func receiver(_ node: ConfigNode, _ standardName: String, _ section: Section)
+        throws(ConfigError) -> Receiver
+    {
         let fields = try node.allowKeys(section.keys)
         var receiver = try initial(node, standardName, section)
         let (isChat, isTopic, isMail) = (section == .chats, section == .sns, section == .email)
-        if ["basic_auth", "bearer_token", "bearer_token_file"].count(where: { node[$0] != nil }) > 0 && (isTopic || node["sigv4"] != nil) {
-            throw node.error("a receiver that is signed for AWS cannot have basic_auth or a bearer token")
+        if ["basic_auth", "bearer_token", "bearer_token_file"].count(where: { node[$0] != nil }) > 0
+            && (isTopic || node["sigv4"] != nil)
+        {
+            throw node.error(
+                "a receiver that is signed for AWS cannot have basic_auth or a bearer token")
         }
         // If two keys set the same property, such as url and url_file, the later one applies.
         for (key, value) in fields {
             switch key {
             case "name":
                 receiver.name = try value.text()
-                let isFolder = !receiver.name.isEmpty && receiver.name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "/") }
-                guard isFolder, !receiver.name.hasPrefix(".") else { throw value.error("invalid name: expected letters, digits and -") }
+                let isFolder =
+                    !receiver.name.isEmpty
+                    && receiver.name.utf8.allSatisfy {
+                        $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "/")
+                    }
+                guard isFolder, !receiver.name.hasPrefix(".") else {
+                    throw value.error("invalid name: expected letters, digits and -")
+                }
             case "url": receiver.url = .text(Secret(url: try value.text(), isWebhook: true))
             case "url_file": receiver.url = try secretFile(value)
             case "tenants": receiver.tenants = try value.list().texts()
@@ -142,11 +166,16 @@ struct ReceiversFile {
         }
         let url = try receiver.url.read()
         if url.isEmpty { throw node.error("a receiver needs url or url_file") }
-        if isMail && (url.contains("@") || !url.hasPrefix("smtp://") && !url.hasPrefix("smtps://")) {
-            throw node.error("invalid url: expected smtp://HOST:PORT or smtps://HOST:PORT, with any login in basic_auth")
+        if isMail && (url.contains("@") || !url.hasPrefix("smtp://") && !url.hasPrefix("smtps://"))
+        {
+            throw node.error(
+                "invalid url: expected smtp://HOST:PORT or smtps://HOST:PORT, with any login in basic_auth"
+            )
         }
         if case .webhook = receiver.kind, receiver.headers["content-type"] != nil {
-            throw node.error("invalid header Content-Type: expected content_type, which also selects the escaping")
+            throw node.error(
+                "invalid header Content-Type: expected content_type, which also selects the escaping"
+            )
         }
         let form = try node["form"]?.choice(of: Receiver.ChatForm.self)
         if isChat { receiver.kind = .chat(form ?? Receiver.ChatForm(url: url)) }
@@ -155,19 +184,25 @@ struct ReceiversFile {
             let host = url.split(separator: "/").dropFirst().first?.split(separator: ".") ?? []
             guard
                 let region = host.first == "aps-workspaces"
-                    ? host.dropFirst().first.map(String.init) : Region.find(.system, profile: profile)
+                    ? host.dropFirst().first.map(String.init)
+                    : Region.find(.system, profile: profile)
             else {
                 throw node.error("sigv4 needs a region")
             }
-            receiver.authorization = .signatureV4(service: service, region: region, profile: profile)
+            receiver.authorization = .signatureV4(
+                service: service, region: region, profile: profile)
         }
         return receiver
     }
 
     /// - Parameter known: what an SNS topic implies.
-    private func signature(_ node: ConfigNode, _ known: Receiver.Authorization?) throws(ConfigError) -> Receiver.Authorization {
+    private func signature(_ node: ConfigNode, _ known: Receiver.Authorization?) throws(ConfigError)
+        -> Receiver.Authorization
+    {
         var (service, region) = ("aps", "")
-        if case .signatureV4(let topicService, let topicRegion, _) = known { (service, region) = (topicService, topicRegion) }
+        if case .signatureV4(let topicService, let topicRegion, _) = known {
+            (service, region) = (topicService, topicRegion)
+        }
         do throws(ConfigError) {
             if !node.isNull { try node.allowKeys(["region", "profile", "service"]) }
         } catch {

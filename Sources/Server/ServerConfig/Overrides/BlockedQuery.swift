@@ -22,7 +22,8 @@ public struct BlockedQuery: Sendable, Equatable {
     private var tags: Set<String> = []
 
     public static func == (a: BlockedQuery, b: BlockedQuery) -> Bool {
-        a.pattern == b.pattern && a.regex?.pattern == b.regex?.pattern && a.hash == b.hash && a.kinds == b.kinds && a.tags == b.tags
+        a.pattern == b.pattern && a.regex?.pattern == b.regex?.pattern && a.hash == b.hash
+            && a.kinds == b.kinds && a.tags == b.tags
     }
 
     /// Loki's `query_hash`: the 32-bit FNV-1 hash of the text.
@@ -40,7 +41,8 @@ public struct BlockedQuery: Sendable, Equatable {
         }
         guard tags.isSubset(of: given) else { return false }
         if hash != 0 { return hash == Self.hash(of: text) }
-        return pattern.isEmpty || pattern == text.trimmingSpaces() || self.query == query || regex?.matches(text) == true
+        return pattern.isEmpty || pattern == text.trimmingSpaces() || self.query == query
+            || regex?.matches(text) == true
     }
 
     public static func kind(of query: Query) -> Kind {

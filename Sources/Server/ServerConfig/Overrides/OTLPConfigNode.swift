@@ -23,7 +23,9 @@ enum OTLPConfigNode {
     }
 
     /// Only resource attributes become labels here; others stay metadata.
-    private static func withoutLabels(_ rules: [OTLPConfig.Rule], _ ignored: inout Set<String>) -> [OTLPConfig.Rule] {
+    private static func withoutLabels(_ rules: [OTLPConfig.Rule], _ ignored: inout Set<String>)
+        -> [OTLPConfig.Rule]
+    {
         var rules = rules
         for index in rules.indices where rules[index].action == .indexLabel {
             rules[index].action = .structuredMetadata

@@ -6,10 +6,13 @@ extension TenantLimits {
     /// Warnings about ingest rules that may affect other lines than their author means.
     var ruleMistakes: [String] {
         let atIngestion = ingestRules.rules.compactMap { rule in
-            rule.selector?.metadataMistake.map { "the selector of the ingest rule `\(rule.name)` \($0)" }
+            rule.selector?.metadataMistake.map {
+                "the selector of the ingest rule `\(rule.name)` \($0)"
+            }
         }
         let removing = ageRules.flatMap(\.rules).filter { $0.action.kind != .redact }
-        return atIngestion + removing.flatMap(mistakes) + ageRules.flatMap(\.rules).compactMap(lateAge)
+        return atIngestion + removing.flatMap(mistakes)
+            + ageRules.flatMap(\.rules).compactMap(lateAge)
     }
 
     private func lateAge(of rule: IngestRule) -> String? {
@@ -23,7 +26,9 @@ extension TenantLimits {
 
     private func mistakes(ofAgeRule rule: IngestRule) -> [String] {
         let matchers = rule.selector?.query.matchers ?? []
-        let exclusions = matchers.filter { $0.operation != .equal && $0.operation != .matches && !$0.value.isEmpty }
+        let exclusions = matchers.filter {
+            $0.operation != .equal && $0.operation != .matches && !$0.value.isEmpty
+        }
         let required = matchers.filter { !exclusions.contains($0) }.map(\.name) + ["service_name"]
         var problems = exclusions.map(\.name).filter { !required.contains($0) }.map { name in
             "of streams without the label \(name): if it is a field or metadata, filter it after the braces"
@@ -31,8 +36,10 @@ extension TenantLimits {
         if limits.deletionMode != "filter-and-delete" {
             problems.append("although deletion_mode is \(limits.deletionMode)")
         }
-        for stream in retentionStreams where stream.period == 0 && !Self.areDisjoint(matchers, stream.matchers) {
-            problems.append("that it selects of `\(stream.selector)`, although their retention period is 0")
+        for stream in retentionStreams
+        where stream.period == 0 && !Self.areDisjoint(matchers, stream.matchers) {
+            problems.append(
+                "that it selects of `\(stream.selector)`, although their retention period is 0")
         }
         return problems.map { "the ingest rule `\(rule.name)` also removes lines \($0)" }
     }

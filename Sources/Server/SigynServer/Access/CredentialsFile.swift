@@ -42,7 +42,9 @@ struct CredentialsFile {
         for node in try Self.entries("credentials", yaml: yaml, name: name) {
             let place = node.place
             let credential = try Self.credential(node, tenantsNeeded: tenantsNeeded)
-            if !users.insert(credential.name).inserted { throw ConfigError(place, "duplicate credential name") }
+            if !users.insert(credential.name).inserted {
+                throw ConfigError(place, "duplicate credential name")
+            }
             all.append(credential)
             switch (credential.secret, firstPlaces[credential.secret]) {
             case (_, nil): firstPlaces[credential.secret] = place
@@ -50,10 +52,13 @@ struct CredentialsFile {
                 let problem =
                     "the same token_sha256 as at \(first), so that token is refused: "
                     + "give each credential its own (sigyn hash-password --new-token)"
-                sharedTokens.append(SharedSecret(secret: credential.secret, error: ConfigError(place, problem)))
+                sharedTokens.append(
+                    SharedSecret(secret: credential.secret, error: ConfigError(place, problem)))
             case (.bcrypt, let first?):
-                let problem = "the same password_bcrypt as at \(first), so each user can sign in as the other: give each its own password"
-                sharedPasswords.append(SharedSecret(secret: credential.secret, error: ConfigError(place, problem)))
+                let problem =
+                    "the same password_bcrypt as at \(first), so each user can sign in as the other: give each its own password"
+                sharedPasswords.append(
+                    SharedSecret(secret: credential.secret, error: ConfigError(place, problem)))
             }
         }
         credentials = all
@@ -84,7 +89,9 @@ struct CredentialsFile {
     }
 
     /// Reads the ``grantKeys`` of a credential or role.
-    static func identity(named name: String, method: String, _ entry: ConfigNode, tenantsNeeded: Bool)
+    static func identity(
+        named name: String, method: String, _ entry: ConfigNode, tenantsNeeded: Bool
+    )
         throws(ConfigError) -> Identity
     {
         var rights: Rights = []
@@ -115,35 +122,59 @@ struct CredentialsFile {
         }
     }
 
-    private static func login(_ entry: ConfigNode) throws(ConfigError) -> (String, Credential.Secret) {
+    private static func login(_ entry: ConfigNode) throws(ConfigError) -> (
+        String, Credential.Secret
+    ) {
         let (user, token) = (entry["user"]?.string, entry["token"]?.string)
         switch (user, token) {
         case (.some(let user), .none):
-            guard !user.isEmpty, !user.contains(":") else { throw entry.error("invalid user: expected a name without a colon") }
-            guard let hash = entry["password_bcrypt"]?.string, entry["token_sha256"] == nil, SecretHash.isBcrypt(hash) else {
+            guard !user.isEmpty, !user.contains(":") else {
+                throw entry.error("invalid user: expected a name without a colon")
+            }
+            guard let hash = entry["password_bcrypt"]?.string, entry["token_sha256"] == nil,
+                SecretHash.isBcrypt(hash)
+            else {
                 throw entry.error(
-                    "user needs password_bcrypt, a bcrypt hash of 60 characters with cost 4 to 16 (htpasswd -nbB, sigyn hash-password)")
+                    "user needs password_bcrypt, a bcrypt hash of 60 characters with cost 4 to 16 (htpasswd -nbB, sigyn hash-password)"
+                )
             }
             return (user, .bcrypt(hash))
         case (.none, .some(let token)):
-            guard !token.isEmpty else { throw entry.error("invalid token: expected a name that identifies it in messages") }
-            guard let digest = entry["token_sha256"]?.string.flatMap(hexadecimal), entry["password_bcrypt"] == nil else {
-                throw entry.error("token needs token_sha256, 64 hexadecimal digits (sigyn hash-password --new-token)")
+            guard !token.isEmpty else {
+                throw entry.error("invalid token: expected a name that identifies it in messages")
+            }
+            guard let digest = entry["token_sha256"]?.string.flatMap(hexadecimal),
+                entry["password_bcrypt"] == nil
+            else {
+                throw entry.error(
+                    "token needs token_sha256, 64 hexadecimal digits (sigyn hash-password --new-token)"
+                )
             }
             return (token, .sha256(digest))
         default: throw entry.error("a credential needs exactly one of user and token")
         }
     }
 
-    private static func tenants(_ entry: ConfigNode, areNeeded: Bool) throws(ConfigError) -> Identity.Tenants {
+    private static func tenants(_ entry: ConfigNode, areNeeded: Bool) throws(ConfigError)
+        -> Identity.Tenants
+    {
         guard let node = entry["tenants"] else {
-            if areNeeded { throw entry.error("tenants is missing: expected a list of tenant IDs, or [\"*\"] for all") }
+            if areNeeded {
+                throw entry.error(
+                    "tenants is missing: expected a list of tenant IDs, or [\"*\"] for all")
+            }
             return .every
         }
         let names = try texts(node, expected: "a list of tenant IDs, or [\"*\"] for all")
         if names == ["*"] { return .every }
-        if !areNeeded { throw entry.error("tenants without `auth_enabled: true` would have no effect") }
-        do { for name in names { _ = try TenantHeader.tenants(name, authEnabled: true, severalAllowed: false) } } catch {
+        if !areNeeded {
+            throw entry.error("tenants without `auth_enabled: true` would have no effect")
+        }
+        do {
+            for name in names {
+                _ = try TenantHeader.tenants(name, authEnabled: true, severalAllowed: false)
+            }
+        } catch {
             throw entry.error("invalid tenants: expected tenant IDs")
         }
         return .only(names)
@@ -163,7 +194,10 @@ struct CredentialsFile {
         guard digits.count == 64 else { return nil }
         var bytes: [UInt8] = []
         for pair in stride(from: 0, to: 64, by: 2) {
-            guard let byte = UInt8(String(decoding: digits[pair..<pair + 2], as: UTF8.self), radix: 16), digits[pair] != UInt8(ascii: "+")
+            guard
+                let byte = UInt8(
+                    String(decoding: digits[pair..<pair + 2], as: UTF8.self), radix: 16),
+                digits[pair] != UInt8(ascii: "+")
             else {
                 return nil
             }

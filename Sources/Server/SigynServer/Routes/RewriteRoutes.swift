@@ -26,9 +26,12 @@ enum RewriteRoutes {
     private static func create(_ call: Call) async throws -> Reply {
         let (services, tenant) = try DeleteRoutes.enabled(call)
         let redaction = try await redaction(call)
-        let earlier = await Blocking.run { services.cluster?.session.catalog?.state.nodesWithoutRedactions.first }
+        let earlier = await Blocking.run {
+            services.cluster?.session.catalog?.state.nodesWithoutRedactions.first
+        }
         if let node = earlier.get() {
-            throw APIError(409, "cannot redact while node \(node) runs an earlier release: upgrade it first\n")
+            throw APIError(
+                409, "cannot redact while node \(node) runs an earlier release: upgrade it first\n")
         }
         let policy = call.scope.streams(of: tenant)
         let id = try await services.deletes.create(redaction, tenant: tenant, within: policy)
@@ -43,8 +46,10 @@ enum RewriteRoutes {
         let redaction = try await redaction(call)
         let demand = RowDemand(redaction.matchers, in: redaction.rewrite.time, .lines)
         var object = JSONObject()
-        let hasHidden = try call.ready().deletes.hidesUnmaskedEntries(of: call.tenant(), in: redaction.rewrite.time)
-        object.describe(try await effect(of: redaction.rewrite, demand, call, shares: 1), hasHidden: hasHidden)
+        let hasHidden = try call.ready().deletes.hidesUnmaskedEntries(
+            of: call.tenant(), in: redaction.rewrite.time)
+        object.describe(
+            try await effect(of: redaction.rewrite, demand, call, shares: 1), hasHidden: hasHidden)
         object.strings("notes", redaction.notes)
         return .json(object.closed)
     }
@@ -79,7 +84,9 @@ enum RewriteRoutes {
         var rows: [(rewrite: Rewrite, isInForce: Bool, effect: RewriteEffect)] = []
         for (rewrite, isInForce) in all {
             let demand = RowDemand([], in: rewrite.time, .lines)
-            rows.append((rewrite, isInForce, try await effect(of: rewrite, demand, call, shares: all.count)))
+            rows.append(
+                (rewrite, isInForce, try await effect(of: rewrite, demand, call, shares: all.count))
+            )
         }
         var object = JSONObject()
         object.objects("ages", rows) { row, object in
@@ -96,13 +103,16 @@ enum RewriteRoutes {
         async throws -> RewriteEffect
     {
         let snapshot = try await snapshot(demand, call)
-        let timeout = min(countTimeoutMax, (call.work.budget.nanosecondsLeft ?? .max) / 2) / Int64(shares)
+        let timeout =
+            min(countTimeoutMax, (call.work.budget.nanosecondsLeft ?? .max) / 2) / Int64(shares)
         return try RewriteEffect(of: rewrite, on: snapshot, deadline: .now + .nanoseconds(timeout))
     }
 
-    private static func snapshot(_ demand: RowDemand, _ call: Call) async throws -> any LogSnapshot {
+    private static func snapshot(_ demand: RowDemand, _ call: Call) async throws -> any LogSnapshot
+    {
         let scope = call.scope.forAdministration
-        return try await call.ready().source.data(in: scope, for: demand, countsAsQueried: false).snapshot
+        return try await call.ready().source.data(in: scope, for: demand, countsAsQueried: false)
+            .snapshot
     }
 }
 

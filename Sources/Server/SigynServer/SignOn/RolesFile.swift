@@ -11,13 +11,16 @@ enum RolesFile {
     /// - Parameters:
     ///   - tenantsNeeded: with `auth_enabled` each role must name its tenants.
     ///   - issuer: `oidc.issuer`.
-    static func roles(yaml: String, name: String, tenantsNeeded: Bool, issuer: String = "") throws(ConfigError) -> [Role] {
+    static func roles(yaml: String, name: String, tenantsNeeded: Bool, issuer: String = "")
+        throws(ConfigError) -> [Role]
+    {
         var roles: [Role] = []
         for node in try CredentialsFile.entries("roles", yaml: yaml, name: name) {
             let role = try role(node, tenantsNeeded: tenantsNeeded)
             if role.admitsEveryAccount && Config.OIDC.isPublic(issuer: issuer) {
                 throw node.error(
-                    "invalid claims: anyone can get an account at \(issuer); expected a claim such as email, or hd for a Google domain")
+                    "invalid claims: anyone can get an account at \(issuer); expected a claim such as email, or hd for a Google domain"
+                )
             }
             roles.append(role)
         }
@@ -37,7 +40,8 @@ enum RolesFile {
             }
             conditions[claim] = values
         }
-        let grant = try CredentialsFile.identity(named: "", method: "", node, tenantsNeeded: tenantsNeeded)
+        let grant = try CredentialsFile.identity(
+            named: "", method: "", node, tenantsNeeded: tenantsNeeded)
         return Role(conditions: conditions, grant: grant)
     }
 

@@ -11,12 +11,15 @@ extension DeleteRequests {
 
     /// Dates such ends back into the range of a pending request, so that they share the fate of the
     /// other entries, and leaves them out for a processed one.
-    func coveringEnds(_ results: PushedEntries, tenant: String) throws(StorageError) -> PushedEntries {
+    func coveringEnds(_ results: PushedEntries, tenant: String) throws(StorageError)
+        -> PushedEntries
+    {
         var entries = results
         for record in deleteRecords(tenant)
         where record.end >= record.created.saturatingSubtract(Self.presentTolerance) {
             let columns = entries.columns
-            let ends = Set(columns.timestamps.indices.filter { Self.isEnd($0, in: columns, after: record) })
+            let ends = Set(
+                columns.timestamps.indices.filter { Self.isEnd($0, in: columns, after: record) })
             if ends.isEmpty { continue }
             let covered: [UInt32]
             do {
@@ -34,7 +37,9 @@ extension DeleteRequests {
         return entries
     }
 
-    private static func isEnd(_ row: Int, in columns: EntryColumns, after record: DeleteRecord) -> Bool {
+    private static func isEnd(_ row: Int, in columns: EntryColumns, after record: DeleteRecord)
+        -> Bool
+    {
         let delay = columns.timestamps[row].saturatingSubtract(record.end)
         let line = columns.lines[columns.lineRange(row)]
         if delay <= 0 { return false }

@@ -13,7 +13,9 @@ struct SeriesRewrite {
 
     private static let plainLogfmt = Stage.logfmt(LogfmtStage())
     private static let namedLogfmt = Stage.logfmt(
-        LogfmtStage(extractions: [LabelExtraction(name: SampleLine.valueField, path: SampleLine.valueField)]))
+        LogfmtStage(extractions: [
+            LabelExtraction(name: SampleLine.valueField, path: SampleLine.valueField)
+        ]))
     private static let dropRevision = Stage.drop([LabelSelection(name: SampleLine.revisionField)])
     private static let dropEnds = Stage.lineFilter(
         LineFilter(operation: .notContains, alternatives: [.text(Array(SampleLine.end.utf8))]))
@@ -41,8 +43,11 @@ struct SeriesRewrite {
         let isParsed = first == Self.plainLogfmt || first == Self.namedLogfmt
         let unwrapsValue = range.unwrap?.label == SampleLine.valueField
         let isLast = range.operation == .lastOverTime && range.grouping == nil
-        let seesEnds = isParsed && unwrapsValue && isLast && range.unwrap?.conversion == Unwrap.Conversion.none
-        if isParsed, let first { range.log.stages.replaceSubrange(0...0, with: replacing(first, seesEnds: seesEnds)) }
+        let seesEnds =
+            isParsed && unwrapsValue && isLast && range.unwrap?.conversion == Unwrap.Conversion.none
+        if isParsed, let first {
+            range.log.stages.replaceSubrange(0...0, with: replacing(first, seesEnds: seesEnds))
+        }
         // `unwrap` skips a line without its label.
         let skipsEnds = unwrapsValue && first?.isLogfmt == true
         if !skipsEnds { range.log = rewritten(range.log) }
@@ -58,7 +63,8 @@ struct SeriesRewrite {
         let (value, end) = (SampleLine.valueField, SampleLine.endField)
         if readsOnlySeries { return [seesEnds ? .pattern("<_>=<\(value)> <_>") : Self.namedLogfmt] }
         guard logfmt == Self.plainLogfmt else {
-            let rename = Stage.lineFormat(#"{{ regexReplaceAll "^\#(end)=" __line__ "\#(value)=" }}"#)
+            let rename = Stage.lineFormat(
+                #"{{ regexReplaceAll "^\#(end)=" __line__ "\#(value)=" }}"#)
             return seesEnds ? [rename, logfmt] : [logfmt]
         }
         let rename = Stage.labelFormat([LabelFormat(name: value, source: .label(end))])
@@ -70,11 +76,15 @@ struct SeriesRewrite {
         let label = InternalStream.series.label
         let sides = [binary.left, binary.right].map(\.rangeAggregations)
         let names = sides.map { side in
-            Set(side.filter { isSeries($0.log) }.flatMap(\.log.matchers).filter { $0.name == label })
+            Set(
+                side.filter { isSeries($0.log) }.flatMap(\.log.matchers).filter { $0.name == label }
+            )
         }
         let areExact = names.joined().allSatisfy { $0.operation == .equal }
         let areVectors = !sides.contains(where: \.isEmpty)
-        guard names[0] != names[1], areExact, areVectors, binary.op != .or else { return binary.matching }
+        guard names[0] != names[1], areExact, areVectors, binary.op != .or else {
+            return binary.matching
+        }
         var matching = binary.matching ?? BinaryOperation.Matching(on: false, labels: [])
         if !matching.on && !matching.labels.contains(label) { matching.labels.append(label) }
         return matching

@@ -22,7 +22,9 @@ public final class AgeRules: Sendable {
     /// By tenant and fingerprint.
     private let progress = Mutex<[String: [String: Progress]]>([:])
 
-    public init(store: LogStore, ledger: RewriteLedger, rules: @escaping @Sendable (String) -> [Rewrite]) {
+    public init(
+        store: LogStore, ledger: RewriteLedger, rules: @escaping @Sendable (String) -> [Rewrite]
+    ) {
         self.store = store
         self.ledger = ledger
         configured = rules
@@ -40,7 +42,9 @@ public final class AgeRules: Sendable {
         }
     }
 
-    func due(_ tenant: String) -> [Rewrite] { status(of: tenant).filter(\.isInForce).map(\.rewrite) }
+    func due(_ tenant: String) -> [Rewrite] {
+        status(of: tenant).filter(\.isInForce).map(\.rewrite)
+    }
 
     /// The tenants that have segments and rules.
     var tenants: [String] { store.cluster.segments.tenants.keys.filter { !configured($0).isEmpty } }
@@ -61,7 +65,9 @@ public final class AgeRules: Sendable {
         return KeyedRewrite(rewrite: rewrite, tag: RedactionTag(key: Array(key.utf8)))
     }
 
-    func withProgress<T: Sendable>(of name: String, _ tenant: String, _ body: (inout Progress) -> T) -> T {
+    func withProgress<T: Sendable>(of name: String, _ tenant: String, _ body: (inout Progress) -> T)
+        -> T
+    {
         let names = Set(configured(tenant).map(\.fingerprint))
         return progress.withLock { progress in
             progress[tenant] = progress[tenant]?.filter { names.contains($0.key) }

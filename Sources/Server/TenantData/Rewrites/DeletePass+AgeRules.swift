@@ -47,7 +47,8 @@ extension DeletePass {
         let first = try jobs(rules, tenant)
         let segments = (store.cluster.segments.tenants[tenant] ?? []).lazy.flatMap(\.records)
         guard first.contains(where: { segments.contains(where: $0.needs) }) else { return }
-        let finished = try sweep(tenant, jobs: { hasTime() ? try jobs(rules, tenant) : [] }, changed: {})
+        let finished = try sweep(
+            tenant, jobs: { hasTime() ? try jobs(rules, tenant) : [] }, changed: {})
         let retryAt = requests.clock.monotonic().saturatingAdd(store.erasure.patience)
         for job in first {
             job.examined.keep(in: store.cluster.segments)
@@ -89,7 +90,8 @@ extension DeletePass {
             }
             if wasAnnounced || isInForce { continue }
             let snapshot = store.snapshot(tenant: tenant)
-            let effect = try RewriteEffect(of: rewrite, on: snapshot, deadline: .now + Self.countTimeout)
+            let effect = try RewriteEffect(
+                of: rewrite, on: snapshot, deadline: .now + Self.countTimeout)
             let bound = effect.isComplete ? "" : "at least "
             log.warning(
                 "ingest rules will change stored lines once all nodes have had them for retention.grace_period",
@@ -99,7 +101,8 @@ extension DeletePass {
                     "removed_lines": "\(bound)\(effect.removedLines)",
                     "masked_lines": "\(bound)\(effect.maskedLines)",
                     "saved_bytes": "\(effect.savedBytes)",
-                    "remedy": "see `logq usage age-rules`; correct them, or run `sigyn retention confirm`",
+                    "remedy":
+                        "see `logq usage age-rules`; correct them, or run `sigyn retention confirm`",
                 ])
         }
     }

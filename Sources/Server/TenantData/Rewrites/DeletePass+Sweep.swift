@@ -14,7 +14,9 @@ extension DeletePass {
     ///   - jobs: called before each segment, because a job may be cancelled. All or none have a tombstone.
     ///   - changed: called when a segment may have been replaced.
     /// - Returns: the names of the jobs that have no segment left.
-    func sweep(_ tenant: String, jobs: () throws -> [RewriteJob], changed: () -> Void) throws -> Set<String> {
+    func sweep(_ tenant: String, jobs: () throws -> [RewriteJob], changed: () -> Void) throws
+        -> Set<String>
+    {
         var days: [SegmentIndex.Day] { store.cluster.segments.tenants[tenant] ?? [] }
         let first = try jobs()
         var failed = Set<UInt64>()
@@ -22,7 +24,9 @@ extension DeletePass {
         var isSaved = true
         func save() {
             if exchange(&isSaved, with: true) { return }
-            logging(tenant) { for job in first { try requests.ledger?.save(job, of: tenant, days) } }
+            logging(tenant) {
+                for job in first { try requests.ledger?.save(job, of: tenant, days) }
+            }
             savedAt = requests.clock.monotonic()
         }
         defer { save() }

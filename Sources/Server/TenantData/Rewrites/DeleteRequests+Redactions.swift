@@ -21,7 +21,9 @@ extension DeleteRequests {
 
     /// Returns whether a pending redaction request hides entries of that time.
     public func hidesUnmaskedEntries(of tenant: String, in time: TimeRange) -> Bool {
-        all(tenant).contains { $0.redaction?.pending?.hiding?.time.intersection(time).isEmpty == false }
+        all(tenant).contains {
+            $0.redaction?.pending?.hiding?.time.intersection(time).isEmpty == false
+        }
     }
 
     /// Returns the ID of the new request, whose record is durable.
@@ -43,7 +45,9 @@ extension DeleteRequests {
             id: id, tenant: tenant, query: StoredRedaction.query(of: redaction, id: id, key: key),
             start: time.start, end: time.end - 1, created: store.retention.latestTime)
         try await add(record)
-        if redaction.settings["text"] != nil { try await add(historyCopy(of: record, redaction.settings)) }
+        if redaction.settings["text"] != nil {
+            try await add(historyCopy(of: record, redaction.settings))
+        }
         return id
     }
 
@@ -53,16 +57,20 @@ extension DeleteRequests {
     /// and match alerts that have nothing to do with its lines.
     func extendToHistory(_ known: Known, isStopping: () -> Bool) throws {
         let record = known.record
-        guard let redaction = known.redaction?.pending, let selector = redaction.settings["history"],
+        guard let redaction = known.redaction?.pending,
+            let selector = redaction.settings["history"],
             copies(of: record).isEmpty
         else { return }
         let whole = try historyCopy(of: record, redaction.settings)
         if redaction.settings["text"] != nil { return try add(copies: [whole]) }
         let history = try Self.tombstone(selector, record.start, .max)
         var quoted = try QuotedTexts(history, in: store.snapshot(tenant: whole.tenant))
-        try quoted.find(redaction, in: store.snapshot(tenant: record.tenant), isStopping: isStopping)
+        try quoted.find(
+            redaction, in: store.snapshot(tenant: record.tenant), isStopping: isStopping)
         let ofTexts = try quoted.texts.sorted().enumerated().map { number, text in
-            var settings = redaction.settings.filter { $0.key != "expression" && $0.key != "presets" }
+            var settings = redaction.settings.filter {
+                $0.key != "expression" && $0.key != "presets"
+            }
             settings["text"] = text
             settings["whole_word"] = QuotedTexts.isShortWord(text) ? "true" : nil
             return try historyCopy(of: record, settings, suffix: "-\(number)")
@@ -70,7 +78,9 @@ extension DeleteRequests {
         try add(copies: quoted.isFull ? ofTexts + [whole] : ofTexts)
     }
 
-    private func historyCopy(of record: DeleteRecord, _ settings: [String: String], suffix: String = "")
+    private func historyCopy(
+        of record: DeleteRecord, _ settings: [String: String], suffix: String = ""
+    )
         throws(APIError) -> DeleteRecord
     {
         var settings = settings

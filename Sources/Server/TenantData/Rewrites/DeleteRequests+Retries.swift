@@ -44,13 +44,17 @@ extension DeleteRequests {
         func mayChange(_ rewrite: Rewrite) throws -> Bool {
             if isAltered { return true }
             var edited = entries
-            _ = try Budget.forOneBlock { try rewrite.apply(to: &edited, tag: RedactionTag(key: [0])) }
+            _ = try Budget.forOneBlock {
+                try rewrite.apply(to: &edited, tag: RedactionTag(key: [0]))
+            }
             return edited != entries
         }
         var ranges: [[UInt8]: [TimeRange]] = [:]
         for redaction in redactions(tenant) where entries.hasEntries(in: redaction.time) {
             let hasStream = entries.streams.contains { redaction.streams.matches($0.labels) }
-            guard hasStream, try redaction.pending.map(\.rewrite).map(mayChange) != false else { continue }
+            guard hasStream, try redaction.pending.map(\.rewrite).map(mayChange) != false else {
+                continue
+            }
             ranges[redaction.key, default: []].append(redaction.time)
         }
         guard let ageRules else { return ranges }
@@ -64,10 +68,12 @@ extension DeleteRequests {
 
     /// Returns those of the stored entries, both as they are and as they were before a mask.
     private func identities(
-        at times: Set<Timestamp>, matching matchers: [Matcher], _ tag: RedactionTag, _ tenant: String
+        at times: Set<Timestamp>, matching matchers: [Matcher], _ tag: RedactionTag,
+        _ tenant: String
     ) throws -> Set<String> {
         guard let first = times.min(), let last = times.max() else { return [] }
-        let all = try Tombstone(LogQuery(matchers: matchers), time: TimeRange(first: first, last: last))
+        let all = try Tombstone(
+            LogQuery(matchers: matchers), time: TimeRange(first: first, last: last))
         let demand = RowDemand(matchers, in: all.time, .lines)
         let peers = store.cluster.catchUp(tenant: tenant, demand: demand)
         if let failure = peers.failure { throw failure }
@@ -79,7 +85,9 @@ extension DeleteRequests {
                 for stream in found.streams {
                     for row in stream.rows where times.contains(found.columns.timestamps[row]) {
                         identities.insert(found.identity(ofRow: row, in: stream, tag))
-                        if let original = found.originalIdentity(ofRow: row) { identities.insert(original) }
+                        if let original = found.originalIdentity(ofRow: row) {
+                            identities.insert(original)
+                        }
                     }
                 }
                 return true
@@ -89,7 +97,9 @@ extension DeleteRequests {
     }
 
     /// Records the masked entries that are about to be erased, if their retries could not be masked.
-    func keepTags(coveredBy tombstones: [Tombstone], in snapshot: any LogSnapshot, of tenant: String)
+    func keepTags(
+        coveredBy tombstones: [Tombstone], in snapshot: any LogSnapshot, of tenant: String
+    )
         throws
     {
         let isTagged = Stage.labelFilter(.string(Matcher(RedactionTag.name, .notEqual, "")))
@@ -111,12 +121,16 @@ extension DeleteRequests {
 }
 
 extension PushedEntries {
-    func hasEntries(in time: TimeRange) -> Bool { columns.timestamps.contains(where: time.contains) }
+    func hasEntries(in time: TimeRange) -> Bool {
+        columns.timestamps.contains(where: time.contains)
+    }
 
     /// Matches the labels that all streams have.
     fileprivate var commonMatchers: [Matcher] {
         let pairs = streams.first?.labels.pairs ?? []
-        let common = pairs.filter { pair in streams.allSatisfy { $0.labels[pair.name] == pair.value } }
+        let common = pairs.filter { pair in
+            streams.allSatisfy { $0.labels[pair.name] == pair.value }
+        }
         return common.map { Matcher($0.name, .equal, $0.value) }
     }
 

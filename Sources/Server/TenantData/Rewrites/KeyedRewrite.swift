@@ -19,7 +19,8 @@ struct KeyedRewrite: Sendable {
     func apply(to entries: inout PushedEntries, pending: PendingRequests) throws {
         let own = ([rewrite] + others).map(\.fingerprint)
         let waiting = pending.redactions.filter { !own.contains($0.fingerprint) }
-        try rewrite.apply(to: &entries, tag: tag, with: others, pending: pending.deletes, waiting: waiting)
+        try rewrite.apply(
+            to: &entries, tag: tag, with: others, pending: pending.deletes, waiting: waiting)
     }
 }
 

@@ -33,13 +33,17 @@ struct QuotedTexts {
             for label in labels where !ruleNames.contains(label.name) { addWords(of: label.value) }
             for row in 0..<entries.count {
                 let line = Array(entries.columns.lines[entries.columns.lineRange(row)])
-                addWords(of: Self.json(line)?["summary"]?.string ?? String(decoding: line, as: UTF8.self))
+                addWords(
+                    of: Self.json(line)?["summary"]?.string ?? String(decoding: line, as: UTF8.self)
+                )
             }
             return true
         }
     }
 
-    mutating func find(_ redaction: Redaction, in snapshot: any LogSnapshot, isStopping: () -> Bool) throws {
+    mutating func find(_ redaction: Redaction, in snapshot: any LogSnapshot, isStopping: () -> Bool)
+        throws
+    {
         if hasWord.isEmpty { return }
         for day in snapshot.days(in: redaction.rewrite.time) {
             for filter in redaction.rewrite.filters where !isFull {
@@ -56,7 +60,8 @@ struct QuotedTexts {
         for row in 0..<columns.count {
             _ = search(Array(columns.lines[columns.lineRange(row)]), redactor)
             if redactor.isLineOnly { continue }
-            for pair in columns.metadata(ofRow: row).pairs where redactor.masks(pair.name, pair.value) {
+            for pair in columns.metadata(ofRow: row).pairs
+            where redactor.masks(pair.name, pair.value) {
                 let value = Array(pair.value.utf8)
                 // Then its name has given it away.
                 if !search(value, redactor) { add(value[...], redactor.mask) }

@@ -26,7 +26,8 @@ public struct Redaction: Sendable {
         for (name, value) in form.pairs where name != "start" && name != "end" && !value.isEmpty {
             guard Self.keys.contains(name), settings.updateValue(value, forKey: name) == nil else {
                 let names = Self.keys.joined(separator: ", ")
-                throw APIError(400, "unknown or repeated parameter: expected start, end, \(names)\n")
+                throw APIError(
+                    400, "unknown or repeated parameter: expected start, end, \(names)\n")
             }
         }
         settings["selector"] = selector
@@ -36,7 +37,8 @@ public struct Redaction: Sendable {
         try QueryChecks.checkStages(try QueryService.parse(selector))
         try self.init(settings, time: time)
         guard InternalStream.selected(by: query.matchers).isEmpty else {
-            throw APIError(400, "cannot redact series or alert history alone: use a delete request\n")
+            throw APIError(
+                400, "cannot redact series or alert history alone: use a delete request\n")
         }
     }
 
@@ -52,7 +54,8 @@ public struct Redaction: Sendable {
         do throws(QueryError) {
             rewrite = try Rewrite([rule], in: time, conditions: conditions)
             hiding = try search.map { (search) throws(QueryError) in
-                try Tombstone(LogQuery(matchers: query.matchers, stages: search + query.stages), time: time)
+                try Tombstone(
+                    LogQuery(matchers: query.matchers, stages: search + query.stages), time: time)
             }
         } catch { throw APIError(400, error.message) }
         self.settings = settings
@@ -124,8 +127,10 @@ public struct Redaction: Sendable {
     /// - Throws: ``APIError`` 400 if the text would stay in one.
     public func checkLabels(in snapshot: any LogSnapshot) throws {
         if keepsLabels { return }
-        for labels in try snapshot.streams(matching: try LabelMatching(matchers), in: rewrite.time) {
-            guard let label = labels.pairs.first(where: { redactor.masks($0.name, $0.value) }) else { continue }
+        for labels in try snapshot.streams(matching: try LabelMatching(matchers), in: rewrite.time)
+        {
+            guard let label = labels.pairs.first(where: { redactor.masks($0.name, $0.value) })
+            else { continue }
             throw APIError(
                 400,
                 """

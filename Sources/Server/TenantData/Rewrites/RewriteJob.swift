@@ -20,7 +20,9 @@ struct RewriteJob: Sendable {
         return time.overlaps(first: segment.firstTime, last: segment.lastTime)
     }
 
-    func needs(_ segment: SegmentRecord) -> Bool { concerns(segment) && !examined.contains(segment.id) }
+    func needs(_ segment: SegmentRecord) -> Bool {
+        concerns(segment) && !examined.contains(segment.id)
+    }
 
     /// Masks take the newest segment first, so that of duplicates the one that queries show stays.
     func ordered(_ segments: [SegmentRecord]) -> [SegmentRecord] {
@@ -35,7 +37,9 @@ struct RewriteJob: Sendable {
 
     func resume(from checkpoints: Set<UInt64>, _ days: [SegmentIndex.Day]) {
         for hashes in days.map(runningHashes) {
-            guard let last = hashes.lastIndex(where: { checkpoints.contains($0.hash) }) else { continue }
+            guard let last = hashes.lastIndex(where: { checkpoints.contains($0.hash) }) else {
+                continue
+            }
             for segment in hashes[...last] { examined.insert(segment.id) }
         }
     }

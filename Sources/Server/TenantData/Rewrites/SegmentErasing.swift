@@ -27,7 +27,8 @@ extension SegmentRewriting {
     /// queries deduplicate only equal entries.
     ///
     /// - Parameter pending: returns the tenant's requests that are not processed.
-    func apply(_ rewrites: [KeyedRewrite], pending: () -> PendingRequests, isStopping: () -> Bool) throws
+    func apply(_ rewrites: [KeyedRewrite], pending: () -> PendingRequests, isStopping: () -> Bool)
+        throws
         -> Outcome?
     {
         let filters = rewrites.flatMap(\.rewrite.filters)

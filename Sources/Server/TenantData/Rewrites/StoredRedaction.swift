@@ -24,10 +24,13 @@ struct StoredRedaction: Sendable {
 
     static func query(of redaction: Redaction, id: String, key: String) -> String {
         let streams = LogQuery(matchers: redaction.shownMatchers).description
-        return encoded(redaction.settings.merging(["id": id, "key": key, "streams": streams]) { $1 })
+        return encoded(
+            redaction.settings.merging(["id": id, "key": key, "streams": streams]) { $1 })
     }
 
-    static func summary(_ matchers: [Matcher]) -> String { keyword + LogQuery(matchers: matchers).description }
+    static func summary(_ matchers: [Matcher]) -> String {
+        keyword + LogQuery(matchers: matchers).description
+    }
 
     private static func encoded(_ settings: [String: String]) -> String {
         let members = settings.sorted { $0.key < $1.key }.map { ($0.key, JSONValue.text($0.value)) }
@@ -64,7 +67,9 @@ struct StoredRedaction: Sendable {
     var processedQuery: String {
         var kept = settings.filter { Self.lastingKeys.contains($0.key) }
         if masksLateEntries {
-            kept["digest"] = settings["text"].map { TextDigest(of: Array($0.utf8), key: key).stored }
+            kept["digest"] = settings["text"].map {
+                TextDigest(of: Array($0.utf8), key: key).stored
+            }
             kept["presets"] = settings["presets"]
         }
         return Self.encoded(kept)
@@ -76,8 +81,12 @@ struct StoredRedaction: Sendable {
         var settings = settings
         settings["selector"] = settings["streams"]
         if let digest = TextDigest(stored: settings["digest"] ?? "", key: key) {
-            let places = [entries.columns.lines, entries.columns.metadata] + entries.streams.map(\.labels.encoded)
-            for bytes in places where settings["text"] == nil { settings["text"] = try digest.find(in: bytes) }
+            let places =
+                [entries.columns.lines, entries.columns.metadata]
+                + entries.streams.map(\.labels.encoded)
+            for bytes in places where settings["text"] == nil {
+                settings["text"] = try digest.find(in: bytes)
+            }
         }
         guard settings["text"] != nil || settings["presets"] != nil else { return nil }
         return KeyedRewrite(rewrite: try Redaction(settings, time: time).rewrite, tag: tag)

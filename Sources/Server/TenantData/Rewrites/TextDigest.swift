@@ -19,7 +19,9 @@ struct TextDigest: Sendable {
 
     init?(stored: String, key: [UInt8]) {
         let parts = stored.split(separator: "-")
-        guard parts.count == 3, let length = UInt16(parts[0]), let sum = UInt16(parts[1]) else { return nil }
+        guard parts.count == 3, let length = UInt16(parts[0]), let sum = UInt16(parts[1]) else {
+            return nil
+        }
         self.length = Int(length)
         self.sum = sum
         hash = String(parts[2])
@@ -38,7 +40,9 @@ struct TextDigest: Sendable {
             guard rolling == sum, end + 1 >= length else { continue }
             try Budget.check()
             let text = Array(bytes[end + 1 - length..<end + 1])
-            if TextDigest(of: text, key: key).hash == hash { return String(decoding: text, as: UTF8.self) }
+            if TextDigest(of: text, key: key).hash == hash {
+                return String(decoding: text, as: UTF8.self)
+            }
         }
         return nil
     }

@@ -15,7 +15,8 @@ enum TextSearch {
     static func pattern(of text: String) -> String {
         text.unicodeScalars.map { scalar in
             if scalar == " " { return "[ +]" }
-            let isPunctuation = ("!"..."~").contains(scalar) && !Bytes.isNameByte(UInt8(scalar.value))
+            let isPunctuation =
+                ("!"..."~").contains(scalar) && !Bytes.isNameByte(UInt8(scalar.value))
             return isPunctuation ? "\\\(scalar)" : "\(scalar)"
         }.joined()
     }
@@ -35,7 +36,8 @@ enum TextSearch {
         return [
             [.lineFilter(inLine)],
             try search(String(decoding: word, as: UTF8.self)),
-            try search("(?i)" + markers.joined(separator: "|")) + search("(?i)" + bytes.joined(separator: anyColors)),
+            try search("(?i)" + markers.joined(separator: "|"))
+                + search("(?i)" + bytes.joined(separator: anyColors)),
         ]
     }
 
@@ -46,7 +48,9 @@ enum TextSearch {
         var spellings = Set<String>()
         for escaped in escapedSets where word.contains(where: escaped.contains) {
             for escape in escapes {
-                let bytes = word.map { escaped.contains($0) ? escape + Hex.text([$0]) : "\(Unicode.Scalar($0))" }
+                let bytes = word.map {
+                    escaped.contains($0) ? escape + Hex.text([$0]) : "\(Unicode.Scalar($0))"
+                }
                 spellings.insert(bytes.joined())
             }
         }

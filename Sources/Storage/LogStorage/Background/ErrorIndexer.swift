@@ -24,7 +24,10 @@ final class ErrorIndexer: Sendable {
     private let cache: SegmentCache
     private let backlog = Mutex(Backlog())
 
-    init(catalog: CatalogWriter, stored: any DeletableStore, budgets: MaintenanceBudgets, options: StorageOptions) {
+    init(
+        catalog: CatalogWriter, stored: any DeletableStore, budgets: MaintenanceBudgets,
+        options: StorageOptions
+    ) {
         self.catalog = catalog
         self.budgets = budgets
         self.options = options
@@ -35,18 +38,21 @@ final class ErrorIndexer: Sendable {
     /// All segments count until the stored indexes have been listed.
     var pendingCount: Int {
         guard options.indexErrors != nil else { return 0 }
-        return backlog.withLock { $0.work == nil ? nil : $0.pending.count } ?? catalog.state.withLock { $0.segments.index.count }
+        return backlog.withLock { $0.work == nil ? nil : $0.pending.count }
+            ?? catalog.state.withLock { $0.segments.index.count }
     }
 
     /// Examines one segment, and returns whether there was one.
     func indexNext() throws -> Bool {
-        guard let build = options.indexErrors, try updateBacklog(), let record = backlog.withLock({ $0.pending.last }),
+        guard let build = options.indexErrors, try updateBacklog(),
+            let record = backlog.withLock({ $0.pending.last }),
             try catalog.objects.freeBytes() >= options.diskReserveBytes
         else { return false }
         defer { backlog.withLock { _ = $0.pending.popLast() } }
         // An erasure waits for the pin, and then deletes the index.
         let pinned = catalog.state.withLock { state in
-            state.segments.index.contains(id: record.id) ? state.segments.pinned(record.tenant, in: catalog.segmentObjects) : nil
+            state.segments.index.contains(id: record.id)
+                ? state.segments.pinned(record.tenant, in: catalog.segmentObjects) : nil
         }
         guard var segments = pinned else { return true }
         segments.days = SegmentIndex([record]).tenants[record.tenant] ?? []
@@ -54,7 +60,8 @@ final class ErrorIndexer: Sendable {
         do {
             if try stored(record) != nil { return true }
             let view = TenantView(tenant: record.tenant, segments: segments, cache: cache)
-            try write(try budgets.run(.merge, rawBytes: record.rawBytes) { try build(view) }, of: record)
+            try write(
+                try budgets.run(.merge, rawBytes: record.rawBytes) { try build(view) }, of: record)
         } catch let error as StorageError where error.kind == .corrupt {
             // Queries and merges report the segment, and a query brings it back here.
         } catch {
@@ -80,15 +87,19 @@ final class ErrorIndexer: Sendable {
             next = Backlog(work: cluster.work)
         }
         let failures = catalog.cache.errors.takeFailures()
-        if !failures.isEmpty { added += failures.subtracting(next.pending.map(\.id)).compactMap { index[id: $0] } }
-        next.pending += added.filter { isWanted($0) && cluster.work.isOurs("errors/\($0.id)") }.sorted { $0.lastTime < $1.lastTime }
+        if !failures.isEmpty {
+            added += failures.subtracting(next.pending.map(\.id)).compactMap { index[id: $0] }
+        }
+        next.pending += added.filter { isWanted($0) && cluster.work.isOurs("errors/\($0.id)") }
+            .sorted { $0.lastTime < $1.lastTime }
         next.seen = index
         backlog.withLock { [next] in $0 = next }
         return true
     }
 
     private func isWanted(_ record: SegmentRecord) -> Bool {
-        !RetentionPolicy.isInternal(record.tenant) && ErrorIndexObject.isWorthwhile(record, isLocal: catalog.objects.isLocal)
+        !RetentionPolicy.isInternal(record.tenant)
+            && ErrorIndexObject.isWorthwhile(record, isLocal: catalog.objects.isLocal)
     }
 
     /// Gives an uncommitted segment the errors of its sources, if it has exactly their rows and all of them have an index.
@@ -96,16 +107,21 @@ final class ErrorIndexer: Sendable {
         let totals = SegmentIndex(sources.map(\.record)).totals
         let first = sources.map(\.record.firstTime).min()
         let successor = merged.first {
-            ($0.tenant, $0.rows, $0.rawBytes) == (sources[0].record.tenant, totals.rows, totals.rawBytes) && $0.firstTime == first
+            ($0.tenant, $0.rows, $0.rawBytes) == (
+                sources[0].record.tenant, totals.rows, totals.rawBytes
+            ) && $0.firstTime == first
         }
         if let successor { try copyErrors(of: sources, to: successor) }
     }
 
     /// Indexes an uncommitted segment that has exactly the errors of its sources.
     func copyErrors(of sources: [LiveSegment], to successor: SegmentRecord) throws {
-        guard options.indexErrors != nil, isWanted(successor), sources.allSatisfy({ isWanted($0.record) }) else { return }
+        guard options.indexErrors != nil, isWanted(successor),
+            sources.allSatisfy({ isWanted($0.record) })
+        else { return }
         defer { cache.forget(successor.id) }
-        let streams = try cache.reader(LiveSegment(successor, in: catalog.segmentObjects)).directory.streams
+        let streams = try cache.reader(LiveSegment(successor, in: catalog.segmentObjects)).directory
+            .streams
         var builder = ErrorIndexBuilder()
         for source in sources {
             guard case .some(.some(let index)) = try stored(source.record) else { return }
@@ -118,7 +134,9 @@ final class ErrorIndexer: Sendable {
                 numbers[stream] = number
             }
             builder.add(index.selecting { numbers[$0].map { ($0, .all) } })
-            if builder.memoryBytes > ErrorIndex.memoryBytesMax { return try write(nil, of: successor) }
+            if builder.memoryBytes > ErrorIndex.memoryBytesMax {
+                return try write(nil, of: successor)
+            }
         }
         try write(builder.finish(), of: successor)
     }
@@ -126,7 +144,9 @@ final class ErrorIndexer: Sendable {
     /// Returns nil if the object is missing or corrupt.
     private func stored(_ record: SegmentRecord) throws -> ErrorIndex?? {
         do {
-            return .some(try ErrorIndexObject.decode(catalog.objects.readAll(ErrorIndexObject.name(record)), of: record))
+            return .some(
+                try ErrorIndexObject.decode(
+                    catalog.objects.readAll(ErrorIndexObject.name(record)), of: record))
         } catch {
             if (error as? ObjectStoreError)?.kind == .unavailable { throw error }
             return .none

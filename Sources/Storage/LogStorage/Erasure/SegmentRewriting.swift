@@ -98,10 +98,16 @@ public final class SegmentRewriting {
     ///
     /// - Parameter extraBytes: what the caller needs to choose the rows.
     /// - Throws: ``BudgetError`` `.cancelled` if `isStopping` ends the wait for the turn.
-    public func runAsMerge(extraBytes: Int, isStopping: () -> Bool, _ body: () throws -> Void) throws {
+    public func runAsMerge(extraBytes: Int, isStopping: () -> Bool, _ body: () throws -> Void)
+        throws
+    {
         // Unlike a merge, it holds each block twice: for the caller, and for the writer.
-        let bytes = MergePlan.memoryBytes(of: reader.directory) + MergePlan.blockBytes(of: reader.directory) + extraBytes
-        try erasure.merger.budgets.run(.merge, memoryBytes: bytes, rawBytes: live.record.rawBytes, isStopping: isStopping) {
+        let bytes =
+            MergePlan.memoryBytes(of: reader.directory) + MergePlan.blockBytes(of: reader.directory)
+            + extraBytes
+        try erasure.merger.budgets.run(
+            .merge, memoryBytes: bytes, rawBytes: live.record.rawBytes, isStopping: isStopping
+        ) {
             defer {
                 output.take()?.writer.abandon()
                 readAhead = nil
@@ -156,7 +162,9 @@ public final class SegmentRewriting {
     }
 
     private func appendDistinct(_ block: PushedEntries) throws(StorageError) {
-        do throws(ObjectStoreError) { try output?.appendDistinct(block) } catch { throw failure(error) }
+        do throws(ObjectStoreError) { try output?.appendDistinct(block) } catch {
+            throw failure(error)
+        }
         isCopied = true
     }
 
@@ -199,7 +207,9 @@ public final class SegmentRewriting {
         guard output == nil else { return }
         try erasure.repair.ensureStarted()
         guard live.record.storedBytes <= (try erasure.merger.roomForRemoval()) else {
-            throw StorageError(.unavailable, "cannot rewrite \(live.record.objectName): not enough free disk space")
+            throw StorageError(
+                .unavailable, "cannot rewrite \(live.record.objectName): not enough free disk space"
+            )
         }
         let log = erasure.state.withLock { $0.wal.flushedLog }
         do throws(ObjectStoreError) {
@@ -220,7 +230,8 @@ public final class SegmentRewriting {
             return try appendDistinct(try wholeEntries(of: number))
         }
         let isMoving = rows.isEmpty || movesColumns
-        let read = try reader.readEntries(number, into: &entries, scratch: scratch, isMoving: isMoving)
+        let read = try reader.readEntries(
+            number, into: &entries, scratch: scratch, isMoving: isMoving)
         let columns = isMoving ? read : BlockColumns()
         var (start, next) = (0, 0)
         for run in reader.directory.blocks[number].runs {
@@ -250,8 +261,12 @@ public final class SegmentRewriting {
             return
         }
         let old = live.record
-        let origin = SegmentOrigin(replacing: [(old.id, old.order, reader.directory.origin)], level: old.level, log: output.log)
-        do throws(ObjectStoreError) { finished = Finished(record: try output.writer.finish(id: output.id, origin: origin)) } catch {
+        let origin = SegmentOrigin(
+            replacing: [(old.id, old.order, reader.directory.origin)], level: old.level,
+            log: output.log)
+        do throws(ObjectStoreError) {
+            finished = Finished(record: try output.writer.finish(id: output.id, origin: origin))
+        } catch {
             output.writer.abandon()
             throw failure(error)
         }
@@ -297,6 +312,8 @@ public final class SegmentRewriting {
     }
 
     private func failure(_ error: any Error) -> StorageError {
-        StorageError(.unavailable, "cannot rewrite segment \(live.record.objectName) without its deleted rows: \(error)")
+        StorageError(
+            .unavailable,
+            "cannot rewrite segment \(live.record.objectName) without its deleted rows: \(error)")
     }
 }

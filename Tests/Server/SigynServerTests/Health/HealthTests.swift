@@ -10,11 +10,14 @@ import Testing
     private static let second = Timestamp.nanosecondsPerSecond
 
     @Test func `every row has a self-alert, or names a row that has one`() {
-        let named = HealthAlert.all.compactMap { alert in if case .covered(let other) = alert.selfAlert { other } else { String?.none } }
+        let named = HealthAlert.all.compactMap { alert in
+            if case .covered(let other) = alert.selfAlert { other } else { String?.none }
+        }
         let reporting = HealthAlert.all.filter { $0.selfAlertName != nil }.map(\.name)
         #expect(!named.isEmpty && Set(named).isSubset(of: reporting))
         let ofRuler = [
-            SelfAlertCondition.ruleFailing, SelfAlertCondition.ruleBlind, SelfAlertCondition.ruleFileInvalid,
+            SelfAlertCondition.ruleFailing, SelfAlertCondition.ruleBlind,
+            SelfAlertCondition.ruleFileInvalid,
             SelfAlertCondition.receiverFailing,
         ]
         #expect(Set(HealthAlert.all.compactMap(\.selfAlertName)).isSuperset(of: ofRuler))
@@ -24,7 +27,8 @@ import Testing
     private func forecast(gigabytes: Int, after minutes: Int, used: (Int) -> Int) -> Double? {
         var forecast = DiskForecast()
         for seconds in stride(from: 0, through: minutes * 60, by: 10) {
-            forecast.add(availableBytes: gigabytes << 30 - used(seconds), at: Int64(seconds) * Self.second)
+            forecast.add(
+                availableBytes: gigabytes << 30 - used(seconds), at: Int64(seconds) * Self.second)
         }
         return forecast.secondsLeft.map { ($0 / 3600).rounded() }
     }
@@ -54,7 +58,9 @@ import Testing
 
     @Test func `the gaps of streams are bounded`() {
         let outages = PushOutages(now: -1000 * Self.second)
-        outages.rejected(.streamLimit, tenant: "a", streams: (0..<5000).map { Labels([Label("n", "\($0)")]) }, at: 0)
+        outages.rejected(
+            .streamLimit, tenant: "a", streams: (0..<5000).map { Labels([Label("n", "\($0)")]) },
+            at: 0)
         let gaps = outages.gaps(of: "a", since: 0, now: 1)
         #expect(gaps.count == 1001 && gaps.contains { $0.stream == nil })
     }

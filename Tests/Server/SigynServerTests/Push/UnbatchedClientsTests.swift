@@ -11,9 +11,11 @@ import Testing
         let log = Logger(label: "test") { _ in RecordingLog(kept: kept) }
         let clients = UnbatchedClients(objectInterval: 250_000_000, log: log)
         let source = Rejection.Source(
-            tenant: "a", reason: "", address: "192.0.2.7", credential: "push", forwardedFor: "", userAgent: "python-requests")
+            tenant: "a", reason: "", address: "192.0.2.7", credential: "push", forwardedFor: "",
+            userAgent: "python-requests")
         for start in stride(from: Int64(0), to: 90 * 60_000, by: Int(wait + gap)) {
-            clients.record(source, service: "shop", start: start * 1_000_000, end: (start + wait) * 1_000_000)
+            clients.record(
+                source, service: "shop", start: start * 1_000_000, end: (start + wait) * 1_000_000)
         }
         return kept.lines.withLock { $0 }
     }

@@ -15,11 +15,14 @@ import Testing
         let table = ImportTable(store: store, log: log)
         var change = RuleChange()
         change.remembering[ImportRecord.key(tenant: "t", author: "1", selector: "")] = "{"
-        change.remembering[ImportRecord.key(tenant: "t", author: "2", selector: "")] = ImportRecord.body(first: 1, last: 2, until: 3)
+        change.remembering[ImportRecord.key(tenant: "t", author: "2", selector: "")] =
+            ImportRecord.body(first: 1, last: 2, until: 3)
         try store.commit(change)
         for _ in 0..<3 { try store.reload() }
         let (validCount, lines) = (table.all(of: "t").count, kept.lines.withLock { $0 })
         #expect(validCount == 1)
-        #expect(lines.count == 1 && lines[0].hasPrefix("error a row of the catalog is invalid") && lines[0].contains("import/1/"))
+        #expect(
+            lines.count == 1 && lines[0].hasPrefix("error a row of the catalog is invalid")
+                && lines[0].contains("import/1/"))
     }
 }

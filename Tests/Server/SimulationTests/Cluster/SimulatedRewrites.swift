@@ -38,7 +38,8 @@ struct SimulatedRewrites {
     /// Undoes the masks that a line may have.
     static func original(_ line: String) -> String {
         if line.contains("young") { return line }
-        return line.replacing("user=[REDACTED]", with: "user=name").replacing("pin=[REDACTED]", with: "pin=secret")
+        return line.replacing("user=[REDACTED]", with: "user=name").replacing(
+            "pin=[REDACTED]", with: "pin=secret")
     }
 
     /// - Parameter before: the state when the query began.
@@ -49,14 +50,18 @@ struct SimulatedRewrites {
 
     func forbids(_ line: String) -> Bool {
         if line.contains("secret") { return isProcessed }
-        return isSettled && !line.contains("young") && (line.contains("debug") || line.contains("user=name"))
+        return isSettled && !line.contains("young")
+            && (line.contains("debug") || line.contains("user=name"))
     }
 
     /// Reads the key at once: a simulated thread must not wait for the lock of a ``DocumentStore``.
-    static func ageRules(of store: LogStore, _ catalog: JournalCatalog, log: Logger) throws -> AgeRules {
+    static func ageRules(of store: LogStore, _ catalog: JournalCatalog, log: Logger) throws
+        -> AgeRules
+    {
         let documents = DocumentStore(directory: "", shared: catalog)
         let ledger = RewriteLedger(store: documents, log: log)
-        let name = RuleGroupRecord.Key(tenant: SimulatedServer.tenant, namespace: "", name: "rewrite-key/tags")
+        let name = RuleGroupRecord.Key(
+            tenant: SimulatedServer.tenant, namespace: "", name: "rewrite-key/tags")
         let row = JSONValue.members([("v", .number("1")), ("values", .array([.text(key)]))])
         var change = RuleChange()
         change.remembering[name] = String(decoding: ChecksummedJSON.encode(row), as: UTF8.self)
@@ -69,7 +74,9 @@ struct SimulatedRewrites {
     }
 
     static func request(on server: SimulatedServer) throws {
-        let redaction = try Redaction(["selector": #"{stream=~".+"}"#, "text": "secret"], time: .all)
-        try server.request(StoredRedaction.query(of: redaction, id: requestID, key: key), id: requestID)
+        let redaction = try Redaction(
+            ["selector": #"{stream=~".+"}"#, "text": "secret"], time: .all)
+        try server.request(
+            StoredRedaction.query(of: redaction, id: requestID, key: key), id: requestID)
     }
 }

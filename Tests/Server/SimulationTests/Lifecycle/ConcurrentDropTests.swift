@@ -12,7 +12,9 @@ import Testing
     private let bucket = TestBucket()
 
     /// Returns a store with a merge of two segments for each tenant, and the objects of the first tenant, whose merge is corrupt.
-    private func prepare(tenants: [String]) async throws -> (simulation: SimulatedStore, sources: [String], merged: String) {
+    private func prepare(tenants: [String]) async throws -> (
+        simulation: SimulatedStore, sources: [String], merged: String
+    ) {
         let simulation = try SimulatedStore(bucket: bucket)
         var names: [String] = []
         for tenant in tenants {
@@ -20,15 +22,20 @@ import Testing
             names.append(try await simulation.flush("second", at: 2, tenant: tenant))
         }
         while try simulation.merge() {}
-        let merged = try #require(simulation.catalog.load().segments.first { $0.tenant == tenants[0] }).objectName
+        let merged = try #require(
+            simulation.catalog.load().segments.first { $0.tenant == tenants[0] }
+        ).objectName
         try Damage.flippedFirstBlock.apply(to: merged, in: bucket)
         simulation.turn(hour)
         return (simulation, Array(names.prefix(2)), merged)
     }
 
-    @Test func `a source that is deleted during a drop is reported as lost, and queries succeed`() async throws {
+    @Test func `a source that is deleted during a drop is reported as lost, and queries succeed`()
+        async throws
+    {
         let (simulation, sources, merged) = try await prepare(tenants: ["t"])
-        let losses = try simulation.drop([merged], beforeCommit: { #expect(simulation.store.collector.collect() == 2) })
+        let losses = try simulation.drop(
+            [merged], beforeCommit: { #expect(simulation.store.collector.collect() == 2) })
         #expect(losses.map { $0.split(separator: ": ")[1] }.map(String.init) == [merged] + sources)
         #expect(try simulation.lines() == [])
         #expect(simulation.warnings() == [])
@@ -42,7 +49,8 @@ import Testing
             simulation.turn(hour)
             simulation.store.collector.collect()
         }
-        let losses = try simulation.drop([merged], afterCommit: { #expect(throws: Never.self, performing: mergeAndCollect) })
+        let losses = try simulation.drop(
+            [merged], afterCommit: { #expect(throws: Never.self, performing: mergeAndCollect) })
         #expect(losses.count == 1)
         #expect(try Set(simulation.storedObjects).isDisjoint(with: sources))
         #expect(try simulation.lines() == ["first", "second"])
@@ -51,14 +59,17 @@ import Testing
     @Test func `a run of deletions spares a source that is reinstated meanwhile`() async throws {
         let (simulation, sources, merged) = try await prepare(tenants: ["t", "u"])
         let known = try simulation.catalog.load()
-        let found = try Reconciler(bucket, after: known).reconcile(known, .settled(below: .max), now: simulation.time.now)
+        let found = try Reconciler(bucket, after: known).reconcile(
+            known, .settled(below: .max), now: simulation.time.now)
         var drop = ObjectDrop(known, objects: bucket, found: found, now: simulation.time.now)
         try drop.add(merged)
 
         // The other tenant's sources are newer, and are deleted first.
         let isCommitted = Atomic(false)
-        bucket.rejectDeletes { [catalog = simulation.catalog, time = simulation.time, change = drop.change] name in
-            guard name.hasPrefix("segments/"), !isCommitted.exchange(true, ordering: .relaxed) else { return false }
+        bucket.rejectDeletes {
+            [catalog = simulation.catalog, time = simulation.time, change = drop.change] name in
+            guard name.hasPrefix("segments/"), !isCommitted.exchange(true, ordering: .relaxed)
+            else { return false }
             #expect(throws: Never.self) { try catalog.commit(change).get() }
             time.turn(Retirement.recheckSeconds * .nanosecondsPerSecond)
             return false

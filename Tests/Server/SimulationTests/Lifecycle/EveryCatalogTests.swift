@@ -19,7 +19,9 @@ import Testing
         func make(_ state: CatalogState) -> MemoryCatalog {
             MemoryCatalog(
                 state, fault: { self.fault.withLock { $0 } },
-                onWrite: { written in self.history.withLock { if !$0.contains(written) { $0.append(written) } } })
+                onWrite: { written in
+                    self.history.withLock { if !$0.contains(written) { $0.append(written) } }
+                })
         }
     }
 
@@ -56,9 +58,12 @@ import Testing
             simulation.disk.kill()
             simulation.store.committer.stop()
             if isLegacy {
-                for name in try simulation.objects.list(IDReservation.prefix) { try simulation.objects.delete(name) }
+                for name in try simulation.objects.list(IDReservation.prefix) {
+                    try simulation.objects.delete(name)
+                }
             }
-            simulation = try EveryCatalogTests.start(catalogs.make(state), disk: simulation.disk, bucket: bucket, time: simulation.time)
+            simulation = try EveryCatalogTests.start(
+                catalogs.make(state), disk: simulation.disk, bucket: bucket, time: simulation.time)
         }
     }
 
@@ -68,11 +73,13 @@ import Testing
     ) throws -> SimulatedStore {
         let simulation: SimulatedStore
         do {
-            simulation = try SimulatedStore(disk: disk, catalog: catalog, bucket: bucket, time: time)
+            simulation = try SimulatedStore(
+                disk: disk, catalog: catalog, bucket: bucket, time: time)
         } catch let error as StorageError where error.message.contains("sigyn catalog rebuild") {
             let objects: any ObjectStore = bucket ?? DiskStore(disk: disk, root: "d")
             try SimulatedStore.rebuild(catalog, disk: disk, objects: objects, now: time.now)
-            simulation = try SimulatedStore(disk: disk, catalog: catalog, bucket: bucket, time: time)
+            simulation = try SimulatedStore(
+                disk: disk, catalog: catalog, bucket: bucket, time: time)
         }
         try simulation.dropDamaged()
         return simulation
@@ -87,9 +94,12 @@ import Testing
         }
     }
 
-    private func step(_ number: Int, of history: History, _ random: inout SeededRandom) async throws {
+    private func step(_ number: Int, of history: History, _ random: inout SeededRandom) async throws
+    {
         let simulation = history.simulation
-        let failures: [MemoryCatalog.Fault] = [.refused, .unknown(isThere: false), .unknown(isThere: true)]
+        let failures: [MemoryCatalog.Fault] = [
+            .refused, .unknown(isThere: false), .unknown(isThere: true),
+        ]
         let action = Int.random(in: 0..<14, using: &random)
         // The lines of the tenant `old` expire, and those that begin with `x` are erased.
         if action < 5 {
@@ -98,8 +108,12 @@ import Testing
                 history.acknowledged.append("line \(number)")
             }
             if random.oneIn(3) { try await simulation.push([(Int64(number), "x \(number)")]) }
-            if random.oneIn(3) { try await simulation.push([(Int64(number), "old \(number)")], tenant: "old") }
-            await withCheckedContinuation { done in simulation.store.committer.seal { done.resume() } }
+            if random.oneIn(3) {
+                try await simulation.push([(Int64(number), "old \(number)")], tenant: "old")
+            }
+            await withCheckedContinuation { done in
+                simulation.store.committer.seal { done.resume() }
+            }
         }
         // Their records do not tell that the source of a missing rewrite is needed.
         let mayFail = action < 11 && !(history.isLegacy && action == 8)
@@ -125,7 +139,9 @@ import Testing
         switch action {
         case 10: try Self.collectAll(simulation)
         case 11: try history.restart(with: history.asStored(simulation.catalog.load()))
-        case 4, 12, 13: try history.restart(with: #require(history.states.suffix(6).randomElement(using: &random)))
+        case 4, 12, 13:
+            try history.restart(
+                with: #require(history.states.suffix(6).randomElement(using: &random)))
         default: if random.oneIn(2) { simulation.store.collector.collect() }
         }
     }
@@ -142,7 +158,9 @@ import Testing
     private static let seeds = SeededRandom.seeds(32, from: 200) + [5, 29, 35, 59, 104]
 
     @Test(arguments: seeds, [(false, false), (true, false), (false, true), (true, true)])
-    func `no earlier catalog costs an acknowledged line`(seed: UInt64, kind: (isBucket: Bool, isLegacy: Bool)) async throws {
+    func `no earlier catalog costs an acknowledged line`(
+        seed: UInt64, kind: (isBucket: Bool, isLegacy: Bool)
+    ) async throws {
         var random = SeededRandom(seed: seed)
         let history = try History(isBucket: kind.isBucket, isLegacy: kind.isLegacy)
         for number in 0..<24 {
@@ -150,13 +168,15 @@ import Testing
             if !kind.isLegacy { try checkNames(of: history) }
             for (index, state) in history.states.enumerated() {
                 let copy = try Self.start(
-                    MemoryCatalog(state), disk: history.simulation.disk.copy(), bucket: history.bucket?.copy(),
+                    MemoryCatalog(state), disk: history.simulation.disk.copy(),
+                    bucket: history.bucket?.copy(),
                     time: TestClock(history.simulation.time.now))
                 try Self.collectAll(copy)
                 try await copy.flush()
                 try copy.crash()
                 let lines = try copy.lines().filter { !$0.hasPrefix("x") }
-                try #require(lines == history.acknowledged.sorted(), "step \(number), catalog \(index)")
+                try #require(
+                    lines == history.acknowledged.sorted(), "step \(number), catalog \(index)")
             }
         }
     }

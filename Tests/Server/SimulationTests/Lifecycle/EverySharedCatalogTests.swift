@@ -15,9 +15,11 @@ import Testing
         let known = try cluster.openCatalog().load()
         let survey = try ClusterSurvey(cluster.bucket, after: known)
         if try survey.rollback(of: known) != nil {
-            let found = try survey.reconciler.reconcile(known, .rebuild(adoptsErased: false), now: cluster.time.now)
+            let found = try survey.reconciler.reconcile(
+                known, .rebuild(adoptsErased: false), now: cluster.time.now)
             try JournalRebuild(BucketJournal(cluster.bytes), cluster.bytes).install(
-                found.change, unflushedWALs: survey.unflushedWALs(known), highestNode: survey.highestNode,
+                found.change, unflushedWALs: survey.unflushedWALs(known),
+                highestNode: survey.highestNode,
                 onlyIfAbsent: false, now: cluster.time.now)
         }
         let node = try cluster.join()
@@ -35,7 +37,9 @@ import Testing
         }
     }
 
-    @Test(arguments: SeededRandom.seeds(32)) func `no earlier catalog costs an acknowledged line`(seed: UInt64) async throws {
+    @Test(arguments: SeededRandom.seeds(32)) func `no earlier catalog costs an acknowledged line`(
+        seed: UInt64
+    ) async throws {
         var random = SeededRandom(seed: seed)
         var bytes = MemoryBytes()
         var cluster = ManualCluster(bytes: bytes)
@@ -47,7 +51,11 @@ import Testing
             case 0..<5:
                 try await node.push([(Int64(step), "line \(step)")])
                 acknowledged.append("line \(step)")
-                if random.oneIn(4) { cluster.bucket.damageUploads { $0.hasPrefix("segments/") ? .flippedFirstBlock : nil } }
+                if random.oneIn(4) {
+                    cluster.bucket.damageUploads {
+                        $0.hasPrefix("segments/") ? .flippedFirstBlock : nil
+                    }
+                }
                 if !random.oneIn(4) { try? await node.flush() }
                 cluster.bucket.damageUploads { _ in nil }
                 node.store.collector.recordAbandoned()
@@ -61,15 +69,20 @@ import Testing
             }
             catalogs.append(bytes.copy())
             for (index, catalog) in catalogs.enumerated() {
-                let copy = ManualCluster(bucket: try cluster.bucket.copy(), time: TestClock(cluster.time.now), bytes: catalog.copy())
+                let copy = ManualCluster(
+                    bucket: try cluster.bucket.copy(), time: TestClock(cluster.time.now),
+                    bytes: catalog.copy())
                 let restored = try recover(copy)
                 try collectAll(restored)
-                try #require(try restored.lines() == acknowledged.sorted(), "step \(step), catalog \(index)")
+                try #require(
+                    try restored.lines() == acknowledged.sorted(), "step \(step), catalog \(index)")
             }
         }
     }
 
-    @Test func `a restored catalog does not give out the number of a node that has stored nothing`() throws {
+    @Test func `a restored catalog does not give out the number of a node that has stored nothing`()
+        throws
+    {
         let bytes = MemoryBytes()
         var cluster = ManualCluster(bytes: bytes)
         _ = try cluster.join()
@@ -80,7 +93,11 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `the flushed WAL of an ended node replaces its missing segment, unless it may hold erased lines`(isErased: Bool) async throws {
+    func
+        `the flushed WAL of an ended node replaces its missing segment, unless it may hold erased lines`(
+            isErased: Bool
+        ) async throws
+    {
         let cluster = ManualCluster()
         let (dead, survivor) = (try cluster.join(), try cluster.join())
         try await dead.push([(1, "line")])
@@ -89,7 +106,9 @@ import Testing
         try cluster.bucket.delete(survivor.namedObjects[0])
         try survivor.store.repair.run()
         let state: DeleteRecord.State = isErased ? .processed : .received
-        try survivor.store.erasure.put(DeleteRecord(id: "1", tenant: "t", query: "", start: 0, end: 9, created: 0, state: state))
+        try survivor.store.erasure.put(
+            DeleteRecord(
+                id: "1", tenant: "t", query: "", start: 0, end: 9, created: 0, state: state))
         cluster.bucket.rejectDeletes { $0 == name }
         try collectAll(survivor)
         cluster.bucket.rejectDeletes { _ in false }
@@ -98,6 +117,8 @@ import Testing
         #expect(try !cluster.bucket.contains(name))
         #expect(try cluster.bucket.list("wal-damaged/").count == (isErased ? 1 : 0))
         #expect(try survivor.lines() == (isErased ? [] : ["line"]))
-        #expect(survivor.store.metrics.segmentRows == (isErased ? 0 : 1), "recovered once, although its deletion has failed")
+        #expect(
+            survivor.store.metrics.segmentRows == (isErased ? 0 : 1),
+            "recovered once, although its deletion has failed")
     }
 }

@@ -56,19 +56,25 @@ import Testing
 
         func start(rules: String) throws {
             let items = rules.split(separator: "\n").map { "    \($0)\n" }.joined()
-            let overrides = try OverridesFile.parse("defaults:\n  ingest_rules:\n" + items, name: "test", over: Config())
+            let overrides = try OverridesFile.parse(
+                "defaults:\n  ingest_rules:\n" + items, name: "test", over: Config())
             let (store, log) = (simulation.store, pass.log)
             let documents = DocumentStore(directory: "", shared: documents)
             let ledger = RewriteLedger(store: documents, log: log)
             try documents.reload()
-            let ageRules = AgeRules(store: store, ledger: ledger) { overrides.limits(of: $0).ageRules }
+            let ageRules = AgeRules(store: store, ledger: ledger) {
+                overrides.limits(of: $0).ageRules
+            }
             let requests = try DeleteRequests(
-                Config.Deletes(), store: store, clock: simulation.time.clock, log: log, ageRules: ageRules)
+                Config.Deletes(), store: store, clock: simulation.time.clock, log: log,
+                ageRules: ageRules)
             store.erasure.followDeletes { requests.follow($0) }
             store.retention.setPolicy(overrides.retention)
             try store.erasure.prepare()
             store.retention.publish()
-            pass = DeletePass(requests: requests, store: store, flushOthers: { [] }, isStopping: { false }, log: log)
+            pass = DeletePass(
+                requests: requests, store: store, flushOthers: { [] }, isStopping: { false },
+                log: log)
         }
 
         func push(_ entries: [Entry]) async throws {
@@ -82,7 +88,8 @@ import Testing
         }
 
         func redact(_ expression: String, filter: String = "") async throws {
-            let redaction = try Redaction(["selector": #"{s="a"}"# + filter, "expression": expression], time: .all)
+            let redaction = try Redaction(
+                ["selector": #"{s="a"}"# + filter, "expression": expression], time: .all)
             _ = try await pass.requests.create(redaction, tenant: "t", within: .all)
         }
 
@@ -94,17 +101,21 @@ import Testing
 
         /// Without the values of tags, whose key is random.
         func rows() throws -> [String] {
-            try simulation.rows().map { $0.replacing(/sigyn_redaction_id=\S+/, with: "masked") }.sorted()
+            try simulation.rows().map { $0.replacing(/sigyn_redaction_id=\S+/, with: "masked") }
+                .sorted()
         }
     }
 
     @Test(arguments: SeededRandom.seeds(32))
-    func `retries, late lines, merges, kills and a full disk do not change the result`(seed: UInt64) async throws {
+    func `retries, late lines, merges, kills and a full disk do not change the result`(seed: UInt64)
+        async throws
+    {
         var random = SeededRandom(seed: seed)
         let kinds = ["debug ", "trace user=", "user=", "pin=", "public "]
         let entries = (0..<60).map { number in
             Entry(
-                stream: Bool.random(using: &random) ? "a" : "b", time: .random(in: 1...3, using: &random),
+                stream: Bool.random(using: &random) ? "a" : "b",
+                time: .random(in: 1...3, using: &random),
                 line: kinds[number % kinds.count] + "\(Int.random(in: 0...5, using: &random))")
         }
         let server = try Server(rules: Self.rules)
@@ -130,7 +141,8 @@ import Testing
         let undisturbed = try Server(rules: Self.rules)
         try await undisturbed.push(entries.filter { $0.line.hasPrefix("trace") })
         undisturbed.work(days: 9)
-        let expected = try (undisturbed.rows() + Set(entries).compactMap(Self.unsampledRow)).sorted()
+        let expected = try (undisturbed.rows() + Set(entries).compactMap(Self.unsampledRow))
+            .sorted()
         #expect(try server.rows() == expected && server.simulation.processedRequests.count == 1)
         while try server.simulation.merge() {}
         let objects = server.simulation.namedObjects
@@ -140,8 +152,10 @@ import Testing
 
     private static func unsampledRow(_ entry: Entry) -> String? {
         if entry.line.hasPrefix("debug") || entry.line.hasPrefix("trace") { return nil }
-        let isMasked = entry.line.hasPrefix("user") || entry.line.hasPrefix("pin") && entry.stream == "a"
-        return "\(entry.stream) \(entry.time) " + (isMasked ? entry.line.dropLast() + "[REDACTED] masked" : entry.line)
+        let isMasked =
+            entry.line.hasPrefix("user") || entry.line.hasPrefix("pin") && entry.stream == "a"
+        return "\(entry.stream) \(entry.time) "
+            + (isMasked ? entry.line.dropLast() + "[REDACTED] masked" : entry.line)
     }
 
     @Test(arguments: ["user=1", "pin=1", "trace"])
@@ -182,7 +196,8 @@ import Testing
         #expect(try server.rows() == ["a 1 pin=1"])
     }
 
-    @Test func `a clock jump ages nothing, and a new rule waits for the grace period`() async throws {
+    @Test func `a clock jump ages nothing, and a new rule waits for the grace period`() async throws
+    {
         let server = try Server(rules: Self.rules)
         try await server.push([Entry(time: 1, line: "debug"), Entry(time: 1, line: "public")])
         server.simulation.time.jump(100 * Self.day)
@@ -240,7 +255,9 @@ import Testing
     @Test(arguments: [0, 12 * hour])
     func `a mask does not hide text from a later redaction`(delay: Int64) async throws {
         let server = try Server()
-        let lines = ["ann pin=1", "ann:word", "ann-tail", "anna and bob", #"{"n":770880}"#, "pin=2"]
+        let lines = [
+            "ann pin=1", "ann:word", "ann-tail", "anna and bob", #"{"n":770880}"#, "pin=2",
+        ]
         try await server.push(lines.map { Entry(time: 1, line: $0) })
         try await server.redact("ann|77")
         server.simulation.turn(delay)
@@ -250,8 +267,11 @@ import Testing
         server.simulation.turn(13 * hour)
         for days: Int64 in [0, 0, 1, 1] { server.work(days: days) }
         let masked = ["X pin=X", "X:X", "X", "Xa and X", #"{"n":"X0X0"}"#]
-        let expected = masked.map { "a 1 \($0.replacing("X", with: "[REDACTED]")) masked" } + ["a 1 pin=2"]
-        #expect(try server.rows() == expected.sorted() && server.simulation.processedRequests.count == 4)
+        let expected =
+            masked.map { "a 1 \($0.replacing("X", with: "[REDACTED]")) masked" } + ["a 1 pin=2"]
+        #expect(
+            try server.rows() == expected.sorted() && server.simulation.processedRequests.count == 4
+        )
     }
 
     @Test func `a rule does not hide text from a pending redaction`() async throws {
@@ -274,13 +294,17 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `the end marker of a series does not name an erased customer`(isProcessed: Bool) async throws {
+    func `the end marker of a series does not name an erased customer`(isProcessed: Bool)
+        async throws
+    {
         let server = try Server()
         let requests = server.pass.requests
         func record(_ line: String) async throws {
             var columns = EntryColumns()
             columns.append(time: server.simulation.time.now, line: line)
-            let batches = ["erased", "other"].map { StreamBatch(labels: Labels([Label("s", $0)]), entries: columns) }
+            let batches = ["erased", "other"].map {
+                StreamBatch(labels: Labels([Label("s", $0)]), entries: columns)
+            }
             try await requests.append(PushedEntries(batches), tenant: "t", isRecord: true)
             try await server.simulation.flush()
         }
@@ -288,7 +312,8 @@ import Testing
         let now = server.simulation.time.now
         // Its cancel period ends within the day in which ends are covered.
         let request = DeleteRecord(
-            id: "request", tenant: "t", query: #"{s="erased"}"#, start: 0, end: now, created: now - Self.day + hour)
+            id: "request", tenant: "t", query: #"{s="erased"}"#, start: 0, end: now,
+            created: now - Self.day + hour)
         try await requests.add(request)
         let delay = isProcessed ? 2 * hour : 1
         server.simulation.turn(delay)
@@ -296,7 +321,9 @@ import Testing
         #expect(try server.simulation.processedRequests == (isProcessed ? ["request"] : []))
         try await record(SampleLine.end)
         for _ in 0..<2 { server.work(days: 1) }
-        let expected = ["other \(now) \(SampleLine.text(1))", "other \(now + delay) \(SampleLine.end)"]
+        let expected = [
+            "other \(now) \(SampleLine.text(1))", "other \(now + delay) \(SampleLine.end)",
+        ]
         #expect(try server.rows() == expected.sorted())
     }
 

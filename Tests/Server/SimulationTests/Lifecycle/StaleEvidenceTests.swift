@@ -10,7 +10,9 @@ import Testing
 
 /// A retirement or a WAL position from another catalog deletes only the bytes that it meant.
 @Suite struct StaleEvidenceTests {
-    private static let reasons: [Retirement.Reason] = [.replaced, .expired, .erased, .abandoned, .dropped]
+    private static let reasons: [Retirement.Reason] = [
+        .replaced, .expired, .erased, .abandoned, .dropped,
+    ]
 
     /// What a retirement of other bytes under the same name may look like.
     enum Form: CaseIterable {
@@ -21,7 +23,8 @@ import Testing
             switch self {
             case .nameOnly: return Retirement(object: record.id, reason, at: 0)
             case .otherChecksum:
-                return Retirement(object: record.id, reason, at: 0).identified(by: ObjectChecksum(size: record.storedBytes, crc: 1))
+                return Retirement(object: record.id, reason, at: 0).identified(
+                    by: ObjectChecksum(size: record.storedBytes, crc: 1))
             case .otherExtent: other.lastTime += 1
             case .otherRows: other.rows += 1
             }
@@ -30,7 +33,9 @@ import Testing
     }
 
     @Test(arguments: reasons, Form.allCases)
-    func `an object under a retired name is adopted`(reason: Retirement.Reason, form: Form) async throws {
+    func `an object under a retired name is adopted`(reason: Retirement.Reason, form: Form)
+        async throws
+    {
         for (isBucket, isMerged) in [(false, false), (false, true), (true, false), (true, true)] {
             let simulation = try SimulatedStore(bucket: isBucket ? TestBucket() : nil)
             try await simulation.flush("one", at: 1)
@@ -46,7 +51,10 @@ import Testing
             older.lifecycle.retired[record.id] = form.retirement(of: record, reason)
             try simulation.crash(with: MemoryCatalog(older))
             #expect(try simulation.lines() == ["one", "two"])
-            #expect(simulation.events.contains { $0.message.hasPrefix("pending deletions were cancelled") })
+            #expect(
+                simulation.events.contains {
+                    $0.message.hasPrefix("pending deletions were cancelled")
+                })
             simulation.turn(hour)
             simulation.store.collector.collect()
             #expect(try simulation.lines() == ["one", "two"] && simulation.warnings() == [])
@@ -81,7 +89,9 @@ import Testing
     }
 
     @Test(arguments: [Damage.flippedFirstBlock, .flippedFooter, .truncated], [false, true])
-    func `a drop deletes the damaged bytes, and not a copy that takes their place`(damage: Damage, isRepaired: Bool) async throws {
+    func `a drop deletes the damaged bytes, and not a copy that takes their place`(
+        damage: Damage, isRepaired: Bool
+    ) async throws {
         let simulation = try SimulatedStore(bucket: TestBucket())
         let name = try await simulation.flush("line", at: 1)
         let intact = try damage.apply(to: name, in: simulation.objects)
@@ -93,7 +103,9 @@ import Testing
         #expect(try simulation.storedObjects == (isRepaired ? [name] : []))
     }
 
-    @Test func `the source of a missing rewrite is kept, and erased again after a drop`() async throws {
+    @Test func `the source of a missing rewrite is kept, and erased again after a drop`()
+        async throws
+    {
         let simulation = try SimulatedStore(bucket: TestBucket())
         try await simulation.push([(1, "secret"), (2, "other")])
         try await simulation.flush()
@@ -110,10 +122,15 @@ import Testing
             simulation.turn(hour)
         }
         #expect(try simulation.processedRequests == ["secret"])
-        #expect(try simulation.lines() == ["other"] && simulation.storedObjects == simulation.namedObjects)
+        #expect(
+            try simulation.lines() == ["other"]
+                && simulation.storedObjects == simulation.namedObjects)
     }
 
-    @Test(arguments: [false, true]) func `a name is not used again after its object and the catalog are gone`(isBucket: Bool) async throws {
+    @Test(arguments: [false, true])
+    func `a name is not used again after its object and the catalog are gone`(isBucket: Bool)
+        async throws
+    {
         let simulation = try SimulatedStore(bucket: isBucket ? TestBucket() : nil)
         var names = Set<String>()
         for _ in 0..<3 {
@@ -127,7 +144,9 @@ import Testing
     }
 
     @Test(arguments: [Retirement.Reason.expired, .replaced])
-    func `an unreadable retired object delays at most its own deletion`(reason: Retirement.Reason) async throws {
+    func `an unreadable retired object delays at most its own deletion`(reason: Retirement.Reason)
+        async throws
+    {
         let bucket = TestBucket()
         let simulation = try SimulatedStore(bucket: bucket)
         let name = try await simulation.flush("old", at: 1)
@@ -146,12 +165,17 @@ import Testing
         #expect(try simulation.storedObjects == simulation.namedObjects)
     }
 
-    @Test func `an object that was unreadable at the start is still judged as if the catalog were old`() async throws {
+    @Test
+    func `an object that was unreadable at the start is still judged as if the catalog were old`()
+        async throws
+    {
         let bucket = TestBucket()
         let simulation = try SimulatedStore(bucket: bucket)
         let name = try await simulation.flush("line", at: 1)
         var older = CatalogState()
-        older.lifecycle.retired[1] = simulation.store.cluster.segments[id: 1].map { Retirement($0, .replaced, at: 0) }
+        older.lifecycle.retired[1] = simulation.store.cluster.segments[id: 1].map {
+            Retirement($0, .replaced, at: 0)
+        }
         bucket.rejectReads(of: [name])
         try simulation.crash(with: MemoryCatalog(older))
         bucket.rejectReads(of: [])
@@ -160,7 +184,8 @@ import Testing
         #expect(try simulation.lines() == ["line"])
     }
 
-    @Test func `a cancelled delete request does not come back with an older catalog`() async throws {
+    @Test func `a cancelled delete request does not come back with an older catalog`() async throws
+    {
         let simulation = try SimulatedStore()
         try await simulation.push([(1, "cancelled"), (2, "pending")])
         try await simulation.flush()
@@ -169,7 +194,8 @@ import Testing
         try simulation.store.erasure.cancel(older.deletes[0])
         try simulation.crash(with: MemoryCatalog(older))
         try simulation.deletePass().run()
-        #expect(try simulation.lines() == ["cancelled"] && simulation.processedRequests == ["pending"])
+        #expect(
+            try simulation.lines() == ["cancelled"] && simulation.processedRequests == ["pending"])
     }
 
     // MARK: WAL files
@@ -180,22 +206,29 @@ import Testing
         _ = try simulation.store.flusher.flushOldest()
     }
 
-    @Test func `a WAL file whose entries are in segments is deleted without a replay`() async throws {
+    @Test func `a WAL file whose entries are in segments is deleted without a replay`() async throws
+    {
         let simulation = try SimulatedStore()
         try await simulation.push([(1, "one"), (1, "one"), (day, "two")])
-        try await simulation.push([(1, "three")], stream: "b", metadata: [0: [Label("m", "1")]], tenant: "u")
+        try await simulation.push(
+            [(1, "three")], stream: "b", metadata: [0: [Label("m", "1")]], tenant: "u")
         try await flushKeepingWAL(simulation)
         try simulation.kill()
-        #expect(simulation.store.metrics.headEntries == 0 && simulation.disk.paths(below: "d/wal/").isEmpty)
+        #expect(
+            simulation.store.metrics.headEntries == 0
+                && simulation.disk.paths(below: "d/wal/").isEmpty)
     }
 
-    @Test(arguments: [false, true]) func `a WAL file outlives the loss of its segment`(isCorrupt: Bool) async throws {
+    @Test(arguments: [false, true]) func `a WAL file outlives the loss of its segment`(
+        isCorrupt: Bool
+    ) async throws {
         let simulation = try SimulatedStore()
         try await simulation.flush("one", at: day)
         try await simulation.push([(2, "two")])
         try await flushKeepingWAL(simulation)
         let name = try #require(simulation.namedObjects.last)
-        try (isCorrupt ? Damage.flippedFirstBlock : .missing).apply(to: name, in: simulation.objects)
+        try (isCorrupt ? Damage.flippedFirstBlock : .missing).apply(
+            to: name, in: simulation.objects)
         for _ in 0..<2 { try simulation.kill() }
         try simulation.drop([name])
         #expect(try simulation.lines() == ["one", "two"])
@@ -205,7 +238,10 @@ import Testing
         #expect(try simulation.lines() == ["one", "two"])
     }
 
-    @Test(arguments: [1, 1 << 30]) func `a position from another catalog does not delete unflushed files`(headBytes: Int) async throws {
+    @Test(arguments: [1, 1 << 30])
+    func `a position from another catalog does not delete unflushed files`(headBytes: Int)
+        async throws
+    {
         let writer = try SimulatedStore()
         let lines = (0..<6).map { "line \($0) " + String(repeating: "-", count: 400_000) }
         for (time, line) in lines.enumerated() {
@@ -216,7 +252,8 @@ import Testing
         ahead.flushedLog = 2
         var options = SimulatedStore.options
         options.headBytesMax = headBytes
-        let simulation = try SimulatedStore(disk: writer.disk.copy(), catalog: MemoryCatalog(ahead), options: options)
+        let simulation = try SimulatedStore(
+            disk: writer.disk.copy(), catalog: MemoryCatalog(ahead), options: options)
         try simulation.crash()
         try await simulation.flush()
         try simulation.crash()
@@ -232,10 +269,12 @@ import Testing
         try simulation.disk.create(path).append(bytes)
         try await simulation.flush("two", at: 2)
         #expect(simulation.disk.paths(below: "d/wal").map(simulation.disk.contents) == [bytes])
-        #expect(simulation.events.contains { $0.values["kept"]?.hasPrefix("d/wal-damaged/") == true })
+        #expect(
+            simulation.events.contains { $0.values["kept"]?.hasPrefix("d/wal-damaged/") == true })
     }
 
-    @Test func `a WAL file that is put back after an erasure is left to the operator`() async throws {
+    @Test func `a WAL file that is put back after an erasure is left to the operator`() async throws
+    {
         let simulation = try SimulatedStore()
         try await simulation.push([(1, "secret"), (2, "other")])
         let path = try #require(simulation.disk.paths(below: "d/wal/").first)
@@ -246,8 +285,11 @@ import Testing
         try #require(try simulation.processedRequests == ["secret"])
         try simulation.disk.create(path).append(bytes)
         try simulation.kill()
-        #expect(try simulation.lines() == ["other"] && simulation.warnings().first?.contains("import it") == true)
-        #expect(simulation.disk.paths(below: "d/wal-damaged/").map(simulation.disk.contents) == [bytes])
+        #expect(
+            try simulation.lines() == ["other"]
+                && simulation.warnings().first?.contains("import it") == true)
+        #expect(
+            simulation.disk.paths(below: "d/wal-damaged/").map(simulation.disk.contents) == [bytes])
         try simulation.drop([String(path.dropFirst("d/".count))])
         #expect(simulation.warnings() == [])
     }

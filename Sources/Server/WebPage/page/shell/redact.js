@@ -1,30 +1,51 @@
 // Masks a text in the stored lines of a search.
-import {send} from "../common/api.js";
-import {dialog, el, toast} from "../common/dom.js";
-import {iso} from "../common/state.js";
-import {plural} from "../common/text.js";
-import {rangeLabel} from "../common/time.js";
-import {requestList} from "./manage.js";
+import { send } from "../common/api.js";
+import { dialog, el, toast } from "../common/dom.js";
+import { iso } from "../common/state.js";
+import { plural } from "../common/text.js";
+import { rangeLabel } from "../common/time.js";
+import { requestList } from "./manage.js";
 
 /** @typedef {{maskedLines: number, complete: boolean, examples: {line: string}[]}} Effect */
 
 const address = "sigyn/api/v1/redact";
-const kinds = [["text", "Exact text"], ["expression", "Regular expression"], ["presets", "Presets"]];
-const explanation = "The lines are masked for good after deletes.cancel_period (24 hours by default). "
-    + "Until then the request can be cancelled, and only lines with an exact text are hidden.";
+const kinds = [
+    ["text", "Exact text"],
+    ["expression", "Regular expression"],
+    ["presets", "Presets"],
+];
+const explanation =
+    "The lines are masked for good after deletes.cancel_period (24 hours by default). " +
+    "Until then the request can be cancelled, and only lines with an exact text are hidden.";
 const rangeNote = "lines outside this time range are not masked: widen it to include them";
 
 /** @param {{query: string, from: bigint, to: bigint, zone: string, done: () => void}} search */
-export function openRedact({query, from, to, zone, done}) {
-    const kind = el("select", {}, kinds.map(([value, text]) => el("option", {value}, text)));
-    const secret = el("input", {required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false"});
-    const labels = el("select", {}, el("option", {value: ""}, "Stop"), el("option", {value: "true"}, "Leave it there"));
-    const result = el("div", {"aria-live": "polite"});
+export function openRedact({ query, from, to, zone, done }) {
+    const kind = el(
+        "select",
+        {},
+        kinds.map(([value, text]) => el("option", { value }, text)),
+    );
+    const secret = el("input", {
+        required: true,
+        autocomplete: "off",
+        autocapitalize: "off",
+        spellcheck: "false",
+    });
+    const labels = el(
+        "select",
+        {},
+        el("option", { value: "" }, "Stop"),
+        el("option", { value: "true" }, "Leave it there"),
+    );
+    const result = el("div", { "aria-live": "polite" });
     let request = new AbortController();
 
     /** @param {unknown} error */
     function fail(error) {
-        result.replaceChildren(el("p", {class: "wrong", role: "alert"}, /** @type {Error} */ (error).message));
+        result.replaceChildren(
+            el("p", { class: "wrong", role: "alert" }, /** @type {Error} */ (error).message),
+        );
     }
 
     function discardPreview() {
@@ -36,23 +57,28 @@ export function openRedact({query, from, to, zone, done}) {
     async function create(form) {
         discardPreview();
         try {
-            await send(address, {form});
+            await send(address, { form });
             box.close();
             toast("Redaction requested");
             done();
-        } catch (error) { fail(error); }
+        } catch (error) {
+            fail(error);
+        }
     }
 
     /** @type {(effect: Effect, form: Record<string, string>) => Node[]} */
-    function confirmation({maskedLines, complete, examples}, form) {
-        if (complete && !maskedLines) return [el("p", {}, "This search finds nothing to mask in this range.")];
-        const rows = examples.map(({line}) => el("tr", {}, el("th", {scope: "row"}, el("code", {}, line))));
+    function confirmation({ maskedLines, complete, examples }, form) {
+        if (complete && !maskedLines)
+            return [el("p", {}, "This search finds nothing to mask in this range.")];
+        const rows = examples.map(({ line }) =>
+            el("tr", {}, el("th", { scope: "row" }, el("code", {}, line))),
+        );
         const title = `Mask ${complete ? "" : "at least "}${plural(maskedLines, "line")}`;
         return [
             el("h3", {}, "Examples"),
-            el("table", {"aria-label": "Examples of masked lines"}, el("tbody", {}, rows)),
+            el("table", { "aria-label": "Examples of masked lines" }, el("tbody", {}, rows)),
             el("p", {}, explanation),
-            el("button", {type: "button", class: "danger", onclick: () => create(form)}, title),
+            el("button", { type: "button", class: "danger", onclick: () => create(form) }, title),
         ];
     }
 
@@ -61,24 +87,42 @@ export function openRedact({query, from, to, zone, done}) {
         event.preventDefault();
         discardPreview();
         request = new AbortController();
-        const {signal} = request;
-        const form = {selector: query, start: iso(from), end: iso(to), [kind.value]: secret.value, keep_labels: labels.value};
+        const { signal } = request;
+        const form = {
+            selector: query,
+            start: iso(from),
+            end: iso(to),
+            [kind.value]: secret.value,
+            keep_labels: labels.value,
+        };
         result.append(el("p", {}, "Counting…"));
         try {
-            const response = await send(`${address}/preview`, {form, signal});
+            const response = await send(`${address}/preview`, { form, signal });
             const effect = await response.json();
-            const notes = [rangeNote, ...effect.notes].map(note => el("li", {}, note));
-            result.replaceChildren(...confirmation(effect, form),
-                el("h3", {}, "What remains"), el("ul", {}, notes));
+            const notes = [rangeNote, ...effect.notes].map((note) => el("li", {}, note));
+            result.replaceChildren(
+                ...confirmation(effect, form),
+                el("h3", {}, "What remains"),
+                el("ul", {}, notes),
+            );
         } catch (error) {
             if (!signal.aborted) fail(error);
         }
     }
 
-    const inputs = el("form", {class: "confirm", onsubmit: preview, oninput: discardPreview},
-        el("label", {}, "Match", kind), el("label", {}, "What to mask", secret),
-        el("label", {}, "If it is in a label", labels), el("button", {}, "Preview"));
+    const inputs = el(
+        "form",
+        { class: "confirm", onsubmit: preview, oninput: discardPreview },
+        el("label", {}, "Match", kind),
+        el("label", {}, "What to mask", secret),
+        el("label", {}, "If it is in a label", labels),
+        el("button", {}, "Preview"),
+    );
     const scope = [el("p", {}, el("code", {}, query)), el("p", {}, rangeLabel(from, to, zone))];
-    const box = dialog("Mask text in matching logs", [...scope, inputs, result, requestList(zone, done)], discardPreview);
+    const box = dialog(
+        "Mask text in matching logs",
+        [...scope, inputs, result, requestList(zone, done)],
+        discardPreview,
+    );
     secret.focus();
 }

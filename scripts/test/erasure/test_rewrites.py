@@ -227,7 +227,8 @@ class RedactionTest(RewriteTest):
         node = self.node()
         entries = [(self.past, SHOP, line) for line in ("ann pin=1", "bob pin=2")]
         node.push(entries).checked("push")
-        redact(node, expression=r"pin=(\d)").checked("redact")
+        response = redact(node, selector=SELECTOR + " | logfmt | pin > 0", expression=r"pin=(\d)")
+        self.assert_response(response, 200, "will not be masked")
         self.await_processed(node)
         query = SELECTOR + ' |= "bob"'
         node.send("POST", LOKI + "delete", query=query, start=1000000000).checked("delete")
@@ -236,6 +237,44 @@ class RedactionTest(RewriteTest):
         node = self.node()
         node.push([*entries, (self.past, SHOP, "bob is new")]).checked("retry")
         self.assertEqual(stored(node), ["ann pin=[REDACTED]", "bob is new"])
+        node.stop()
+        rule = DROP_DEBUG | {"after": "1s", "selector": SELECTOR + ' |= "REDACTED"'}
+        node = self.node(**self.overrides("rules", rule))
+        self.until(lambda: stored(node), equals=["bob is new"])
+        node.push(entries).checked("retry")
+        self.assertEqual(stored(node), ["bob is new"])
+
+    def test_late_lines_are_masked_without_keeping_the_secret(self) -> None:
+        node = self.node()
+        redact(node, expression=rf"{SECRET}\d+|pin=(\d)").checked("redact")
+        redact(node, selector=f'{SELECTOR} |= "{SECRET}" != "spared"', text=SECRET).checked(
+            "redact"
+        )
+        redact(node, text="p@ss word").checked("redact")
+        self.await_processed(node)
+        self.until(lambda: self.places(SECRET), equals=[])
+        node.stop()
+        node = self.node()
+        results = {
+            f"a spared {SECRET}7": "a spared [REDACTED]",
+            f"b {SECRET}": "b [REDACTED]",
+            f"c spared {SECRET}": f"c spared {SECRET}",
+            "d pin%3D1": "d pin%3D[REDACTED]",
+            "e ?p=p%40ss+word": "e ?p=[REDACTED]",
+        }
+        for line in results:
+            node.push([(self.past, SHOP, line)]).checked("push")
+        self.assertEqual(stored(node), list(results.values()))
+        node.push([(self.past, SHOP, "f", {"pin": "4"})]).checked("push")
+        self.assertEqual(node.lines(SELECTOR + ' | pin="[REDACTED]"', since="3h"), ["f"])
+
+    def test_escaped_text_is_hidden_and_the_preview_of_rules_says_so(self) -> None:
+        node = self.node(**self.overrides("rules", DROP_DEBUG), **{"deletes.cancel_period": "1h"})
+        lines = ["a%2Fb%40%C3%A9", "a%252fb@é", r"a\/b\u0040é", "a/b@e"]
+        node.push([(self.past, SHOP, line) for line in lines]).checked("push")
+        redact(node, text="a/b@é").checked("redact")
+        self.assertEqual(stored(node), lines[-1:])
+        self.assertTrue(node.get(SIGYN + "ingest_rules/by_age")["ages"][0]["hidden"])
 
     def test_a_new_ingest_rule_doubles_no_waiting_or_aged_line(self) -> None:
         node = self.node(**self.overrides("rules", MASK_USERS), **{"deletes.cancel_period": "1h"})

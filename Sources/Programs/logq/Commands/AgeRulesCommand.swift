@@ -40,7 +40,7 @@ enum EffectText {
         }
         if totals.isEmpty { totals = ["no lines to change"] }
         if effect["hidden"] != nil {
-            totals.append("or more, because a pending request hides lines")
+            totals.append("not counting the lines that a pending redaction hides")
         } else if effect["complete"]?.text != "true" {
             totals.append("counting only the newest lines")
         }

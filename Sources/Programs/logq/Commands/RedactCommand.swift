@@ -57,18 +57,18 @@ struct RedactCommand: ParsableCommand {
         }
         let preview = try post(Self.path + "/preview")
         let summary = EffectText.lines(preview)
-        server.warn((preview["notes"]?.array ?? []).compactMap(\.string))
+        let notes = (preview["notes"]?.array ?? []).compactMap(\.string)
         if !allTime && times.from == nil && times.since == nil {
             server.warn([TimeOptions.defaultRangeNote])
         }
         if dryRun {
             OutputBuffer.print(summary.joined(separator: "\n") + "\n")
-            return server.warn(["dry run: nothing is changed"])
+            return server.warn(notes + ["dry run: nothing is changed"])
         }
         guard let id = try post(Self.path)["request_id"]?.string else {
             throw CommandFailure(sentence: "the response has no request ID: see `logq delete list`")
         }
-        server.warn([summary[0]])
+        server.warn(notes + [summary[0]])
         OutputBuffer.print(id + "\n")
     }
 

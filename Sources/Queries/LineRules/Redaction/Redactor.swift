@@ -58,6 +58,17 @@ public struct Redactor: Sendable {
         return out
     }
 
+    /// Returns the text at each level of escapes, beginning with itself.
+    public static func decodings(of text: [UInt8]) -> [[UInt8]] {
+        var forms = [text]
+        while forms.count <= depthMax, let last = forms.last {
+            let decoded = last.withUnsafeBytes { Escaping.outermost(in: $0)?.decode($0) }
+            guard let decoded else { break }
+            forms.append(decoded)
+        }
+        return forms
+    }
+
     /// Whether the text matches at any level of escapes.
     func hasMatch(_ text: UnsafeRawBufferPointer, depth: Int = 0) -> Bool {
         var matches: [Match] = []

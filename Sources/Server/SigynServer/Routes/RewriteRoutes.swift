@@ -34,11 +34,12 @@ enum RewriteRoutes {
                 409, "cannot redact while node \(node) runs an earlier release: upgrade it first\n")
         }
         let policy = call.scope.streams(of: tenant)
+        let notes = try redaction.notes()
         let id = try await services.deletes.create(redaction, tenant: tenant, within: policy)
         call.trace.update { $0.object = id }
         var object = JSONObject()
         object.string("request_id", id)
-        object.strings("notes", redaction.notes)
+        object.strings("notes", notes)
         return .json(object.closed)
     }
 
@@ -50,7 +51,7 @@ enum RewriteRoutes {
             of: call.tenant(), in: redaction.rewrite.time)
         object.describe(
             try await effect(of: redaction.rewrite, demand, call, shares: 1), hasHidden: hasHidden)
-        object.strings("notes", redaction.notes)
+        object.strings("notes", try redaction.notes())
         return .json(object.closed)
     }
 
@@ -81,6 +82,7 @@ enum RewriteRoutes {
     private static func ageRules(_ call: Call) async throws -> Reply {
         let tenant = try call.tenant()
         let all = try call.ready().ageRules.status(of: tenant)
+        let deletes = try call.ready().deletes
         var rows: [(rewrite: Rewrite, isInForce: Bool, effect: RewriteEffect)] = []
         for (rewrite, isInForce) in all {
             let demand = RowDemand([], in: rewrite.time, .lines)
@@ -93,7 +95,8 @@ enum RewriteRoutes {
             object.string("after", DurationText.prometheus(row.rewrite.age))
             object.strings("rules", row.rewrite.rules.map(\.name))
             object.string("status", row.isInForce ? "active" : "waiting")
-            object.describe(row.effect)
+            let hasHidden = deletes.hidesUnmaskedEntries(of: tenant, in: row.rewrite.time)
+            object.describe(row.effect, hasHidden: hasHidden)
         }
         return .json(object.closed)
     }
@@ -117,7 +120,7 @@ enum RewriteRoutes {
 }
 
 extension JSONObject {
-    fileprivate mutating func describe(_ effect: RewriteEffect, hasHidden: Bool = false) {
+    fileprivate mutating func describe(_ effect: RewriteEffect, hasHidden: Bool) {
         int("removedLines", effect.removedLines)
         int("maskedLines", effect.maskedLines)
         int("savedBytes", effect.savedBytes)

@@ -1,3 +1,4 @@
+import IngestRules
 import LogCatalog
 import LogModel
 import LogSnapshots
@@ -66,7 +67,9 @@ extension DeletePass {
         let rewrites = needing.compactMap(\.rewrite)
         let pending = { requests.pending(segment.tenant) }
         let tombstones = needing.compactMap(\.tombstone)
-        try requests.keepTags(coveredBy: tombstones, in: rewriting.snapshot, of: segment.tenant)
+        let thinning = rewrites.map(\.rewrite).filter(\.removes).flatMap(\.filters)
+        try requests.keepTags(
+            coveredBy: tombstones + thinning, in: rewriting.snapshot, of: segment.tenant)
         let outcome =
             rewrites.isEmpty
             ? try rewriting.erase(tombstones, isStopping: isStopping)

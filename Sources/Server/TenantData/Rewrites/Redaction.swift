@@ -12,6 +12,8 @@ public struct Redaction: Sendable {
     private static let ruleKeys = ["selector", "expression", "presets", "replacement", "line_only"]
     private static let keys = ruleKeys + ["text", "keep_labels"]
     private static let bytesMax = 16 << 10
+    /// Keeps the regular expression small, since every query runs it.
+    private static let hiddenWithEscapesBytesMax = 256
 
     var settings: [String: String]
     public private(set) var rewrite: Rewrite
@@ -50,7 +52,8 @@ public struct Redaction: Sendable {
         let text = settings["text"]
         let isHistory = !InternalStream.selected(by: query.matchers).isEmpty
         let conditions = isHistory ? [] : try TextSearch.conditions(for: text ?? "")
-        let search = try Self.textPattern(settings).map(TextSearch.search)
+        let isShort = text?.utf8.count ?? 0 <= Self.hiddenWithEscapesBytesMax
+        let search = try Self.textPattern(settings, withEscapes: isShort).map(TextSearch.search)
         do throws(QueryError) {
             rewrite = try Rewrite([rule], in: time, conditions: conditions)
             hiding = try search.map { (search) throws(QueryError) in
@@ -64,9 +67,14 @@ public struct Redaction: Sendable {
         if isHistory && !keepsLabels { rewrite.isForbidden = { redactor.masks($0.name, $0.value) } }
     }
 
-    private static func textPattern(_ settings: [String: String]) -> String? {
+    private static func textPattern(_ settings: [String: String], withEscapes: Bool = false)
+        -> String?
+    {
         let boundary = settings["whole_word"] == nil ? "" : #"\b"#
-        return settings["text"].map { boundary + TextSearch.pattern(of: $0) + boundary }
+        guard let text = settings["text"] else { return nil }
+        let pattern =
+            withEscapes ? TextSearch.patternWithEscapes(of: text) : TextSearch.pattern(of: text)
+        return boundary + pattern + boundary
     }
 
     private static func rule(_ settings: [String: String]) throws(APIError) -> IngestRule {
@@ -94,21 +102,29 @@ public struct Redaction: Sendable {
     private var keepsLabels: Bool { redactor.isLineOnly || settings["keep_labels"] == "true" }
 
     /// Tells the caller where the text may remain, and how to remove it there.
-    public var notes: [String] {
-        let ofText = """
-            a text is not found where only some of its letters are escaped (p%61ss), or only \
-            detected_level has it: mask that with an expression
-            """
-        let ofPattern = """
-            the alert history keeps matches of under \(QuotedTexts.textBytesMin) bytes, and may keep \
-            others if it quotes over \(QuotedTexts.countMax): delete it with {__alert__="NAME"}
-            """
-        return [
-            settings["text"] == nil ? ofPattern : ofText,
+    public func notes() throws -> [String] {
+        var notes = [
             #"recorded series are not masked: delete those with the text, with {__metric__="NAME"}"#,
             "an active alert keeps its labels and annotations until 15 minutes after it resolves",
-            "only presets mask the names of labels and metadata: delete lines with the text in a name",
         ]
+        let ofText = """
+            use an expression if single letters of the text are escaped (p%61ss), or if it was \
+            sent as the metadata detected_level
+            """
+        let ofPattern = """
+            the alert history keeps a match that has under \(QuotedTexts.textBytesMin) bytes or \
+            is no longer in a stored line, and may keep others if it quotes over \
+            \(QuotedTexts.countMax): mask it as a text, or delete it with {__alert__="NAME"}
+            """
+        let ofNames = "metadata names are not masked: delete lines with the text in a name"
+        let ofLateLines = """
+            lines that arrive after this request is processed will not be masked: add an ingest \
+            rule, or use a simpler expression and only line filters
+            """
+        notes.append(settings["text"] == nil ? ofPattern : ofText)
+        if settings["presets"] == nil { notes.append(ofNames) }
+        if try sealedSettings(key: []) == nil { notes.append(ofLateLines) }
+        return notes
     }
 
     public var matchers: [Matcher] { query.matchers }

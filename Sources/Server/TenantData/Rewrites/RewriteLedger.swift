@@ -58,7 +58,7 @@ public struct RewriteLedger: Sendable {
         } catch { throw StorageError(wrapping: error) }
     }
 
-    /// Returns the identities of the masked entries that delete requests have removed.
+    /// Returns the identities of the masked entries that requests or rules may have removed.
     func erased(of tenant: String) -> [String] {
         progress.rows(of: tenant)[Self.erasedID]??.values ?? []
     }

@@ -14,13 +14,14 @@ struct StoredRedaction: Sendable {
         "id", "key", "streams", "replacement", "line_only", "keep_labels", "whole_word",
     ]
 
-    private let settings: [String: String]
     let key: [UInt8]
     let time: TimeRange
     let shownMatchers: [Matcher]
     let streams: LabelMatching
     /// Nil once it is processed.
     let pending: Redaction?
+    /// The settings that it has once it is processed.
+    private let lasting: [String: String]
 
     static func query(of redaction: Redaction, id: String, key: String) -> String {
         let streams = LogQuery(matchers: redaction.shownMatchers).description
@@ -46,11 +47,19 @@ struct StoredRedaction: Sendable {
         time = TimeRange(start: record.start, end: record.end.saturatingAdd(1))
         do {
             let members = try JSONValue(parsing: json).object ?? []
-            settings = Dictionary(members.map { ($0.name, $0.value.string ?? "") }) { $1 }
+            let settings = Dictionary(members.map { ($0.name, $0.value.string ?? "") }) { $1 }
             key = Array(settings["key", default: ""].utf8)
             shownMatchers = try LogQuery(parsingFilter: settings["streams"] ?? "").matchers
             streams = try LabelMatching(shownMatchers)
             pending = record.state == .received ? try Redaction(settings, time: time) : nil
+            if let pending {
+                let sealed = try pending.sealedSettings(key: key) ?? [:]
+                lasting = settings.filter { Self.lastingKeys.contains($0.key) }.merging(sealed) {
+                    $1
+                }
+            } else {
+                lasting = settings
+            }
         } catch { throw invalid }
     }
 
@@ -58,37 +67,16 @@ struct StoredRedaction: Sendable {
 
     var rewrite: KeyedRewrite? { pending.map { KeyedRewrite(rewrite: $0.rewrite, tag: tag) } }
 
-    /// Whether it goes on masking once it is processed: it needs no filter and no expression.
-    var masksLateEntries: Bool {
-        guard let pending else { return settings["digest"] != nil || settings["presets"] != nil }
-        return pending.query == LogQuery(matchers: shownMatchers) && settings["expression"] == nil
-    }
+    /// Whether it goes on masking once it is processed.
+    var masksLateEntries: Bool { ["digest", "presets", "sealed"].contains { lasting[$0] != nil } }
 
-    var processedQuery: String {
-        var kept = settings.filter { Self.lastingKeys.contains($0.key) }
-        if masksLateEntries {
-            kept["digest"] = settings["text"].map {
-                TextDigest(of: Array($0.utf8), key: key).stored
-            }
-            kept["presets"] = settings["presets"]
-        }
-        return Self.encoded(kept)
-    }
+    var processedQuery: String { Self.encoded(lasting) }
 
     /// Returns what a processed request does to late entries.
     func rewrite(ofLate entries: PushedEntries) throws -> KeyedRewrite? {
-        guard pending == nil else { return nil }
-        var settings = settings
-        settings["selector"] = settings["streams"]
-        if let digest = TextDigest(stored: settings["digest"] ?? "", key: key) {
-            let places =
-                [entries.columns.lines, entries.columns.metadata]
-                + entries.streams.map(\.labels.encoded)
-            for bytes in places where settings["text"] == nil {
-                settings["text"] = try digest.find(in: bytes)
-            }
-        }
-        guard settings["text"] != nil || settings["presets"] != nil else { return nil }
-        return KeyedRewrite(rewrite: try Redaction(settings, time: time).rewrite, tag: tag)
+        guard pending == nil, masksLateEntries else { return nil }
+        guard entries.streams.contains(where: { streams.matches($0.labels) }) else { return nil }
+        let opened = try Redaction.opening(lasting, key: key, time: time, for: entries)
+        return opened.map { KeyedRewrite(rewrite: $0.rewrite, tag: tag) }
     }
 }

@@ -13,8 +13,23 @@ enum TextSearch {
 
     /// Returns the regular expression of a text. Forms encode its spaces as `+`.
     static func pattern(of text: String) -> String {
+        text.unicodeScalars.map { $0 == " " ? "[ +]" : escaped(String($0)) }.joined()
+    }
+
+    /// Also matches the text with escapes for what is no ASCII letter or digit, as in a URL.
+    static func patternWithEscapes(of text: String) -> String {
+        text.unicodeScalars.map { scalar -> String in
+            let plain = pattern(of: String(scalar))
+            let isNeverEscaped = scalar.isASCII && Bytes.isNameByte(UInt8(scalar.value))
+            if isNeverEscaped { return plain }
+            let bytes = String(scalar).utf8.map { anyEscape + Hex.text([$0]) }
+            return #"(?:\\*\#(plain)|(?i:\#(bytes.joined())))"#
+        }.joined()
+    }
+
+    /// Returns the regular expression that matches exactly this text.
+    static func escaped(_ text: String) -> String {
         text.unicodeScalars.map { scalar in
-            if scalar == " " { return "[ +]" }
             let isPunctuation =
                 ("!"..."~").contains(scalar) && !Bytes.isNameByte(UInt8(scalar.value))
             return isPunctuation ? "\\\(scalar)" : "\(scalar)"

@@ -119,7 +119,7 @@ import Testing
                 line: kinds[number % kinds.count] + "\(Int.random(in: 0...5, using: &random))")
         }
         let server = try Server(rules: Self.rules)
-        // A processed request no longer has its expression, so its lines must be stored by then.
+        // The request must find its lines stored.
         try await server.push(entries.filter { $0.line.hasPrefix("pin") })
         try await server.redact(#"pin=(\d)"#)
         for _ in 0..<30 {

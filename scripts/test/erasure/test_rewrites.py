@@ -246,7 +246,7 @@ class RedactionTest(RewriteTest):
 
     def test_late_lines_are_masked_without_keeping_the_secret(self) -> None:
         node = self.node()
-        redact(node, expression=rf"{SECRET}\d+|pin=(\d)").checked("redact")
+        redact(node, expression=rf"({SECRET}\d+)|pin=(\d)").checked("redact")
         redact(node, selector=f'{SELECTOR} |= "{SECRET}" != "spared"', text=SECRET).checked(
             "redact"
         )

@@ -11,7 +11,8 @@ RULES = Path(__file__).parents[2] / "demo" / "rules"
 class DemoTest(ProcessTest):
     def test_the_demo_has_a_firing_alert_a_new_error_and_a_recorded_series(self):
         server = self.serve(SIGYN_RULER_DIRECTORY=str(RULES))
-        self.run_program("sigyn", "demo", "--once", "--monitoring", "--seed", "3", "--addr", server.url, status=0)
+        # The lines also depend on the time of day. At the default rate, some times have too few failed coupons for the alert.
+        self.run_program("sigyn", "demo", "--once", "--monitoring", "--seed", "3", "--rate", "30", "--addr", server.url, status=0)
         rules = {rule["name"]: rule for rule in server.get(SIGYN + "alerts")["rules"]}
         new = server.get(LOKI + "query", query=rules["NewError"]["expr"])["data"]["result"]
         self.assertEqual(

@@ -115,13 +115,18 @@ import Testing
     }
 
     @Test func `syslog that is on disk outlives a kill`() throws {
-        let (folder, outage) = (TemporaryFolder(isolated: true), Counter())
-        let server = PushReceiver { _, _ in outage.value == 0 ? PushReceiver.Answer(503) : PushReceiver.Answer(204) }
+        let folder = TemporaryFolder(isolated: true)
+        // One server could accept a request of the killed agent after its outage.
+        let unavailable = PushReceiver { _, _ in PushReceiver.Answer(503) }
+        defer { withExtendedLifetime(unavailable) {} }
+        let server = PushReceiver { _, _ in PushReceiver.Answer(204) }
         let port = Loopback.freePort()
-        let config = Configuration.text(
-            server, state: "\(folder.path)/state", sources: "  - {type: syslog, tcp: '127.0.0.1:\(port)'}",
-            target: "    buffer: {bytes: 1MiB}")
-        let first = try Self.start(config, folder, 0)
+        func config(_ receiver: PushReceiver) -> String {
+            Configuration.text(
+                receiver, state: "\(folder.path)/state", sources: "  - {type: syslog, tcp: '127.0.0.1:\(port)'}",
+                target: "    buffer: {bytes: 1MiB}")
+        }
+        let first = try Self.start(config(unavailable), folder, 0)
         let texts = (0..<100).map { "message \($0)" }
         let messages = texts.map { "<13>1 2026-07-01T10:00:00Z h app - - - \($0)\n" }.joined()
         try first.waitUntil { SyslogSender.send(messages, port: port) }
@@ -132,8 +137,7 @@ import Testing
         }
         first.send(SIGKILL)
         _ = first.wait()
-        outage.add()
-        let second = try Self.start(config, folder, 1)
+        let second = try Self.start(config(server), folder, 1)
         try server.wait { $0.count >= 100 }
         second.send(SIGTERM)
         #expect(second.wait() == .status(0))

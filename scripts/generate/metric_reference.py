@@ -48,6 +48,8 @@ def server(code: str) -> str:
     metrics = {}
     for method, name, kind, text in re.findall(r'\.(counter|gauge|family)\(\s*"(\w+)",\s*(?:\.(\w+),\s*)?"([^"]+)"', code):
         labels = re.findall(r'"(\w+)":', calls(code, "sample", name)) + re.findall(r'\("(\w+)",', calls(code, "write", name))
+        if kind in ("counter", "gauge") and not calls(code, "sample", name):
+            raise ValueError(f"cannot find the labels of {name}: name them in its call of `sample`")
         metrics[name] = (kind or method, labels, text)
     return table(code, "sigyn", metrics)
 

@@ -106,17 +106,23 @@ final class TenantMetrics: Sendable {
     }
 
     private func writeRules(of tenants: [(key: String, value: Counts)], to page: inout MetricsPage) {
-        func write(_ metric: String, _ value: KeyPath<RuleCounts, Int>, to page: inout MetricsPage) {
-            for (tenant, counts) in tenants {
-                for (rule, counts) in counts.rules.sorted(by: { ($0.key.name, $0.key.action) < ($1.key.name, $1.key.action) }) {
-                    page.sample(metric, Double(counts[keyPath: value]), ["tenant": tenant, "rule": rule.name, "action": rule.action])
-                }
-            }
+        let rows = tenants.flatMap { tenant, counts in
+            counts.rules
+                .sorted { ($0.key.name, $0.key.action) < ($1.key.name, $1.key.action) }
+                .map { (tenant: tenant, rule: $0.key, counts: $0.value) }
         }
         page.family("sigyn_ingest_rule_lines_total", .counter, "Lines that an ingest rule has dropped or redacted.")
-        write("sigyn_ingest_rule_lines_total", \.lines, to: &page)
+        for (tenant, rule, counts) in rows {
+            page.sample(
+                "sigyn_ingest_rule_lines_total", Double(counts.lines),
+                ["tenant": tenant, "rule": rule.name, "action": rule.action])
+        }
         page.family("sigyn_ingest_rule_bytes_total", .counter, "Bytes of the entries that an ingest rule has dropped or redacted.")
-        write("sigyn_ingest_rule_bytes_total", \.bytes, to: &page)
+        for (tenant, rule, counts) in rows {
+            page.sample(
+                "sigyn_ingest_rule_bytes_total", Double(counts.bytes),
+                ["tenant": tenant, "rule": rule.name, "action": rule.action])
+        }
     }
 
     private func writeLimits(of tenants: [(name: String, limits: Config.Limits)], ledger: IngestionLedger, to page: inout MetricsPage) {

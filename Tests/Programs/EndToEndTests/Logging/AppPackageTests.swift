@@ -21,12 +21,14 @@ extension EndToEnd {
             mkdir(app, 0o755)
             folder.write("app/Package.swift", Self.manifest(repository))
             folder.write("app/App.swift", Self.source)
-            try build(["--package-path", app, "--disable-index-store"])
+            // Whole modules without optimization compile fastest.
+            let configuration = ["-c", "release", "-Xswiftc", "-Onone", "-debug-info-format", "none"]
+            try build(["--package-path", app] + configuration)
 
-            let program = "\(app)/.build/debug/App"
+            let program = "\(app)/.build/release/App"
             // No file of the C target was compiled, so no header of these libraries was looked for. Foundation brings a libcurl of its own.
             func objects(_ target: String) -> [String] {
-                TemporaryFolder.entries("\(app)/.build/debug/\(target).build").filter { $0.hasSuffix(".o") }
+                TemporaryFolder.entries("\(app)/.build/release/\(target).build").filter { $0.hasSuffix(".o") }
             }
             #expect(!objects("SigynLogging").isEmpty && objects("CShims").isEmpty && objects("LogModel").isEmpty)
             let libraries = try Tool.succeed("ldd", [program])

@@ -31,9 +31,10 @@ struct CheckCommand: ParsableCommand {
         if prometheusRules { return print(HealthAlert.prometheusRules, terminator: "") }
         let loaded = try options.load()
         if deep { return try checkSegments(loaded.config) }
-        do throws(ServerError) { try Server(loaded).check() } catch { throw CommandFailure(sentence: error.description) }
-        print(loaded.yaml(), terminator: "")
-        print(UpgradeNote.comments(for: loaded.config), terminator: "")
+        do throws(ServerError) {
+            let upgradeNotes = try Server(loaded).review()
+            print(loaded.yaml() + upgradeNotes, terminator: "")
+        } catch { throw CommandFailure(sentence: error.description) }
     }
 
     private func checkSegments(_ config: Config) throws(CommandFailure) {

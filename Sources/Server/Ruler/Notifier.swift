@@ -72,7 +72,9 @@ public final class Notifier: Sendable {
             // The error may be in another file, such as a secret that has not arrived yet.
             guard reloading.file.haveChanged() || !isCurrent else { return }
             do {
-                for member in try replace(with: try [Receiver](config.ruler, isReload: true)) { member.start() }
+                let receivers = try [Receiver](config.ruler, isReload: true)
+                for member in try replace(with: receivers) { member.start() }
+                receivers.warnOfMistakes(around.log)
                 reloadError.withLock { $0 = nil }
                 around.log.info("reloaded the receivers file", metadata: ["receivers": "\(channels.count)"])
             } catch {

@@ -19,9 +19,10 @@ extension Ruler {
         return silences.count { $0.hasEarlierGrouping && $0.state(at: time) == .active }
     }
 
-    /// Returns the error of each invalid file in `ruler.directory`. Blocks on the disk.
-    public static func ruleFileErrors(_ config: Config) -> [String] {
+    /// Returns the rules in `ruler.directory`, and each invalid file's error. Blocks on the disk.
+    public static func ruleFiles(_ config: Config) -> (rules: [Rule], errors: [String]) {
         var folder = RuleFolder(config.ruler.directory, authEnabled: config.authEnabled)
-        return folder.read()?.mistakes ?? []
+        guard let (files, errors) = folder.read() else { return ([], []) }
+        return (files.flatMap(\.groups).flatMap(\.rules), errors)
     }
 }

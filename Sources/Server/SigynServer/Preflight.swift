@@ -12,7 +12,7 @@ enum Preflight {
     static func check(_ context: ServerContext) throws(ConfigError) {
         let config = context.loaded.config
         try context.tenants.load()
-        _ = try [Receiver](config.ruler)
+        try [Receiver](config.ruler).warnOfMistakes(context.log)
         // These are only warnings, because earlier releases start with them.
         if !config.ruler.directory.isEmpty, access(config.ruler.directory, F_OK) != 0 {
             context.log.warning(

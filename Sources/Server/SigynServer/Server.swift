@@ -7,6 +7,7 @@ import LogStorage
 import Logging
 import NIOCore
 import PeerClient
+import Ruler
 import ServerConfig
 import ServerSupport
 import StoreAdmin
@@ -54,6 +55,17 @@ public struct Server: Sendable {
     /// Rejects what ``run(rereading:)`` would, but neither listens nor opens the store.
     public func check() throws(ServerError) {
         do throws(ConfigError) { try Preflight.check(context) } catch { throw ServerError(error.description) }
+    }
+
+    /// Runs ``check()``, warns of invalid rule files, and returns upgrade notes as YAML comments.
+    public func review() throws(ServerError) -> String {
+        try check()
+        for error in Ruler.ruleFiles(loaded.config).errors {
+            context.log.warning("a rule file is invalid", metadata: ["error": "\(error)"])
+        }
+        do throws(ConfigError) {
+            return UpgradeNote.comments(for: try UpgradeNote.Installation(context))
+        } catch { throw ServerError(error.description) }
     }
 
     /// - Parameter reread: reads the configuration again, on SIGHUP.

@@ -66,17 +66,6 @@ class ServiceTest(ProcessTest):
         self.serve()
         self.run_program("sigyn", "check", "--config", "sigyn.yaml", status=0)
 
-    def test_check_names_the_upgrade_notes_of_its_settings(self):
-        def notes(**variables):
-            output = self.run_program("sigyn", "check", status=0, **variables).stdout
-            return [line for line in output.splitlines() if line.startswith("# From ")]
-
-        self.assertEqual(notes(), [])
-        [note] = notes(SIGYN_RETENTION_PERIOD="30d")
-        self.assertRegex(note, "0.2.0 .* retention pauses")
-        [note] = notes(SIGYN_RULER_CHAT_URL=f"http://{LOOPBACK}:9/chat")
-        self.assertRegex(note, "0.5.0 .* self-alerts")
-
     def test_sighup(self):
         overrides = self.write("overrides.yaml", {"overrides": {}})
         server = self.serve({"limits": {"per_tenant_override_config": overrides, "per_tenant_override_period": "1h"}})

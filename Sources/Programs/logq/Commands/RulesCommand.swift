@@ -34,15 +34,21 @@ struct RulesCheckCommand: ParsableCommand {
         var out = OutputBuffer()
         var wrong = 0
         for path in files {
-            do {
-                let (namespaces, warnings) = try RuleGroupReader().namespaces(try RuleFiles.read(path))
+            let bytes = try RuleFiles.read(path)
+            let isNamedAsTest = path.hasSuffix(".test.yaml") || path.hasSuffix(".test.yml")
+            if isNamedAsTest, (try? RuleTestFile(bytes)) != nil {
+                out.write("\(path): a test file, for `logq rules test`\n")
+                continue
+            }
+            do throws(RuleMistake) {
+                let (namespaces, warnings) = try RuleGroupReader().namespaces(bytes)
                 let groups = namespaces.flatMap(\.groups)
                 for warning in warnings { StandardError.print("\(path): \(strict ? "" : "warning: ")\(warning)") }
                 wrong += strict && !warnings.isEmpty ? 1 : 0
                 let count = groups.reduce(0) { $0 + $1.rules.count }
                 out.write("\(path): \(groups.count) \(groups.count == 1 ? "group" : "groups"), \(count) \(count == 1 ? "rule" : "rules")\n")
-            } catch let mistake as RuleMistake {
-                StandardError.print("\(path): \(mistake)")
+            } catch {
+                StandardError.print("\(path): \(error)")
                 wrong += 1
             }
         }

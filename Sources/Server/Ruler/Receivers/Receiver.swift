@@ -42,7 +42,13 @@ public struct Receiver: Sendable {
     var route = AlertRoute()
     var groupBy: [String]?
     /// False if its name comes from its position in the file.
-    var isNamed = true
+    public internal(set) var isNamed = true
+    /// Its file has the key `tenants` without any, which is likely a mistake.
+    var hasEmptyTenants = false
+
+    public var takesAlerts: Bool { kind.takesAlerts }
+    /// Whether the alerts of a rule share an incident when there are many.
+    public var limitsIncidents: Bool { kind.hasIncidents && groupBy == nil }
 
     public func isFor(_ tenant: String) -> Bool { tenants.isEmpty || tenants.contains(tenant) }
 }

@@ -1,5 +1,6 @@
 import AWS
 import LogModel
+import Logging
 import ServerConfig
 import ServerSupport
 
@@ -45,6 +46,15 @@ extension [Receiver] {
                 throw ConfigError("ruler", "duplicate receiver name `\(receiver.name)`: rename one of them")
             }
             if receiver.kind == .alertmanager { self[place].relabeling = alertRelabeling }
+        }
+    }
+
+    /// These are only warnings, because earlier releases start with them.
+    public func warnOfMistakes(_ log: Logger) {
+        for receiver in self where receiver.hasEmptyTenants {
+            log.warning(
+                "a receiver with empty `tenants` serves all tenants: list some, or remove the key",
+                metadata: ["receiver": "\(receiver.name)"])
         }
     }
 }

@@ -139,7 +139,9 @@ struct ReceiversFile {
                 }
             case "url": receiver.url = .text(Secret(url: try value.text(), isWebhook: true))
             case "url_file": receiver.url = try secretFile(value)
-            case "tenants": receiver.tenants = try value.list().texts()
+            case "tenants":
+                receiver.tenants = try value.list().texts()
+                receiver.hasEmptyTenants = receiver.tenants.isEmpty
             case "timeout":
                 let duration = try value.duration(atLeast: 1, expected: "a duration such as 10s")
                 receiver.timeoutSeconds = Double(duration) / 1e9

@@ -11,7 +11,7 @@ public final class TenantLimits: Sendable {
     public let otlp: OTLPConfig
     public let validator: PushValidator
     public let attributes: OTLPAttributes
-    let retention: RetentionRules
+    public let retention: RetentionRules
     public let ingestRules: IngestRuleSet
     /// The ingest rules with `after`, by age.
     public let ageRules: [Rewrite]

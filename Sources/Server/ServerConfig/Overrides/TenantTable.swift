@@ -50,6 +50,12 @@ public final class TenantTable: Sendable {
 
     public func limits(of tenant: String) -> TenantLimits { state.withLock { $0.overrides }.limits(of: tenant) }
 
+    /// The default limits, and those of each tenant that the file names.
+    public var all: [TenantLimits] {
+        let overrides = state.withLock { $0.overrides }
+        return [overrides.others] + overrides.tenants.values
+    }
+
     /// Whether any tenant has a daily quota.
     public var hasQuotas: Bool { state.withLock { $0.overrides }.hasQuotas }
 

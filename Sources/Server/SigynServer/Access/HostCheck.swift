@@ -16,7 +16,7 @@ final class HostCheck: Sendable {
     static let markerName = "host-check"
 
     private let allowed: Set<String>
-    private let isOn: Bool
+    let isOn: Bool
     /// An older release has created the data directory, and no host is configured yet: unknown hosts get a warning only.
     let isLenient: Bool
     private let marker: String

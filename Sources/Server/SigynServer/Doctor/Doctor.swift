@@ -83,7 +83,7 @@ public struct Doctor {
             check("alert receivers, \(config.ruler.receiversFile)") { () throws(ConfigError) in _ = try [Receiver](config.ruler) }
         }
         if !config.ruler.directory.isEmpty {
-            let errors = Ruler.ruleFileErrors(config)
+            let errors = Ruler.ruleFiles(config).errors
             for error in errors { add(.wrong, "invalid rule file, whose rules the server does not load: \(error)") }
             if errors.isEmpty { add(.fine, "rule files, \(config.ruler.directory)") }
         }

@@ -1,0 +1,77 @@
+"""The checks that docs/how-to/upgrade.md asks for."""
+
+from harness import ProcessTest
+from server_process import LOOPBACK, ROOT
+
+URL = f"http://{LOOPBACK}:9/hook"
+
+
+class UpgradeNoteTest(ProcessTest):
+    def check(self, settings):
+        path = self.write("sigyn.yaml", settings)
+        return self.run_program("sigyn", "check", "--config", path, status=0)
+
+    def assert_notes(self, settings, *expected):
+        lines = self.check(settings).stdout.splitlines()
+        notes = [line for line in lines if line.startswith("# From ")]
+        self.assertEqual(len(notes), len(expected), notes)
+        for note, words in zip(notes, expected, strict=True):
+            self.assertIn(words, note)
+
+    def overrides(self, **limits):
+        path = self.write("overrides.yaml", {"overrides": {"fake": limits}})
+        return {"limits": {"per_tenant_override_config": path}}
+
+    def receivers(self, **sections):
+        return {"ruler": {"receivers_file": self.write("receivers.yaml", sections)}}
+
+    def rule_file(self, content):
+        (self.directory / "rules").mkdir(exist_ok=True)
+        self.write("rules/copy.yaml", content)
+        return {"ruler": {"directory": "rules"}}
+
+    def rule(self, name, selector):
+        rule = {"alert": name, "expr": f"count_over_time({selector} [5m]) > 0"}
+        return self.rule_file({"groups": [{"name": "copy", "rules": [rule]}]})
+
+    def test_retention_and_redaction(self):
+        self.assert_notes({"retention": {"period": "30d"}}, "retention pauses")
+        self.assert_notes(self.overrides(retention_period="30d"), "retention pauses")
+        size_limit = {"retention": {"size_max": "1GiB", "grace_period": "0s"}}
+        self.assert_notes(size_limit)
+        self.assert_notes(size_limit | self.overrides(retention_period="0s"), "kept forever")
+        rule = {"name": "mask", "action": "redact", "presets": ["all"]}
+        self.assert_notes(self.overrides(ingest_rules=[rule]), "masks more")
+
+    def test_receivers(self):
+        self.assert_notes({"ruler": {"chat_url": URL}}, "self-alerts")
+        self.assert_notes(self.receivers(remote_write=[{"name": "series", "url": URL}]))
+        pager = {"url": URL, "routing_key": "0" * 32}
+        self.assert_notes(self.receivers(pagerduty=[pager]), "a name", "self-alerts", "group_by")
+        pager |= {"name": "pager", "group_by": ["..."]}
+        self.assert_notes(self.receivers(pagerduty=[pager]), "self-alerts")
+
+    def test_only_earlier_copies_of_the_shipped_rules_need_replacing(self):
+        self.assert_notes({"ruler": {"directory": str(ROOT / "config/rules")}})
+        self.assert_notes(self.rule("NewError", '{service_name=~".+"}'), "errors.yaml")
+        self.assert_notes(self.rule("LogsStopped", '{job=~"aws_.+"}'), "aws.yaml")
+
+    def test_only_an_old_data_directory_needs_host_names(self):
+        settings = {"storage": {"directory": "data"}}
+        self.assert_notes(settings)
+        (self.directory / "data/wal").mkdir(parents=True)
+        self.assert_notes(settings, "server.hosts_allowed")
+        self.assert_notes(settings | {"server": {"hosts_allowed": ["localhost"]}})
+
+    def test_mistakes_with_which_a_server_starts_are_warnings(self):
+        warnings = self.check(self.rule_file("groups: [ {")).stderr
+        self.assertRegex(warnings, "rule file is invalid.*copy.yaml")
+        for tenants in None, [], ["fake"]:
+            warnings = self.check(self.receivers(chats=[{"url": URL, "tenants": tenants}])).stderr
+            self.assertEqual("serves all tenants" in warnings, not tenants)
+
+    def test_rule_files_are_checked_together_with_their_tests(self):
+        files = map(str, (ROOT / "config/rules").glob("*.yaml"))
+        output = self.run_program("logq", "rules", "check", *files, status=0).stdout
+        self.assertIn("aws.test.yaml: a test file", output)
+        self.run_program("logq", "rules", "check", self.write("a.test.yaml", "tests: 3"), status=1)

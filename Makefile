@@ -5,7 +5,8 @@
 #   release  what ships: the default of every other target
 # The Swift test bundle is always part of the development build.
 BUILD         = release
-COMMON_FLAGS  := -c release -Xswiftc -no-emit-module-separately-wmo
+# Colors are a compiler flag, so a change between a terminal and a pipe would rebuild everything.
+COMMON_FLAGS  := -c release --no-color-diagnostics -Xswiftc -no-emit-module-separately-wmo
 RELEASE_FLAGS := $(COMMON_FLAGS) -Xswiftc -cross-module-optimization
 DEV_FLAGS     := $(COMMON_FLAGS) --scratch-path .build-dev -debug-info-format none \
                  $(addprefix -Xswiftc ,-Onone -enable-testing -cross-module-optimization -assert-config Release)
@@ -234,7 +235,7 @@ accidents: server ## simulate operator mistakes and corruption, then test the ru
 # Only a debug configuration can disable a safeguard. Rounds are meant to fail here, some by a timeout, which is therefore short.
 accidents-safeguards: ## check that disabling each safeguard fails an accident round [ONLY=name SEED=n JOBS=n]
 	@scripts/setup/system-packages build accidents
-	@$(TIMED) "debug build" swift build --product sigyn
+	@$(TIMED) "debug build" swift build --no-color-diagnostics --product sigyn
 	@$(TIMED) safeguards env SIGYN_TEST_PATIENCE=60 $(ACCIDENTS).safeguards --binaries .build/debug \
 	  $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED)) $(if $(JOBS),--jobs $(JOBS))
 

@@ -1,9 +1,12 @@
 """The checks that docs/how-to/upgrade.md asks for."""
 
+from pathlib import Path
+
 from harness import ProcessTest
 from server_process import LOOPBACK, ROOT
 
 URL = f"http://{LOOPBACK}:9/hook"
+RULES = Path(ROOT, "config/rules")
 
 
 class UpgradeNoteTest(ProcessTest):
@@ -52,7 +55,7 @@ class UpgradeNoteTest(ProcessTest):
         self.assert_notes(self.receivers(pagerduty=[pager]), "self-alerts")
 
     def test_only_earlier_copies_of_the_shipped_rules_need_replacing(self):
-        self.assert_notes({"ruler": {"directory": str(ROOT / "config/rules")}})
+        self.assert_notes({"ruler": {"directory": str(RULES)}})
         self.assert_notes(self.rule("NewError", '{service_name=~".+"}'), "errors.yaml")
         self.assert_notes(self.rule("LogsStopped", '{job=~"aws_.+"}'), "aws.yaml")
 
@@ -71,7 +74,7 @@ class UpgradeNoteTest(ProcessTest):
             self.assertEqual("serves all tenants" in warnings, not tenants)
 
     def test_rule_files_are_checked_together_with_their_tests(self):
-        files = map(str, (ROOT / "config/rules").glob("*.yaml"))
+        files = map(str, RULES.glob("*.yaml"))
         output = self.run_program("logq", "rules", "check", *files, status=0).stdout
         self.assertIn("aws.test.yaml: a test file", output)
-        self.run_program("logq", "rules", "check", self.write("a.test.yaml", "tests: 3"), status=1)
+        self.run_program("logq", "rules", "check", self.write("a.test.yaml", "tests: 3"), status=2)

@@ -95,7 +95,7 @@ struct UpgradeNote: Sendable {
     }
 
     private static func isEarlierAWSRule(_ rule: Rule) -> Bool {
-        let watchesAWS = rule.name == "LogsStopped" && rule.expression.contains("aws_.+")
+        let watchesAWS = rule.name == "LogsStopped" && rule.expression.contains(#"job=~"aws_.+""#)
         return watchesAWS && !rule.expression.contains("aws_cloudwatch")
     }
 }

@@ -1,9 +1,11 @@
 """A command line or a configuration file is invalid."""
 import json
 import re
+import shlex
 
 from accidents.deployment import Layout
 from migration.mock_loki import MockLoki
+from server_process import ROOT
 
 from .case import Case, expect, scenario
 
@@ -75,3 +77,10 @@ def delete_request_of_an_import(case: Case) -> None:
     message = case.shell(f"sigyn import --from {loki.url} --to {url} --since 1h --state import.state --no-rules")
     case.shell(case.advice(message, "logq delete create").splitlines()[0])
     expect("4711" in case.node.request("GET", "/loki/api/v1/delete").text, "the request is not created")
+
+
+@scenario(Layout.LOCAL)
+def check_of_a_rule_test(case: Case) -> None:
+    path = shlex.quote(f"{ROOT}/config/rules/services.test.yaml")
+    command = case.advice(case.shell(f"logq rules check {path}"), "logq rules test")
+    expect("a service goes quiet" in case.shell(f"{command} {path}"), "no test has run")

@@ -77,6 +77,22 @@ struct RuleFolder {
         return isChanged ? (files.values.map(\.found), mistakes) : nil
     }
 
+    /// Returns a warning for each unreadable directory and misplaced file. Blocks on the disk.
+    func warnings() -> [String] {
+        let loaded = Set(paths().map(\.path))
+        let subdirectories = Self.entries(folder).map { folder + "/" + $0 }.filter(Self.isFolder)
+        let expected = authEnabled ? folder + "/TENANT" : folder
+        return ([folder] + subdirectories.sorted()).flatMap { directory -> [String] in
+            guard access(directory + "/", R_OK | X_OK) == 0 else {
+                let cause = String(cString: strerror(errno))
+                return ["cannot load rule files from \(directory): \(cause)"]
+            }
+            let files = Self.entries(directory).filter(Self.isRules).map { directory + "/" + $0 }
+            let ignored = files.filter { !loaded.contains($0) && !Self.isFolder($0) }
+            return ignored.sorted().map { "the rule file \($0) is ignored: move it to \(expected)" }
+        }
+    }
+
     private func paths() -> [(tenant: String, name: String, path: String)] {
         var paths: [(String, String, String)] = []
         for name in Self.entries(folder) {

@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import ObjectStores
 import Rules
 import ServerConfig
 
@@ -24,5 +25,36 @@ extension Ruler {
         var folder = RuleFolder(config.ruler.directory, authEnabled: config.authEnabled)
         guard let (files, errors) = folder.read() else { return ([], []) }
         return (files.flatMap(\.groups).flatMap(\.rules), errors)
+    }
+
+    /// Returns warnings of what is not loaded from `ruler.directory`. Blocks on the disk.
+    public static func ruleDirectoryWarnings(_ config: Config) -> [String] {
+        if config.ruler.directory.isEmpty { return [] }
+        return RuleFolder(config.ruler.directory, authEnabled: config.authEnabled).warnings()
+    }
+
+    /// Returns a warning for each remote-write queue that has no receiver. Blocks on the disk.
+    public static func queueWarnings(_ config: Config, receivers: [Receiver]) -> [String] {
+        let directory = queueDirectory(config)
+        let used = Set(receivers.filter(\.hasDiskQueue).map(\.name))
+        let suffix = RemoteWriter.Format().suffix
+        var warnings: [String] = []
+        do throws(DiskError) {
+            for name in try SystemDisk().list(directory).sorted() where !used.contains(name) {
+                let queue = directory + "/" + name
+                let files = try SystemDisk().list(queue)
+                guard files.contains(where: { $0.hasSuffix(suffix) }) else { continue }
+                warnings.append(
+                    "the samples in \(queue) are not sent: "
+                        + "name a remote_write receiver `\(name)`, or delete that directory")
+            }
+        } catch {
+            if !error.isNotFound { warnings.append("cannot check remote-write queues: \(error)") }
+        }
+        return warnings
+    }
+
+    static func queueDirectory(_ config: Config) -> String {
+        config.storage.directory + "/ruler"
     }
 }

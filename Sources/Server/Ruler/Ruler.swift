@@ -93,7 +93,7 @@ public final class Ruler: Sendable {
         let notifier: Notifier
         do {
             notifier = try Notifier(nil, config, ReceiverChannel.Surroundings(clock: clock, log: log)) { channel throws(DiskError) in
-                let directory = config.storage.directory + "/ruler/" + channel.receiver.name
+                let directory = Self.queueDirectory(config) + "/" + channel.receiver.name
                 return try RemoteWriter(channel, disk: SystemDisk(), plan: diskPlan, directory: directory, bytesMax: config.ruler.queueMax)
             }
         } catch { throw StorageError(.cannotOpen, error is DiskError ? "cannot open the queue of recorded series: \(error)" : "\(error)") }

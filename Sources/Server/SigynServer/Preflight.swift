@@ -12,11 +12,17 @@ enum Preflight {
     static func check(_ context: ServerContext) throws(ConfigError) {
         let config = context.loaded.config
         try context.tenants.load()
-        try [Receiver](config.ruler).warnOfMistakes(context.log)
+        let receivers = try [Receiver](config.ruler)
+        receivers.warnOfMistakes(context.log)
         // These are only warnings, because earlier releases start with them.
         if !config.ruler.directory.isEmpty, access(config.ruler.directory, F_OK) != 0 {
             context.log.warning(
                 "ruler.directory does not exist, so no rule files are loaded", metadata: ["path": "\(config.ruler.directory)"])
+        } else {
+            for warning in Ruler.ruleDirectoryWarnings(config) { context.log.warning("\(warning)") }
+        }
+        for warning in Ruler.queueWarnings(config, receivers: receivers) {
+            context.log.warning("\(warning)")
         }
         if !config.ruler.externalURL.isEmpty, !config.ruler.externalURL.contains("://") {
             context.log.warning("ruler.external_url lacks http:// or https://, so links in alerts will not work")

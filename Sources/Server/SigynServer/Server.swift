@@ -61,7 +61,8 @@ public struct Server: Sendable {
     public func review() throws(ServerError) -> String {
         try check()
         for error in Ruler.ruleFiles(loaded.config).errors {
-            context.log.warning("a rule file is invalid", metadata: ["error": "\(error)"])
+            context.log.warning(
+                "a rule file is invalid, so its rules will not run", metadata: ["error": "\(error)"])
         }
         do throws(ConfigError) {
             return UpgradeNote.comments(for: try UpgradeNote.Installation(context))

@@ -55,9 +55,59 @@ class UpgradeNoteTest(ProcessTest):
         self.assert_notes(self.receivers(pagerduty=[pager]), "self-alerts")
 
     def test_only_earlier_copies_of_the_shipped_rules_need_replacing(self):
-        self.assert_notes({"ruler": {"directory": str(RULES)}})
+        self.assert_notes({"ruler": {"directory": str(RULES)}}, "fields or levels")
         self.assert_notes(self.rule("NewError", '{service_name=~".+"}'), "errors.yaml")
         self.assert_notes(self.rule("LogsStopped", '{job=~"aws_.+"}'), "aws.yaml")
+
+    def test_rules_whose_matches_can_change(self):
+        cases = {
+            '{app="shop"} | autoparse | took<1s': ["fields or levels"],
+            '{app="shop"} | detected_level="debug"': ["fields or levels"],
+            '{service_name="aws_cloudwatch"}': ["aws_cloudwatch"],
+            '{app="search"} | json | took<1s': [],
+        }
+        for selector, notes in cases.items():
+            self.assert_notes(self.rule("Slow", selector), *notes)
+            for age in {}, {"after": "3d"}:
+                rule = {"name": "drop", "action": "drop", "selector": selector} | age
+                self.assert_notes(self.overrides(ingest_rules=[rule]), *notes)
+        kept = {"selector": '{service_name="aws_cloudwatch"}', "period": "365d"}
+        self.assert_notes(self.overrides(retention_stream=[kept]), "pauses", "aws_cloudwatch")
+
+    def test_clusters_and_the_audit_log(self):
+        cluster = {
+            "storage": {"store": "s3://bucket/prefix"},
+            "s3": {"endpoint": f"http://{LOOPBACK}:9", "region": "test", "connections_max": 16},
+            "catalog": {"store": "s3"},
+        }
+        self.assert_notes(cluster, "labels/", "/ready", "connections_max", "all nodes", "ids/")
+        self.assert_notes({"audit": {"enabled": "true"}}, "audit log")
+        self.assertIn("upgrade.md", self.check({}).stdout)
+
+    def test_rule_files_that_are_not_loaded_get_a_warning(self):
+        settings = self.rule("Slow", '{app="shop"}')
+        with_tenants = settings | {"auth_enabled": True}
+        self.assertNotIn("rule file", self.check(settings).stderr)
+        self.assertIn("is ignored: move it to rules/TENANT", self.check(with_tenants).stderr)
+        as_file = {"ruler": {"directory": "rules/copy.yaml"}}
+        self.assertIn("rules/copy.yaml: Not a directory", self.check(as_file).stderr)
+
+        (self.directory / "rules/team").mkdir()
+        (self.directory / "rules/copy.yaml").rename(self.directory / "rules/team/copy.yaml")
+        self.assertNotIn("rule file", self.check(with_tenants).stderr)
+        self.assertIn("rules/team/copy.yaml is ignored", self.check(settings).stderr)
+
+    def test_a_queue_whose_receiver_was_renamed_gets_a_warning(self):
+        def warnings(name):
+            receivers = self.receivers(remote_write=[{"name": name, "url": URL}])
+            return self.check(receivers | {"storage": {"directory": "data"}}).stderr
+
+        queue = self.directory / "data/ruler/write-1"
+        queue.mkdir(parents=True)
+        self.assertNotIn("not sent", warnings("renamed"))
+        (queue / "1.write").touch()
+        self.assertIn("name a remote_write receiver `write-1`", warnings("renamed"))
+        self.assertNotIn("not sent", warnings("write-1"))
 
     def test_only_an_old_data_directory_needs_host_names(self):
         settings = {"storage": {"directory": "data"}}
@@ -77,4 +127,6 @@ class UpgradeNoteTest(ProcessTest):
         files = map(str, RULES.glob("*.yaml"))
         output = self.run_program("logq", "rules", "check", *files, status=0).stdout
         self.assertIn("aws.test.yaml: a test file", output)
-        self.run_program("logq", "rules", "check", self.write("a.test.yaml", "tests: 3"), status=2)
+        invalid = self.write("a.test.yaml", "rules: [a.yaml]\ntests: 3")
+        result = self.run_program("logq", "rules", "check", invalid, status=2)
+        self.assertIn("`tests` expects a list", result.stderr)

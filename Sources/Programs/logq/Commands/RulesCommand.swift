@@ -36,11 +36,12 @@ struct RulesCheckCommand: ParsableCommand {
         for path in files {
             let bytes = try RuleFiles.read(path)
             let isNamedAsTest = path.hasSuffix(".test.yaml") || path.hasSuffix(".test.yml")
-            if isNamedAsTest, (try? RuleTestFile(bytes)) != nil {
-                out.write("\(path): a test file, for `logq rules test`\n")
-                continue
-            }
             do throws(RuleMistake) {
+                if isNamedAsTest, (try? RuleGroupReader().namespaces(bytes)) == nil {
+                    _ = try RuleTestFile(bytes)
+                    out.write("\(path): a test file, for `logq rules test`\n")
+                    continue
+                }
                 let (namespaces, warnings) = try RuleGroupReader().namespaces(bytes)
                 let groups = namespaces.flatMap(\.groups)
                 for warning in warnings { StandardError.print("\(path): \(strict ? "" : "warning: ")\(warning)") }

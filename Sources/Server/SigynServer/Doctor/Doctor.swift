@@ -85,7 +85,11 @@ public struct Doctor {
         if !config.ruler.directory.isEmpty {
             let errors = Ruler.ruleFiles(config).errors
             for error in errors { add(.wrong, "invalid rule file, whose rules the server does not load: \(error)") }
-            if errors.isEmpty { add(.fine, "rule files, \(config.ruler.directory)") }
+            let warnings = Ruler.ruleDirectoryWarnings(config)
+            for warning in warnings { add(.warning, warning) }
+            if errors.isEmpty && warnings.isEmpty {
+                add(.fine, "rule files, \(config.ruler.directory)")
+            }
         }
     }
 

@@ -72,7 +72,7 @@ struct PartGrid: Sendable {
         return aligned(time.start - 1, time.end - 1, [grid.step], grid.start)
     }
 
-    /// The widest panes that fit, and narrower ones on either side.
+    /// The widest panes that fit, and narrower ones on either side. None crosses an edge of a width.
     private static func aligned(
         _ start: Timestamp, _ end: Timestamp, _ widths: [Int64], _ offset: Int64
     ) -> [PartGrid] {
@@ -83,9 +83,9 @@ struct PartGrid: Sendable {
         let narrower = Array(widths.dropFirst())
         let phase = offset % width
         let first = (start - phase).ceilDivided(by: width) * width + phase
-        guard end - first >= width else { return aligned(start, end, narrower, offset) }
+        guard first < end else { return aligned(start, end, narrower, offset) }
         let middle = PartGrid(start: first, width: width, count: Int((end - first) / width))
-        return aligned(start, first, narrower, offset) + [middle]
+        return aligned(start, first, narrower, offset) + (middle.count > 0 ? [middle] : [])
             + aligned(middle.end, end, narrower, offset)
     }
 

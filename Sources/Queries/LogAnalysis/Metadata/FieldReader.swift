@@ -27,7 +27,13 @@ struct FieldReader {
 
     mutating func read(_ line: UnsafeRawBufferPointer) -> Found {
         found.removeAll()
-        if JSONParser().parse(line, names: &names, into: &found) == nil {
+        names.beginLine(bytes: line.count)
+        let isJSON = JSONParser().parse(line, names: &names, into: &found) == nil
+        if names.isOverfull {
+            names = LabelNameTable()
+            return Found(parser: "json", fields: [])
+        }
+        if isJSON {
             var paths: [String: [String]] = [:]
             JSONPaths.collect(line, 0..<line.count, keys: [], &names, parent: -1, into: &paths)
             return Found(parser: "json", fields: fields(line, paths))

@@ -34,6 +34,7 @@ public struct LabelNameTable: Sendable {
     private var storedBytes = 0
     /// Bytes that names of nested keys have copied from the names of their objects, since the last ``trim()``.
     private var inheritedBytes = 0
+    private var inheritedBytesLimit = Self.inheritedBytesMax
 
     /// Changes whenever ``trim()`` forgets names, whose numbers are then used again.
     private(set) var generation = 0
@@ -47,8 +48,17 @@ public struct LabelNameTable: Sendable {
     /// Each key of an object repeats the object's name, so the names of one line can be thousands of times as large as the line.
     static let inheritedBytesMax = 32 << 20
 
-    /// Whether nested keys have exceeded ``inheritedBytesMax``, so that some were dropped.
-    var isOverfull: Bool { inheritedBytes > Self.inheritedBytesMax }
+    /// Whether nested keys have exceeded their limit, so that some were dropped.
+    package var isOverfull: Bool { inheritedBytes > inheritedBytesLimit }
+
+    private static let inheritedBytesPerLine = 64 << 10
+    private static let inheritedBytesPerByte = 8
+
+    /// Trims, and limits the names of the next line by its size, for callers that can do without some.
+    package mutating func beginLine(bytes: Int) {
+        trim()
+        inheritedBytesLimit = inheritedBytes + Self.inheritedBytesPerLine + Self.inheritedBytesPerByte * bytes
+    }
 
     public init() {}
 

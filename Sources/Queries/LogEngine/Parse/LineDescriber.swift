@@ -6,6 +6,7 @@ import LogModel
 ///     {"format":"text","isRequest":true,"fields":{"method":"GET","path":"/cart","route":"/cart","status":"502"}}
 public struct LineDescriber {
     private static let fieldsMax = 200
+    private static let nameBytesMax = 256
 
     private var names = LabelNameTable()
     private var found = ExtractedLabels()
@@ -56,13 +57,14 @@ public struct LineDescriber {
     /// Leaves out what `json` finds in an object, which a client can read itself.
     private mutating func appendFields(of structure: LineStructure, to out: inout [UInt8]) {
         let line = structure.line
-        names.trim()
+        names.beginLine(bytes: line.count)
         found.removeAll()
         if structure.isObject { _ = JSONParser().parse(line, names: &names, into: &found) }
         let known = found.fields.count
         parser.parse(line, names: &names, into: &found)
         JSONText.append(",\"fields\":{", to: &out)
         for field in found.fields[known...].lazy.filter({ !$0.isElement }).prefix(Self.fieldsMax) {
+            guard names.bytes(field.name).count <= Self.nameBytesMax else { continue }
             if out.last != UInt8(ascii: "{") { out.append(UInt8(ascii: ",")) }
             JSONText.append(string: names.bytes(field.name), to: &out)
             out.append(UInt8(ascii: ":"))

@@ -25,6 +25,8 @@ struct FieldCutter {
 
     private static let piecesMax = 1 << 12
     private static let depthMax = 32
+    /// The keys around a value. Each field repeats them, so long ones would take far more memory than the line.
+    private static let parentBytesMax = 256
     /// The context of a value's first piece.
     private static let outside: Int32 = -1
 
@@ -163,7 +165,8 @@ struct FieldCutter {
         }
         guard let step = FieldScan.jsonStep(text, in: context == Self.outside ? nil : contexts[Int(context)]) else { return nil }
         guard let key = step.key else { return piece }
-        guard step.parents.count < Self.depthMax else { return nil }
+        let parentBytes = step.parents.reduce(0) { $0 + $1.count }
+        guard step.parents.count < Self.depthMax, parentBytes <= Self.parentBytesMax else { return nil }
         piece.nextContext = contextNumbers[step.parents] ?? Int32(contexts.count)
         if piece.nextContext == contexts.count {
             contextNumbers[step.parents] = piece.nextContext

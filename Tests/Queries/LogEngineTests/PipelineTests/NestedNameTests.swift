@@ -1,6 +1,8 @@
 import LogEngine
 import Testing
 
+@testable import LogAnalysis
+
 /// `json` repeats the name of an object in the name of each of its keys.
 @Suite struct NestedNameTests {
     @Test func `names that are far larger than their line fail the query`() async throws {
@@ -20,5 +22,18 @@ import Testing
         var limits = QueryLimits()
         limits.series = 2000
         #expect(try await EngineHarness.matrix(query, over: snapshot, from: 2, to: 2, step: 1, limits: limits) == ["{} 2=1000"])
+    }
+
+    @Test func `detected fields skip a line with such names, and no other`() {
+        let members = (0..<2000).map { "\"k\($0)\":1" }.joined(separator: ",")
+        let long = "{\"\(String(repeating: "p", count: 20_000))\":{\(members)}}"
+        var reader = FieldReader()
+        let counts = [long, long, "{\"body\":{\(members)}}"].map { line in
+            Array(line.utf8).withUnsafeBytes { reader.read($0).fields.count }
+        }
+        #expect(counts == [0, 0, 2000])
+
+        var describer = LineDescriber()
+        #expect(describer.json(of: Array("ERROR failed \(long)".utf8)).count < long.utf8.count)
     }
 }

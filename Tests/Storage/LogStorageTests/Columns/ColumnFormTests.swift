@@ -171,6 +171,19 @@ import Testing
         Self.damage(sample)
     }
 
+    @Test(arguments: [(1, 6000), (30, 200)])
+    func `long keys are not repeated for each member below them`(depth: Int, keyBytes: Int) throws {
+        var random = SeededRandom(seed: 1)
+        let opening = String(repeating: "{\"\(String(repeating: "p", count: keyBytes))\":", count: depth)
+        let members = (0..<600).map { "\"k\($0)\":1" }.joined(separator: ",")
+        let long = Array((opening + "{" + members + String(repeating: "}", count: depth + 1)).utf8)
+        let lines = Self.irregular(&random, count: 600) + Array(repeating: long, count: 5)
+        let sample = try #require(try ColumnSample(lines, times: Array(0..<605)))
+        let form = try #require(sample.encoded.index.columns.lazy.compactMap { $0.form as? FieldsForm }.first)
+        #expect(form.paths.bytes.count < long.count)
+        #expect(try sample.lines() == lines)
+    }
+
     @Test func `a word among base64 values is ruled out without reading them`() throws {
         var random = SeededRandom(seed: 1)
         let alphabet = Array("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+/".utf8)

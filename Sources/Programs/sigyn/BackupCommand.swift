@@ -57,6 +57,7 @@ struct BackupCommand: ParsableCommand {
             StandardError.print(
                 "warning: the segments are hard links to the store's; to survive corruption, back up to another file system")
         }
+        for warning in outcome.permissionWarnings { StandardError.print("warning: \(warning)") }
         for older in outcome.retained {
             StandardError.print(
                 "warning: backup \(older) is kept despite --keep, because it may hold data that this store lacks; "

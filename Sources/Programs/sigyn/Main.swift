@@ -22,6 +22,8 @@ enum Main {
     static func main() async {
         // A client that goes away, or a pipe that closes, is an error to handle and no reason to die.
         signal(SIGPIPE, SIG_IGN)
+        // SQLite and Foundation create files too.
+        umask(0o077)
         do {
             try Restart.closeInheritedDescriptors()
             var command = try Sigyn.parseAsRoot()

@@ -6,6 +6,7 @@ import LogModel
 import LogStorage
 import Logging
 import NIOCore
+import ObjectStores
 import PeerClient
 import Ruler
 import ServerConfig
@@ -91,6 +92,7 @@ public struct Server: Sendable {
             switch event {
             case .opened(.success(let services)):
                 context.hosts.markDirectory()
+                await Blocking.run { makeDataPrivate() }.get()
                 context.access.signOn.start()
                 services.start()
                 context.phase = .ready(services)
@@ -109,6 +111,15 @@ public struct Server: Sendable {
                 return try await stop(listeners, inner)
             }
         }
+    }
+
+    /// Covers the entries that can hold log text. Blocks.
+    private func makeDataPrivate() {
+        let names = ["wal", "wal-damaged", "segments", "error-index", "cache", "ruler", "self-alerts.json"]
+        let warnings = SystemDisk().makePrivate(in: loaded.config.storage.directory) { name in
+            names.contains(name) || name.hasPrefix("catalog.sqlite") || name.hasPrefix("wal-forgotten-")
+        }
+        for warning in warnings { context.log.warning("\(warning)") }
     }
 
     private func warnOfOpenDoors() {

@@ -24,7 +24,7 @@ public struct SpaceReserve: Sendable {
 
     private func resize(leaving headroom: Int) -> Bool {
         var (system, file) = (statvfs(), stat())
-        let descriptor = open(directory + "/reserve", O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o644)
+        let descriptor = open(directory + "/reserve", O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
         guard descriptor >= 0 else { return false }
         defer { close(descriptor) }
         guard fstatvfs(descriptor, &system) == 0, fstat(descriptor, &file) == 0 else { return false }
@@ -41,9 +41,9 @@ public struct SpaceReserve: Sendable {
         if free < Self.inodes / 2 {
             for index in 0..<Self.inodes { unlink("\(spares)/\(index)") }
             rmdir(spares)
-        } else if free >= 4 * Self.inodes, mkdir(spares, 0o755) == 0 {
+        } else if free >= 4 * Self.inodes, mkdir(spares, 0o700) == 0 {
             for index in 0..<Self.inodes {
-                let descriptor = open("\(spares)/\(index)", O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o644)
+                let descriptor = open("\(spares)/\(index)", O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
                 if descriptor >= 0 { close(descriptor) }
             }
         }

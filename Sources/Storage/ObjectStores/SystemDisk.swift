@@ -7,22 +7,19 @@ import LogModel
     import Darwin
 #endif
 
-/// The disk of this machine, by POSIX calls.
+/// The disk of this machine, by POSIX calls. Only the owner has access to what it creates.
 public struct SystemDisk: Disk {
-    private let isPrivate: Bool
     private let removed: RemovedFiles?
 
-    /// - Parameters:
-    ///   - isPrivate: files and folders are made for their owner alone.
-    ///   - removed: gives the space of large files back by and by; nil: it is free at once.
-    public init(isPrivate: Bool = false, removed: RemovedFiles? = nil) {
-        self.isPrivate = isPrivate
+    /// - Parameter removed: gives the space of large files back by and by; nil: it is free at once.
+    public init(removed: RemovedFiles? = nil) {
         self.removed = removed
     }
 
     public func create(_ path: String) throws(DiskError) -> any DiskFile {
-        let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, isPrivate ? 0o600 : 0o644)
+        let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw DiskError("create", path, errno) }
+        if geteuid() == 0 { inheritOwner(descriptor, at: path) }
         return SystemFile(descriptor, path)
     }
 
@@ -43,7 +40,7 @@ public struct SystemDisk: Disk {
     }
 
     public func makeDirectory(_ path: String) throws(DiskError) {
-        let mode: mode_t = isPrivate ? 0o700 : 0o755
+        let mode: mode_t = 0o700
         if mkdir(path, mode) == 0 { return }
         switch errno {
         case EEXIST:

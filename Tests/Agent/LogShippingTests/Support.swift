@@ -12,7 +12,7 @@ import TestSupport
 final class Listener: Sendable {
     private let disk: any Disk
 
-    init(disk: any Disk = SystemDisk(isPrivate: true)) { self.disk = disk }
+    init(disk: any Disk = SystemDisk()) { self.disk = disk }
 
     private let sentences = Mutex<[String]>([])
     var said: [String] { sentences.withLock { $0 } }
@@ -56,7 +56,7 @@ final class RunningAgent {
         var pendingAction: (@Sendable () -> Void)?
     }
 
-    init(_ config: String, disk: any Disk = SystemDisk(isPrivate: true), clock: WallClock = .system) throws {
+    init(_ config: String, disk: any Disk = SystemDisk(), clock: WallClock = .system) throws {
         listener = Listener(disk: disk)
         var world = listener.world
         world.clock = clock

@@ -17,7 +17,7 @@ public struct World: Sendable {
 
     public init(
         clock: WallClock, random: @escaping @Sendable () -> Double, say: @escaping @Sendable (String) -> Void,
-        disk: any Disk = SystemDisk(isPrivate: true)
+        disk: any Disk = SystemDisk()
     ) {
         self.disk = disk
         self.clock = clock

@@ -8,7 +8,7 @@ public final class FileLock: Sendable {
 
     /// Creates the file if necessary. Returns nil if it is locked already.
     public init?(_ path: String) throws(DiskError) {
-        let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
+        let descriptor = Glibc.open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw DiskError("open", path, errno) }
         guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
             let code = errno

@@ -23,6 +23,8 @@ public struct Backup {
         public var repaired: Set<String> = []
         /// Acknowledged data that the backup lacks. If there is any, no earlier backup was deleted.
         public var problems: [String] = []
+        /// About earlier backups that other users can still read.
+        public var permissionWarnings: [String] = []
     }
 
     /// The maximum number of passes over the segments; each copies only what merges have replaced during the previous one.
@@ -51,6 +53,7 @@ public struct Backup {
             try repository.prepare()
             let lock = try repository.directory.map { try DirectoryLock($0, disk: SystemDisk()) }
             defer { lock?.unlock() }
+            let permissionWarnings = repository.makePrivate()
             let earlier = try earlierBackups(before: name)
             if let newest = earlier.last { try check(current, against: newest) }
             try repository.claim(for: current.state.lifecycle.storeID, isProven: !earlier.isEmpty)
@@ -61,6 +64,7 @@ public struct Backup {
                 if try !repository.names().complete.contains(name) { try repository.remove(name) }
                 throw error
             }
+            outcome.permissionWarnings = permissionWarnings
             let all = earlier + [try repository.load(name)]
             if outcome.problems.isEmpty { outcome.retained = try repository.prune(all, keeping: max(1, keeping)) }
             return outcome

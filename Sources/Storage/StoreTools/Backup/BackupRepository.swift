@@ -49,6 +49,12 @@ public struct BackupRepository: Sendable {
         try put(Array(Self.markerText.utf8), as: Self.marker)
     }
 
+    /// Closes the existing backups to other users, and returns warnings about those that stay open.
+    func makePrivate() -> [String] {
+        guard let directory else { return [] }
+        return SystemDisk().makePrivate(in: directory) { $0 == "segments" || $0 == "states" }
+    }
+
     /// Records the store that the segments belong to, which stays known when the catalogs of its backups are lost.
     ///
     /// - Parameter isProven: an existing backup shows that this is the same store.
@@ -125,7 +131,7 @@ public struct BackupRepository: Sendable {
     func withScratchDirectory<T>(for backup: String, _ body: (String) throws -> T) throws -> T {
         let parent = directory.map { $0 + "/" + path(backup) } ?? (getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp") + "/"
         let scratch = parent + "sigyn-backup-\(UInt64.random(in: 0 ... .max))"
-        try SystemDisk(isPrivate: true).makeDirectory(scratch)
+        try SystemDisk().makeDirectory(scratch)
         defer { SystemDisk().removeTree(scratch) }
         return try body(scratch)
     }

@@ -55,7 +55,9 @@ public struct RuleSelector: Sendable {
     }
 
     /// Whether a filter tests the level that the server detects.
-    var needsLevel: Bool { names.contains("detected_level") }
+    public var needsLevel: Bool { names.contains("detected_level") || testsErrors }
+
+    var testsErrors: Bool { query.stages.contains(where: \.testsErrors) }
 
     /// - Parameter labels: of each stream, with its `service_name`.
     func select(_ entries: PushedEntries, labels: [Labels]) throws(QueryError) -> EntrySelection {

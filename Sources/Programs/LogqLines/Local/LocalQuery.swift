@@ -22,12 +22,12 @@ package struct LocalQuery {
 
     /// - Throws: ``CommandFailure`` with the message of a parser.
     package init(_ text: String, showsLevels: Bool) throws(CommandFailure) {
-        readsLevels = showsLevels || text.contains(Self.levelName)
         do throws(SyntaxError) {
             query = try Query(parsing: text, impliedSelector: [Matcher("source", .equal, "stdin")])
         } catch {
             throw CommandFailure(sentence: "\(error)")
         }
+        readsLevels = showsLevels || text.contains(Self.levelName) || query.testsErrors
         var pairs: [Label] = []
         for matcher in Self.matchers(query) where matcher.operation == .equal && !matcher.value.isEmpty {
             pairs.append(Label(matcher.name, matcher.value))

@@ -10,6 +10,28 @@ public enum ErrorLabel {
     public static let identifying = [service, fingerprint, title]
 }
 
+/// The values of `detected_level` that decide whether a line is an error, in lowercase. A label
+/// keeps the names that detection does not translate.
+public enum ErrorLevels {
+    public static let never = ["trace", "debug", "info", "informational", "notice"]
+    public static let always = [
+        "error", "eror", "severe", "critical", "crit", "fatal", "emerg", "emergency", "alert",
+        "panic",
+    ]
+}
+
+extension Query {
+    /// Whether it has the test `errors`, which reads `detected_level` without naming it.
+    public var testsErrors: Bool {
+        if case .metric(let metric) = self,
+            metric.rangeAggregations.contains(where: { $0.operation == .newErrors })
+        {
+            return true
+        }
+        return logQueries.contains { $0.stages.contains(where: \.testsErrors) }
+    }
+}
+
 extension LogQuery {
     /// Its errors with their fingerprints, which no other stage can affect.
     public var errors: LogQuery {
@@ -28,6 +50,13 @@ extension RangeAggregation {
 
 extension Stage {
     public static let errors = Stage.search(.errors)
+    public static let notErrors = Stage.search(
+        TextSearch(alternatives: [TextSearch.Alternative(test: .errors, isNegative: true)]))
+
+    public var testsErrors: Bool {
+        guard case .search(let search) = self else { return false }
+        return search.alternatives.contains { $0.test == .errors }
+    }
 
     fileprivate var onlyFormats: Bool {
         switch self {
@@ -37,10 +66,8 @@ extension Stage {
     }
 
     private static let levelName = "detected_level"
-    /// A label keeps the names that detection does not translate.
-    private static let harmlessLevels = "(?i)trace|debug|info|informational|notice"
-    private static let errorLevels =
-        "(?i)error|eror|severe|critical|crit|fatal|emerg|emergency|alert|panic"
+    private static let harmlessLevels = "(?i)" + ErrorLevels.never.joined(separator: "|")
+    private static let errorLevels = "(?i)" + ErrorLevels.always.joined(separator: "|")
 
     /// Returns the stages that test levels and words in place of `errors`. A line is an error if
     /// its level is not harmless, and it has an error's level or one of the words.

@@ -64,3 +64,13 @@ extension LogQuery {
         throw SyntaxError(.request, "cannot use `\(stage)` in \(place): `sort`, `distinct` and `in` need all lines of a time range")
     }
 }
+
+extension Query {
+    /// Every selector with its stages, those of subqueries included.
+    public var logQueries: [LogQuery] {
+        switch self {
+        case .log(let log): log.withSubqueries
+        case .metric(let metric): metric.rangeAggregations.flatMap(\.log.withSubqueries)
+        }
+    }
+}

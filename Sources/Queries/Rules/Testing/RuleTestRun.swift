@@ -1,5 +1,6 @@
 import LogEngine
 import LogModel
+import LogQL
 
 /// Runs tests of rules by the engine of the server, on a clock of their own.
 ///
@@ -31,10 +32,13 @@ public struct RuleTestRun: Sendable {
             streams[line.stream, default: []].append(
                 TestSnapshot.Entry(time: test.start.saturatingAdd(line.offset), line: line.text, metadata: line.metadata))
         }
-        let snapshot = TestSnapshot(streams)
+        let asWritten = TestSnapshot(streams)
+        let withLevels = TestSnapshot(detectingLevelsOf: streams)
         let clock = WallClock { test.start }
         let evaluation = RuleEvaluation(clock: clock, externalLabels: file.externalLabels, externalURL: file.externalURL) {
             [engine] metric, time in
+            // In other rules, the level would be a label that their tests do not expect.
+            let snapshot = Query.metric(metric).testsErrors ? withLevels : asWritten
             do throws(QueryError) {
                 let (result, _) = try await engine.runInstant(InstantQueryRequest(query: metric, time: time), over: snapshot)
                 return RuleAnswer(result)

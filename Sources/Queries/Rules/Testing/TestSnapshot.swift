@@ -1,5 +1,6 @@
 import LogModel
 import LogScan
+import LokiAPI
 
 /// Lines of a test of rules, in memory: each stream is one block.
 struct TestSnapshot: WholeRowSnapshot {
@@ -13,6 +14,24 @@ struct TestSnapshot: WholeRowSnapshot {
 
     init(_ streams: [Labels: [Entry]]) {
         data = streams.map { ($0.key, $0.value.sorted { $0.time < $1.time }) }.sorted { $0.labels < $1.labels }
+    }
+
+    /// Adds the `detected_level` that a server would.
+    init(detectingLevelsOf streams: [Labels: [Entry]]) {
+        let validator = PushValidator(PushLimits())
+        var detected = streams
+        for (labels, entries) in streams {
+            var batch = StreamBatch(labels: labels)
+            for entry in entries {
+                batch.entries.append(time: entry.time, line: entry.line, metadata: entry.metadata)
+            }
+            let columns = validator.withDerivedFields(PushedEntries([batch])).columns
+            for row in entries.indices {
+                detected[labels]?[row].metadata = columns.metadata[columns.metadataRange(row)]
+                    .withUnsafeBytes { Labels(encodedUnchecked: $0).pairs }
+            }
+        }
+        self.init(detected)
     }
 
     func streams(matching: LabelMatching?, in time: TimeRange) throws(StorageError) -> [Labels] {

@@ -141,13 +141,3 @@ struct QueryChecks: Sendable {
         return max(range.start, oldest)
     }
 }
-
-extension Query {
-    /// Every selector with its stages, those of subqueries included.
-    fileprivate var logQueries: [LogQuery] {
-        switch self {
-        case .log(let log): log.withSubqueries
-        case .metric(let metric): metric.rangeAggregations.flatMap(\.log.withSubqueries)
-        }
-    }
-}

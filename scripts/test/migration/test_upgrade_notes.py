@@ -74,6 +74,46 @@ class UpgradeNoteTest(ProcessTest):
         kept = {"selector": '{service_name="aws_cloudwatch"}', "period": "365d"}
         self.assert_notes(self.overrides(retention_stream=[kept]), "pauses", "aws_cloudwatch")
 
+    def test_rules_that_tell_errors_by_their_level(self):
+        levels = '"error|critical|fatal"'
+        copied = self.rule("Errors", '{app="shop"} | detected_level=~' + levels)
+        self.assert_notes(copied, "fields or levels", "| errors")
+
+        def rule(stages, app="shop", **settings):
+            return {"action": "drop", "selector": f'{{app="{app}"}} {stages}'} | settings
+
+        def exemption(stages, **settings):
+            return rule(stages, action="sample", rate=1, **settings)
+
+        by_level = rule(f"| detected_level!~{levels}")
+        losing = [
+            [by_level],
+            [by_level | {"action": "sample", "rate": 0.1}],
+            [rule('|= "GET" | detected_level!~"(?i)(warn|err|crit).*"')],
+            [rule('| detected_level!="error" and detected_level!="fatal"')],
+            [rule('| detected_level="info" or detected_level="unknown"')],
+            [rule('| search not detected_level="error"')],
+            [rule('| logfmt | level!="ERROR"')],
+            [exemption(f"| detected_level=~{levels}"), rule("")],
+            [exemption("| errors", app="bank"), by_level],
+        ]
+        right = [
+            [rule("| search not errors")],
+            [rule(f"| detected_level!~{levels} | search not errors")],
+            [rule('| detected_level="debug"'), rule('|= "GET"')],
+            [exemption("| errors"), by_level],
+        ]
+        for rules in losing + right:
+            for age in {}, {"after": "30d"}:
+                named = [one | age | {"name": f"r{n}"} for n, one in enumerate(rules)]
+                result = self.check(self.overrides(ingest_rules=named))
+                for output in result.stdout, result.stderr:
+                    self.assertEqual("stack traces" in output, rules in losing, named)
+
+        blind = self.overrides(ingest_rules=[rule("| search not errors", name="r")])
+        blind["limits"]["discover_log_levels"] = False
+        self.assertIn("enable discover_log_levels", self.check(blind).stderr)
+
     def test_clusters_and_the_audit_log(self):
         cluster = {
             "storage": {"store": "s3://bucket/prefix"},

@@ -1,6 +1,7 @@
 import IngestRules
 import LogModel
 import LogQL
+import LokiAPI
 
 extension TenantLimits {
     /// Warnings about ingest rules that may affect other lines than their author means.
@@ -12,7 +13,31 @@ extension TenantLimits {
         }
         let removing = ageRules.flatMap(\.rules).filter { $0.action.kind != .redact }
         return atIngestion + removing.flatMap(mistakes)
-            + ageRules.flatMap(\.rules).compactMap(lateAge)
+            + ageRules.flatMap(\.rules).compactMap(lateAge) + levelMistakes
+    }
+
+    public var rulesSparingErrorsByLevel: [IngestRule] {
+        rulesByAge.flatMap(IngestRule.sparingErrorsByLevel)
+    }
+
+    private var rulesByAge: [[IngestRule]] { [ingestRules.rules] + ageRules.map(\.rules) }
+
+    private var levelMistakes: [String] {
+        guard limits.push.discoverLogLevels else {
+            return rulesByAge.joined().filter { $0.selector?.needsLevel == true }.map { rule in
+                "the ingest rule `\(rule.name)` needs detected_level, which lines lack unless "
+                    + "their client sends it: enable discover_log_levels"
+            }
+        }
+        return rulesSparingErrorsByLevel.map { rule in
+            let fault = rule.isExemption ? "does not keep" : "removes"
+            let remedy =
+                rule.isExemption
+                ? "put a rule with `rate: 1` and `| errors` before it"
+                : "end its selector with `| search not errors`"
+            return "the ingest rule `\(rule.name)` \(fault) errors that have no level, such as "
+                + "stack traces: to keep all errors, \(remedy)"
+        }
     }
 
     private func lateAge(of rule: IngestRule) -> String? {

@@ -94,6 +94,14 @@ struct UpgradeNote: Sendable {
         UpgradeNote(
             release: "0.5.0", text: "replace the copy of aws.yaml in ruler.directory",
             applies: { $0.rules.contains(where: isEarlierAWSRule) }),
+        UpgradeNote(
+            release: "0.6.0",
+            text: "correct the ingest rules that keep errors by level: they delete stack traces",
+            applies: { $0.tenants.contains { !$0.rulesSparingErrorsByLevel.isEmpty } }),
+        UpgradeNote(
+            release: "0.6.0",
+            text: "count errors with `| errors` in your rules: a level misses stack traces",
+            applies: { $0.rules.contains(where: countsErrorsByLevel) }),
     ]
 
     /// Returns the notes that concern an installation, as YAML comments.
@@ -114,7 +122,7 @@ struct UpgradeNote: Sendable {
     }
 
     private static func readsDetectedFields(_ query: String) -> Bool {
-        query.contains(/\|\s*(autoparse|search)|detected_level/)
+        query.contains(/\|\s*(autoparse|search|errors)|detected_level/)
     }
 
     private static func selectsCloudWatch(_ installation: Installation) -> Bool {
@@ -142,6 +150,10 @@ struct UpgradeNote: Sendable {
 
     private static func isEarlierErrorRule(_ rule: Rule) -> Bool {
         rule.name == "NewError" && !rule.expression.contains("new_errors")
+    }
+
+    private static func countsErrorsByLevel(_ rule: Rule) -> Bool {
+        rule.expression.contains(/detected_level\s*=~?\s*["`][^"`]*error/)
     }
 
     private static func isEarlierAWSRule(_ rule: Rule) -> Bool {

@@ -12,6 +12,16 @@ tests:
     series:
       - {at: 8m, record: 'service:errors:rate5m', values: [{labels: {service_name: shop}, value: 0.25}]}
 
+  - name: stack traces without a level, and the level crit
+    lines:
+      - {stream: '{service_name="shop"}', values: {1m..8m/4s: "Traceback (most recent call last):\nKeyError: 7"}}
+      - {stream: '{service_name="disks", level="crit"}', values: {1m..8m/4s: the array is degraded}}
+      - {stream: '{service_name="mail"}', values: {1m..8m/4s: 'level=info msg="retry after connection refused"'}}
+    alerts:
+      - at: 8m
+        alert: ServiceErrors
+        firing: [{labels: {service_name: shop, severity: warning}}, {labels: {service_name: disks, severity: warning}}]
+
   - name: a service goes quiet, and comes back
     lines:
       - {stream: '{service_name="shop"}', values: {0s..30m/10s: alive, 50m: alive}}

@@ -1,10 +1,10 @@
-# Alerts for any service, based on service_name and detected_level, which the server adds to every line.
+# Alerts for any service, based on service_name, which the server adds to every line.
 groups:
   - name: services
     interval: 1m
     rules:
       - alert: ServiceErrors
-        expr: sum by (service_name) (count_over_time({service_name=~".+"} | detected_level=~"error|critical|fatal" [5m])) > 50
+        expr: sum by (service_name) (count_over_time({service_name=~".+"} | errors [5m])) > 50
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -28,4 +28,4 @@ groups:
         annotations:
           summary: '{{ $labels.service_name }} reports an expiring or expired certificate'
       - record: service:errors:rate5m
-        expr: sum by (service_name) (rate({service_name=~".+"} | detected_level=~"error|critical|fatal" [5m]))
+        expr: sum by (service_name) (rate({service_name=~".+"} | errors [5m]))

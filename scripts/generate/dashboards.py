@@ -173,7 +173,7 @@ def dashboard(uid, title, description, variables, panels, refresh="30s", span="n
 # Queries use these as `${name:raw}`: otherwise Grafana 11 escapes apostrophes.
 SEARCH = text("search", "search (regex)", "", "Case-insensitive RE2 regular expression that matches part of a line.")
 PATH = text("path", "path (regex)", ".*", "RE2 regular expression that matches the whole path.")
-ERRORS = "error|critical|fatal"
+ERROR_LEVELS = "error|eror|severe|critical|crit|fatal|emerg|emergency|alert|panic"
 # A path segment is an ID if it has four digits, is a long word with a digit, is hexadecimal, or is a number.
 ID_SEGMENT = r"/(([\w-]*\d){4}[\w-]*|\w*\d\w{15,}|\w{15,}\d\w*|[0-9a-f]{8,}\b|\d+\b)"
 ROUTE = (' | label_format route=`{{ regexReplaceAll %s .path "/:id" }}`' % json.dumps(ID_SEGMENT)
@@ -187,7 +187,8 @@ def all_logs():
     return dashboard(
         "sigyn-logs", "Logs", "Every line, by level and by service, with a search box.",
         [source("logs", "Logs", "loki"), values("service", "service_name", "", "service"),
-         choice("level", "level", {"all": ".*", "errors": ERRORS, "warnings": "warn", "info": "info", "debug": "debug|trace", "unknown": "unknown"}),
+         choice("level", "level", {"all": ".*", "error or worse": ERROR_LEVELS, "warnings": "warn",
+                                   "info": "info", "debug": "debug|trace", "unknown": "unknown"}),
          SEARCH, filters()],
         [graph("Lines by level", "Lines per step, by detected level.",
                [loki("sum by (detected_level) (count_over_time(%s [$__auto]))" % levels, "{{detected_level}}")],
@@ -204,12 +205,11 @@ def all_logs():
 
 
 def errors():
-    selector = '{service_name=~"$service"} | detected_level=~"%s" |~ `(?i)${search:raw}`' % ERRORS
-    there = {"level": ERRORS.replace("|", "%7C")}
+    selector = '{service_name=~"$service"} | errors |~ `(?i)${search:raw}`'
     return dashboard(
         "sigyn-errors", "Application errors", "Error lines by service and over time.",
         [source("logs", "Logs", "loki"), values("service", "service_name", "", "service"), SEARCH, filters()],
-        [stat("Errors", "Lines at level error or higher in the time range.", "sum(count_over_time(%s [$__range]))" % selector,
+        [stat("Errors", "Error lines, including stack traces without a level, in the time range.", "sum(count_over_time(%s [$__range]))" % selector,
               thresholds=[(None, "green"), (1, "orange"), (100, "red")]),
          stat("Error ratio", "Error lines as a fraction of all lines of these services.",
               "sum(count_over_time(%s [$__range])) / sum(count_over_time({service_name=~\"$service\"} [$__range]))" % selector,
@@ -217,12 +217,12 @@ def errors():
          stat("Services with errors", "Services with at least one error line.",
               "count(sum by (service_name) (count_over_time(%s [$__range])))" % selector),
          stat("Errors per second", "Average over the time range.", "sum(rate(%s [$__range]))" % selector, "cps"),
-         graph("Errors by service", "Lines at level error or higher per step. Click a bar for its lines.",
+         graph("Errors by service", "Error lines per step. Click a bar for those of its service.",
                [loki("sum by (service_name) (count_over_time(%s [$__auto]))" % selector, "{{service_name}}")], stack=True, bars=True, width=24,
-               link=("View logs", page("sigyn-logs", service="${__field.labels.service_name:percentencode}", **there))),
+               link=("Only this service", page("sigyn-errors", service="${__field.labels.service_name:percentencode}"))),
          ranking("Top services by errors", "Click a service for its lines.",
-                 "topk(20, sum by (service_name, detected_level) (count_over_time(%s [$__range])))" % selector, "service_name", "lines",
-                 link=("View logs", page("sigyn-logs", service="${__value.raw:percentencode}", **there))),
+                 "topk(20, sum by (service_name) (count_over_time(%s [$__range])))" % selector, "service_name", "lines",
+                 link=("Only this service", page("sigyn-errors", service="${__value.raw:percentencode}"))),
          graph("Errors compared with the previous day", "A gap means that no error lines are stored for that time.",
                [loki("sum(count_over_time(%s [$__auto]))" % selector, "now"),
                 loki("sum(count_over_time(%s [$__auto] offset 1d))" % selector, "previous day")], bars=True,

@@ -9,7 +9,7 @@ struct TailCommand: ParsableCommand {
         commandName: "tail", abstract: "Print log lines as they arrive, until interrupted.",
         discussion: "Starts with the most recent lines. After a lost connection it reconnects and resumes.")
 
-    @Argument(help: ArgumentHelp("Plain search or log query, e.g. 'level=error' or '{app=\"shop\"}'.", valueName: "query"))
+    @Argument(help: ArgumentHelp("Plain search or log query, e.g. 'is:error' or '{app=\"shop\"}'.", valueName: "query"))
     var query: String
 
     @Option(help: ArgumentHelp("Number of recent lines to print first.", valueName: "count"))

@@ -114,7 +114,7 @@ class TaskTests(ManualTest):
         self.write("orders.test.yaml", block("how-to/alerting.md", "yaml", "tests:"))
         self.shell("logq rules test orders.test.yaml; logq receivers test chat")
         self.write("orders.yaml", rules.replace("for: 2m", "for: 1s"))
-        self.push_lines(app="orders", shop="north").checked("the push")
+        self.push_lines(line="level=error", app="orders", shop="north").checked("the push")
         self.shell("logq rules load orders.yaml")
         self.until(lambda: chat.count("north: 10 errors"))
 

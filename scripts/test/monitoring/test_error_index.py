@@ -26,6 +26,7 @@ COUNTS = [
     'sum by (pod) (count_over_time({service_name="shop"} | errors [100m] offset 7m))',
     'sum by (zone) (count_over_time({pod=~".+"} | errors | fingerprint | error_title=~".*o.*" | zone!="a" [4d]))',
     'new_errors({service_name=~".+"} [3h])',
+    'sum by (service_name) (count_over_time({service_name=~".+"} | errors |~ `(?i)` [4d]))',
 ]
 
 
@@ -100,7 +101,7 @@ class ErrorIndexTest(SharingTest):
         )
 
     def bytes_read(self, node, headers=None):
-        query = f'sum(count_over_time({{service_name=~".+"}} | errors | fingerprint | error_title!="{time.time_ns()}" [4d]))'
+        query = f'sum(count_over_time({{service_name=~".+"}} | errors |~ "(?i)" | fingerprint | error_title!="{time.time_ns()}" [4d]))'
         return User(node).get(LOKI + "query", headers, query=query, time=self.now)["data"]["stats"][
             "summary"
         ]["totalBytesProcessed"]

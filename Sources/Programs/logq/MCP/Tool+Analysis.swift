@@ -122,7 +122,7 @@ extension Tool {
         }
         var result = call.result(for: range, logQL: query)
         result.set(
-            "patterns", rows: rows, limit: call.count("limit"), remedy: "none is more frequent; narrow the query, as with level=error")
+            "patterns", rows: rows, limit: call.count("limit"), remedy: "none is more frequent; narrow the query, as with is:error")
         if let sampledLines { result.omit("rare patterns, and exact counts: these are estimated from a sample of \(sampledLines) lines") }
         return result
     }

@@ -54,7 +54,7 @@ extension Tool.Parameter {
     static let lines = Self(
         "query", .text,
         """
-        A plain search, such as `service=shop level=error "timed out" -healthcheck status>=500 (a OR b) path=/api/*` or a trace ID; \
+        A plain search, such as `service=shop is:error "timed out" -healthcheck status>=500 (a OR b) path=/api/*` or a trace ID; \
         or a LogQL log query, such as `{service_name="shop"} | json | status>=500`. Default: all lines.
         """)
 

@@ -12,7 +12,7 @@ struct DemoRules {
         (name: "PaymentsDatabase", service: "payments", text: "pool exhausted", severity: "page", summary: "requests got no connection"),
     ]
     private static let recorded = [
-        (name: "shop:errors:count5m", expression: #"sum by (service) (count_over_time({env="demo", service=~".+", level="error"} [5m]))"#),
+        (name: "shop:errors:count5m", expression: #"sum by (service) (count_over_time({env="demo", service=~".+"} | errors [5m]))"#),
         (name: "shop:lines:rate1m", expression: #"sum by (service) (rate({env="demo", service=~".+"} [1m]))"#),
     ]
 

@@ -1,6 +1,7 @@
 import ChangeStatistics
 import LineReading
 import LogModel
+import LogQL
 
 /// Judges lines by their level, and by their text: exceptions and panics are often printed without
 /// a level.
@@ -15,10 +16,16 @@ enum PatternSeverity {
     /// Returns nil for lines without a known level.
     static func of(level: String) -> Severity? {
         if LineSample.isError(level: level) {
-            return ["error", "err"].contains(level.lowercased()) ? .error : .fatal
+            return ["error", "err", "eror", "severe"].contains(level.lowercased()) ? .error : .fatal
         }
         if ["warn", "warning"].contains(level.lowercased()) { return .warning }
-        return ["trace", "debug", "info", "notice"].contains(level.lowercased()) ? .normal : nil
+        return ErrorLevels.never.contains(level.lowercased()) ? .normal : nil
+    }
+
+    /// Decides as the stage `errors` does for a line without metadata.
+    static func isError(line: UnsafeRawBufferPointer, level: Severity?) -> Bool {
+        if let level, level != .warning { return level >= .error }
+        return error?.matches(line) == true
     }
 
     static func of(pattern: UnsafeRawBufferPointer, level: Severity?) -> Severity {

@@ -20,10 +20,15 @@ struct RangeSpikes {
         guard let first = rows.first?.time, first < end else { return [] }
         let range = TimeRange(start: first.saturatingSubtract(first % second), end: end)
         let binLength = (max(0, end.saturatingSubtract(range.start) - 1) / second / binsMax + 1) * second
-        let isWarning = sample.levels.map { PatternSeverity.of(level: $0) == .warning }
+        let levels = sample.levels.map { PatternSeverity.of(level: $0) }
+        let warnings = rows.filter { levels[Int($0.level)] == .warning }
+        let errors = rows.filter { row in
+            sample.bytes[row.start..<row.start + Int(row.lineCount)].withUnsafeBytes {
+                PatternSeverity.isError(line: $0, level: levels[Int(row.level)])
+            }
+        }
         var found: [LineSpike] = []
-        for kind in [LineSpike.Kind.errors, .warnings, .lines] {
-            let chosen = rows.filter { kind == .lines || (kind == .errors ? $0.isError : isWarning[Int($0.level)]) }
+        for (kind, chosen) in [(LineSpike.Kind.errors, errors), (.warnings, warnings), (.lines, rows)] {
             let search = RangeSpikes(range: range, binLength: binLength, kind: kind, lines: chosen.map { ($0.time, sample.weight(of: $0)) })
             for spike in search.spikes() where !found.contains(where: { $0.time.start < spike.time.end && spike.time.start < $0.time.end })
             {

@@ -1,5 +1,6 @@
 import LogEngine
 import LogModel
+import LogQL
 
 /// A uniform sample of the lines of a query, bounded in rows and bytes. It has all lines if they fit.
 ///
@@ -45,7 +46,8 @@ struct LineSample: Sendable {
     init(rowsMax: Int, bytesMax: Int) { (self.rowsMax, self.bytesMax) = (rowsMax, max(bytesMax, 16 * Self.lineBytesMax)) }
 
     static func isError(level: String) -> Bool {
-        ["error", "err", "critical", "crit", "fatal", "panic", "emergency", "emerg", "alert"].contains(level.lowercased())
+        // Without detection, a label has not been translated.
+        (ErrorLevels.always + ["err"]).contains(level.lowercased())
     }
 
     /// The greatest key that is kept.

@@ -73,7 +73,11 @@ struct RangePlan: Sendable {
             _ = try UnwrapStage(unwrap, names: &names)
         }
         if measured.isEmpty, !aggregation.countsBytes, case .by(let names) = grouping {
-            indexedErrors = try IndexedErrors(aggregation.log, reading: names, for: demand, passes: passes)
+            // A dashboard's empty search box is such a filter.
+            let noOps = pipeline.removed.filter { $0.pass == .removeNoOps }.map(\.stage)
+            var log = aggregation.log
+            log.stages.removeAll(where: noOps.contains)
+            indexedErrors = try IndexedErrors(log, reading: names, for: demand, passes: passes)
             pipeline.scanHints.usesErrorIndex = indexedErrors?.accepts
         }
     }

@@ -20,7 +20,7 @@ enum UsageRoutes {
     ]
 
     private static let serviceLabel = "service_name"
-    /// Passes the lines that a proposed rule may drop.
+    /// Passes the levels that a proposed rule may drop.
     private static let belowWarning = Matcher("detected_level", .notMatches, "(?i)(warn|err|crit|fatal|panic|alert|emerg).*")
     private static let rowsMax = 10_000
 
@@ -95,7 +95,7 @@ enum UsageRoutes {
                 object.string("pattern", pattern.pattern)
                 var query = pattern.query(in: selector(label, service.group))
                 object.optional("selector", query?.description)
-                query?.stages.append(.labelFilter(.string(belowWarning)))
+                query?.stages += [.labelFilter(.string(belowWarning)), .notErrors]
                 object.optional("ruleSelector", query?.description)
                 object.int("lines", pattern.lines)
                 object.int("bytes", pattern.bytes)

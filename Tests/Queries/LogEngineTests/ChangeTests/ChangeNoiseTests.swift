@@ -159,6 +159,13 @@ struct ChangeNoiseTests {
         #expect(try await compare(steady() + errors("disk is full", in: "db", from: 0, every: 3)).spikes == [])
     }
 
+    @Test(arguments: [("unknown", "KeyError: 7"), ("severe", "disk is full")])
+    func `a spike of errors has the lines of the stage errors`(level: String, text: String) async throws {
+        let burst = stride(from: 840, to: 850, by: 0.25).map { Line(seconds: $0, text: text, level: level) }
+        let spikes = try await compare(steady(from: Self.start) + burst).spikes
+        #expect(spikes.map { "\($0.kind) \($0.count)" } == ["errors 40"])
+    }
+
     @Test(arguments: [(810.3, 900), (845.7, 900), (870.2, 900), (815.5, 880)] as [(Double, Double)], ["error", "warn"])
     func `a step is found and dated without a baseline`(time: (start: Double, end: Double), level: String) async throws {
         var random = SeededRandom(seed: 1)

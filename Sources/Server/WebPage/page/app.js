@@ -7,18 +7,18 @@ import {Find, mark, wantedBy} from "./lines/find.js";
 import {barStart, Histogram, stepFor} from "./charts/histogram.js";
 import {openKeys, listenToKeys} from "./shell/keys.js";
 import {Pager} from "./lines/pager.js";
-import {refined, translate} from "./logql/plain.js";
+import {errorsOf, refined, translate} from "./logql/plain.js";
 import {chipStages, parse, wholeRangeStages, withMatcher, without} from "./logql/query.js";
 import {Results} from "./lines/results.js";
 import {address, applyTheme, auditTenant, kept, moved, range, readAddress, shownRange, sortKey, view} from "./common/state.js";
 import {bytes, number} from "./common/text.js";
-import {rangeLabel, zoneName} from "./common/time.js";
+import {nowNanoseconds, rangeLabel, zoneName} from "./common/time.js";
 import {parseDuration} from "./common/timeinput.js";
 
 const app = {session: {}, search: {text: "", plain: false, query: "", terms: []}, running: null, live: null, wanted: [], retry: 0, refresh: 0};
 
 const editor = new Editor({
-    run: () => typed(), changed: showParts, range, history: async () => (await later("editor/saved"))?.openQueries(editor.text.trim(), query, await app.connecting),
+    run: () => typed(), changed: showParts, range, history: async () => (await later("editor/saved"))?.openQueries(scopedText(), query, await app.connecting),
     left: () => !app.running && results.list.count > 0 && (byId("lines").focus({preventScroll: true}), true),
 });
 const results = new Results({
@@ -37,6 +37,36 @@ const pager = new Pager(results, histogram);
 /// A module that is not needed at first; undefined when the server is gone.
 async function later(name) {
     try { return await import(`./${name}.js`); } catch { notice("The server does not respond."); }
+}
+
+const showsErrors = () => document.body.dataset.view === "errors";
+
+/** @returns {{text: string, query: string}} the search that actions on the result take */
+const shownSearch = () => (showsErrors() ? errorsOf(app.search) : app.search);
+
+/** @returns {string} the text of the query box; unless it was edited, that of the result */
+function scopedText() {
+    const text = editor.text.trim();
+    return text === app.search.text ? shownSearch().text : text;
+}
+
+/** @param {boolean} isCurrent false while the page may still show another search's result */
+function setCurrent(isCurrent) {
+    app.isCurrent = isCurrent;
+    for (const id of ["export", "pin", "alert", "requests"]) byId(id).disabled = !isCurrent;
+}
+
+/**
+ * The lines that may be deleted or masked. Charts and tails omit lines of their query.
+ * @returns {import("./logql/search.js").Question | null}
+ */
+function erasable() {
+    if (!app.isCurrent || view.live || !tabs.includes(document.body.dataset.view)) return null;
+    const {from, to} = shownRange();
+    // A range that ends in the future has gained lines since it was read.
+    const ends = results.list.entries.map(({time}) => BigInt(time) + 1n);
+    const end = ends.reduce((a, b) => (a > b ? a : b), app.readAt);
+    return end > from ? {query: shownSearch().query, from, to: end < to ? end : to} : null;
 }
 
 /// The chips of a LogQL query, as `[label, the query without it]`.
@@ -100,7 +130,8 @@ async function openChanges() {
 }
 
 async function openNewAlert() {
-    const condition = {search: app.search.text, query: app.search.query};
+    const shown = shownSearch();
+    const condition = {search: shown.text, query: shown.query};
     await (await later("alerts/newalert"))?.openAlertDialog({condition, zone: view.zone, fields: fields.all, done: countAlerts});
 }
 
@@ -124,8 +155,9 @@ const refresh = () => run({isBack: true, isRefresh: true});
 
 /// Shows all lines, in all services, that share their value of a field with a line of the current query.
 async function showRequests(field) {
-    const asked = question(), found = await (await later("fields/drill"))?.sameRequests(asked, field).catch(refused);
-    if (!found || view.query !== asked.query) return;
+    const asked = {query: shownSearch().query, ...shownRange()};
+    const found = await (await later("fields/drill"))?.sameRequests(asked, field).catch(refused);
+    if (!found || shownSearch().query !== asked.query) return;
     const {text, note} = found;
     await query(text, {columns: [...new Set(["service_name", field.name])], order: "newest", tab: "lines"});
     if (note && view.text === text && byId("notice").hidden) notice(note);
@@ -169,6 +201,7 @@ async function run({isBack = false, isRefresh = false} = {}) {
     notice("");
     progress(0);
     byId("result").classList.toggle("stale", !isRefresh);
+    if (!isRefresh) setCurrent(false);
     try {
         if (view.page) return await (view.page === "usage" ? usage : page)(signal, record);
         if (view.dashboard) return await dashboard(signal, record);
@@ -193,7 +226,9 @@ async function run({isBack = false, isRefresh = false} = {}) {
         await (isMetric ? numbers : view.live ? follow : lines)(signal);
         editor.remember();
     } catch (error) {
-        if (!signal.aborted) refused(error);
+        if (signal.aborted) return;
+        setCurrent(false);
+        refused(error);
     } finally {
         if (app.running === running) { app.running = null; progress(null); scheduleRefresh(); }
     }
@@ -231,8 +266,9 @@ function show(what) {
     if (["chart", "dashboard", "usage", "page"].includes(what) || view.live) { card(null); pager.reset(); byId("over-time").hidden = true; }
 }
 
-/// A result has arrived.
-function arrived() {
+/// A result has arrived. Patterns and errors are complete only after a further request.
+function arrived(isComplete = true) {
+    if (isComplete) setCurrent(true);
     editor.right();
     byId("result").classList.remove("stale");
     byId("bar").hidden = false;
@@ -305,9 +341,11 @@ async function lines(signal) {
     const {from: exact, to, moves, label} = range();
     // A range that moves begins with a whole bar.
     const asked = {query: view.query, from: moves ? barStart(exact, stepFor(exact, to), view.zone) : exact, to};
+    const readAt = nowNanoseconds();
     const sample = await pager.start(asked, signal, progress, () => {
         view.shown = {from: asked.from, to};
-        arrived();
+        app.readAt = readAt;
+        arrived(view.tab === "lines");
         card(null);
         byId("over-time").hidden = !kept.get("bars", true);
         performance.mark("first lines");
@@ -321,6 +359,7 @@ async function lines(signal) {
     if (!results.list.count) await nothing(asked, label, signal);
     else if (view.tab === "patterns") await (await later("fields/patterns"))?.showPatterns(asked, narrow, signal);
     else if (view.tab === "errors") await (await later("errors/tab"))?.showErrors(asked, app.search, await app.connecting, signal);
+    if (!signal.aborted) setCurrent(true);
 }
 
 async function count(asked, summary) {
@@ -416,16 +455,20 @@ on("logql-copy", () => copy(app.search.query, "LogQL copied"));
 on("tools-open", () => document.body.classList.toggle("tools", toggle("tools-open")));
 on("order", () => go({order: view.order === "newest" ? "oldest" : "newest"}));
 on("wrap", () => results.setWrapped(!results.list.isWrapped));
-on("live", () => go({live: !view.live}));
+on("live", () => query(scopedText(), {live: !view.live}));
 on("search", () => go({dashboard: "", page: ""}));
 on("dashboards", () => go({dashboard: "first", page: "", variables: {}}));
 for (const name of Object.keys(pages)) on(name, () => go({page: name, dashboard: ""}));
 on("fresh", () => app.live?.resume());
 on("tenant-open", async () => (await later("shell/tenants"))?.openTenants(byId("tenant-open"), app.session, selectTenant));
-on("export", async () => (await later("lines/export"))?.openExport(byId("export"), {results, total: pager.total, notice}));
-on("pin", async () => (await later("dashboards/add"))?.openAdd(byId("pin"), go));
+on("export", async () => {
+    const hasLoaded = !showsErrors();
+    const lines = {query: shownSearch().query, total: hasLoaded ? pager.total : null, hasLoaded};
+    (await later("lines/export"))?.openExport(byId("export"), {...lines, results, notice});
+});
+on("pin", async () => (await later("dashboards/add"))?.openAdd(byId("pin"), shownSearch(), go));
 on("columns", () => results.openColumns(byId("columns")));
-on("more", async () => (await later("shell/menu"))?.openMore(byId("more"), {openKeys, later, go, show: query, session: app.session}));
+on("more", async () => (await later("shell/menu"))?.openMore(byId("more"), {openKeys, later, go, show: query, session: app.session, erasable}));
 applyTheme();
 const watchAlerts = () => document.hidden || !app.connecting || countAlerts();
 setInterval(watchAlerts, 15_000);

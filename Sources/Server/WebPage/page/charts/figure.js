@@ -14,6 +14,8 @@ import { formats, withUnit } from "./units.js";
  */
 
 export const drawnMax = 20;
+/** Marks a button that acts on every series. */
+export const allSeries = { "data-all-series": "true" };
 const rowsMax = 500;
 const padding = 28;
 const steps = ["", "1s", "10s", "1m", "5m", "15m", "1h", "6h", "1d"];
@@ -60,8 +62,8 @@ export const chartTools = ({ go, link }, { step, lines, csv }) =>
         { class: "chart-tools" },
         step,
         button("Zoom out", () => go(moved("wider"))),
-        lines && button("Show lines", lines),
-        button("Export CSV", csv),
+        lines && button("Show lines", lines, allSeries),
+        button("Export CSV", csv, allSeries),
         button("Copy link", link),
     );
 

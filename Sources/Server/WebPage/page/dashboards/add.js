@@ -16,10 +16,11 @@ function titleOf(text) {
 
 /**
  * @param {HTMLElement} opener
+ * @param {{text: string}} search
  * @param {(changes: object) => void} go
  */
-export async function openAdd(opener, go) {
-    const title = el("input", {value: titleOf(view.text).replace(/\s+/g, " ").slice(0, titleMax), maxlength: titleMax, autocomplete: "off"});
+export async function openAdd(opener, {text}, go) {
+    const title = el("input", {value: titleOf(text).replace(/\s+/g, " ").slice(0, titleMax), maxlength: titleMax, autocomplete: "off"});
     const name = el("input", {required: true, autocomplete: "off"});
     const list = el("div", {}), problem = el("p", {class: "wrong", role: "alert"});
     /** @param {Error} error */
@@ -29,7 +30,7 @@ export async function openAdd(opener, go) {
     async function add(isChosen) {
         // Read again, so that the panels of others stay.
         const board = (await listBoards()).dashboards.find((each) => each.editable && isChosen(each)) ?? {name: name.value.trim(), panels: []};
-        const own = {title: title.value.trim() || titleOf(view.text), query: view.text, order: view.order, columns: /** @type {string[] | null} */ (view.columns)?.join(",")};
+        const own = {title: title.value.trim() || titleOf(text), query: text, order: view.order, columns: /** @type {string[] | null} */ (view.columns)?.join(",")};
         const {id} = await saveBoard({...board, panels: [...board.panels, own]});
         panel.close();
         go({dashboard: id, page: "", variables: {}});

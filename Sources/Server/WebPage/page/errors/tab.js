@@ -6,7 +6,7 @@ import { loadStyles } from "../common/styles.js";
 import { appendLine, appendPattern, number, plural } from "../common/text.js";
 import { spoken } from "../common/time.js";
 import { sparkline } from "../fields/patterns.js";
-import { withMatcher, withStage } from "../logql/query.js";
+import { errorsOf } from "../logql/plain.js";
 import { loadMutes, mute, staleMutes, unmute } from "./mutes.js";
 
 /**
@@ -27,15 +27,6 @@ const heads = [
     ["Last seen", "last"],
     ["Actions", "actions"],
 ];
-
-/** @type {(search: Search, group: Group) => string} */
-function linesOf({ text, plain, query }, { term, service, fingerprint }) {
-    if (plain) return text.includes(term) ? text : `${term} ${text}`.trim();
-    return withStage(
-        withMatcher(query, "service_name", "=", service),
-        `| errors | fingerprint | error_fingerprint="${fingerprint}"`,
-    );
-}
 
 /**
  * A button that switches a state of a group.
@@ -129,7 +120,7 @@ function row(group, search, mutes, session) {
     const link = el(
         "a",
         {
-            href: address({ tab: "lines", trace: "", query: linesOf(search, group) }),
+            href: address({ tab: "lines", trace: "", query: errorsOf(search, group).text }),
             title: "Show these lines",
         },
         title,

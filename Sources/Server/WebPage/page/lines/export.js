@@ -29,8 +29,9 @@ export function sortedBy(query, order) {
     return name ? withStage(withExtracted(withoutSort(query), anyParser), `| sort ${name} ${direction === "by" ? "desc" : "asc"}`) : query;
 }
 
-export function command() {
-    const {from, to} = shownRange(), query = sortedBy(view.query, view.order);
+/** @param {string} lines a log query */
+function command(lines) {
+    const {from, to} = shownRange(), query = sortedBy(lines, view.order);
     const limit = wholeRangeStages(query).sort ? singlePage : 0;
     /** @type {string[]} */
     const columns = view.columns ?? [];
@@ -73,9 +74,11 @@ export function save(parts, {extension, type}, name = "logs") {
 
 /**
  * @param {HTMLElement} opener
- * @param {{results: import("./results.js").Results, total: number | null, notice: (text: string, action?: () => void, label?: string, isCalm?: boolean) => void}} page
+ * @param {{results: import("./results.js").Results, query: string, total: number | null,
+ *     hasLoaded: boolean, notice: (text: string, action?: () => void, label?: string, isCalm?: boolean) => void}} page
+ *     `hasLoaded`: the loaded lines are those of the query, which is not so on the Errors tab
  */
-export function openExport(opener, {results, total, notice}) {
+export function openExport(opener, {results, query, total, hasLoaded, notice}) {
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Export"}));
     const panel = popUp(menu, opener, {align: "right"});
     /** @type {(text: string, action: () => unknown) => HTMLElement} */
@@ -90,7 +93,7 @@ export function openExport(opener, {results, total, notice}) {
         const report = () => notice(`Exporting: ${plural(count, "line")}…`, () => stop.abort(), "Cancel", true);
         report();
         try {
-            await stream({query: withoutSort(view.query), ...shownRange(), forward: true}, stop.signal, (entries, {warnings}) => {
+            await stream({query: withoutSort(query), ...shownRange(), forward: true}, stop.signal, (entries, {warnings}) => {
                 parts.push(piece(format, entries));
                 count += entries.length;
                 warning = warnings.join("\n");
@@ -104,10 +107,10 @@ export function openExport(opener, {results, total, notice}) {
         }
     };
     const all = Object.entries(formats);
-    menu.append(el("h2", {}, "All matching lines", el("small", {}, total === null ? "" : number(total))), ...all.map(([name, format]) => item(name, () => saveAll(format))),
-        el("hr", {}), el("h2", {}, "Loaded lines", el("small", {}, number(results.list.count))),
-        ...all.map(([name, format]) => item(name, () => save([format.head?.(columns) ?? "", piece(format, results.list.entries)], format))),
-        el("hr", {}), item("Copy as a logq command", () => copy(command(), "Command copied")), item("Copy link", () => results.copyLink()));
+    menu.append(el("h2", {}, `All matching ${hasLoaded ? "lines" : "errors"}`, el("small", {}, total === null ? "" : number(total))), ...all.map(([name, format]) => item(name, () => saveAll(format))));
+    if (hasLoaded) menu.append(el("hr", {}), el("h2", {}, "Loaded lines", el("small", {}, number(results.list.count))),
+        ...all.map(([name, format]) => item(name, () => save([format.head?.(columns) ?? "", piece(format, results.list.entries)], format))));
+    menu.append(el("hr", {}), item("Copy as a logq command", () => copy(command(query), "Command copied")), item("Copy link", () => results.copyLink()));
     panel.place();
     menu.querySelector("button").focus();
 }

@@ -1,7 +1,6 @@
 // Rarely needed, and only where the server has it: deleting what a query finds.
 import {getJSON, send} from "../common/api.js";
 import {dialog, el, toast} from "../common/dom.js";
-import {parse} from "../logql/query.js";
 import {iso} from "../common/state.js";
 import {number, plural} from "../common/text.js";
 import {lasting, rangeLabel} from "../common/time.js";
@@ -69,6 +68,3 @@ export async function openDelete({query, from, to, zone, done}) {
         typed.focus();
     } catch (error) { ask.replaceChildren(el("p", {class: "wrong"}, error.message)); }
 }
-
-/// Only log queries can say what to delete.
-export const canDelete = (query) => parse(query).isLog;

@@ -1,7 +1,7 @@
 // What is needed rarely.
 import {authorizationKey, credentials} from "../common/api.js";
 import {dialog, el, menuKeys, popUp} from "../common/dom.js";
-import {applyTheme, kept, shownRange, themes, view} from "../common/state.js";
+import {applyTheme, kept, themes, view} from "../common/state.js";
 
 const examples = [
     ["timeout -healthcheck", "lines with one word and without another, in any case"], ['"connection refused" OR reset', "a phrase, or a word"],
@@ -21,8 +21,8 @@ function openHelp(show) {
             el("tr", {}, el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", onclick: () => { box.close(); show(text); }}, el("code", {}, text))), el("td", {}, meaning)))))]);
 }
 
-/// - Parameter page: `{openKeys(), later(module), go(changes), show(query), session}`.
-export async function openMore(opener, {openKeys, later, go, show, session}) {
+/// - Parameter page: `{openKeys(), later(module), go(changes), show(query), session, erasable()}`.
+export async function openMore(opener, {openKeys, later, go, show, session, erasable}) {
     const run = () => go();
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "More"}));
     const panel = popUp(menu, opener, {align: "right"});
@@ -45,9 +45,10 @@ export async function openMore(opener, {openKeys, later, go, show, session}) {
     menu.firstChild.focus();
     if (view.page || view.dashboard) return;
     const manage = await later("shell/manage"), deletes = await manage?.offersDeletes();
-    if (!deletes || !manage.canDelete(view.query)) return;
-    const search = () => ({query: view.query, ...shownRange(), zone: view.zone, done: run});
-    more.append(item("Mask text in matching logs…", async () => (await later("shell/redact"))?.openRedact(search())),
-        item("Delete matching logs…", () => manage.openDelete(search())));
+    const lines = erasable();
+    if (!deletes || !lines) return;
+    const search = {...lines, zone: view.zone, done: run};
+    more.append(item("Mask text in matching logs…", async () => (await later("shell/redact"))?.openRedact(search)),
+        item("Delete matching logs…", () => manage.openDelete(search)));
     panel.place();
 }

@@ -1,7 +1,7 @@
 // The text of a search that ends in `| stats`: its parts, and the search for the lines of one row.
 // The server validates it.
 import { phrase, termName } from "../logql/plain.js";
-import { isPlain, quote, withoutSort } from "../logql/query.js";
+import { isPlain, parse, quote, without, withoutSort } from "../logql/query.js";
 import { levelClass } from "../common/text.js";
 
 /**
@@ -198,6 +198,11 @@ const aggregate = /\b(?!(?:and|or)\b)[\w.]+\s*\(_*\)(?:\s*if\s*\()?|^count\b(?!\
 
 /** @type {(search: string) => {lines: string, condition: string}} */
 function splitFailures(search) {
+    const { stages } = parse(search);
+    const errors = stages.find(({ label }) => label === "errors");
+    if (errors && !stages.some(({ label }) => label === "fingerprint")) {
+        return { lines: without(search, errors), condition: "is:error" };
+    }
     const outer = masked(search);
     const mixesOperators = /\s(or|\|\|)\s/i.test(outer) && /\s(and|&&)\s/i.test(outer);
     if (!isPlain(search) || mixesOperators) return { lines: search, condition: "" };

@@ -2,7 +2,7 @@
 import {byId, copy, el, menuKeys, notice, popUp, say} from "../common/dom.js";
 import {cell, quoted, save, serverFlags} from "../lines/export.js";
 import {clauseText, errorRate, isErrorRate, parseClause, splitStats, usesName, withErrorRate} from "./clause.js";
-import {button, chartTools, showChart, stepMenu} from "../charts/figure.js";
+import {allSeries, button, chartTools, showChart, stepMenu} from "../charts/figure.js";
 import {termName} from "../logql/plain.js";
 import {summarise, unitOf} from "../fields/fields.js";
 import {instantOf} from "../charts/plot.js";
@@ -129,7 +129,8 @@ function draw(text, stats, {query, go, link}) {
         lines: () => query(clause.lines),
         csv: () => exportCSV(stats),
     });
-    tools.append(button("Copy as a logq command", () => copy(command, "Command copied")));
+    const copyCommand = () => copy(command, "Command copied");
+    tools.append(button("Copy as a logq command", copyCommand, allSeries));
     const head = el("div", {class: "stats-head"}, builder(clause, stats, change), tools);
     const focused = box.contains(document.activeElement) && document.activeElement?.textContent;
     showChart((width) => [head, el("div", {class: "stats-result"}, renderStats(stats, {...context, width}))]);

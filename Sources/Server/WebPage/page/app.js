@@ -50,8 +50,14 @@ function scopedText() {
     return text === app.search.text ? shownSearch().text : text;
 }
 
+/** @param {string} selector has no effect on hidden elements */
+function toTop(selector) {
+    for (const box of document.querySelectorAll(selector)) box.scrollTop = 0;
+}
+
 /** @param {boolean} isCurrent false while the page may still show another search's result */
 function setCurrent(isCurrent) {
+    if (isCurrent && !app.isCurrent) toTop("#patterns, #errors, #chart");
     app.isCurrent = isCurrent;
     for (const id of ["export", "pin", "alert", "requests"]) byId(id).disabled = !isCurrent;
 }
@@ -204,7 +210,7 @@ async function run({isBack = false, isRefresh = false} = {}) {
     if (!isRefresh) setCurrent(false);
     try {
         if (view.page) return await (view.page === "usage" ? usage : page)(signal, record);
-        if (view.dashboard) return await dashboard(signal, record);
+        if (view.dashboard) return await dashboard(signal, record, isRefresh);
         const text = editor.text.trim();
         if (text !== view.trace.split(" ")[0]) view.trace = "";
         if (/\bstats\b/.test(text) && await (await later("stats/view"))?.runStats(text, signal, {app, editor, record, show, showParts, arrived, query, go, link})) return;
@@ -274,16 +280,21 @@ function arrived(isComplete = true) {
     byId("bar").hidden = false;
 }
 
-async function dashboard(signal, record) {
+async function dashboard(signal, record, isRefresh) {
     const module = await later("dashboards/boards");
     if (!module || signal.aborted) return;
     view.live = false;
     show("dashboard");
+    if (!isRefresh) toTop(".panel > div");
+    // A zoom or an edit keeps its panel in sight.
+    if (app.dashboard !== view.dashboard) toTop("#dashboard");
     byId("result").classList.remove("stale");
     record();
     const {from, to} = range();
     document.title = `${await module.showDashboard({from, to, zone: view.zone, signal, go, show: (text, changes) => query(text, {tab: "lines", ...changes})}, (share) => signal.aborted || progress(share))} · Sigyn`;
-    if (!signal.aborted) history.replaceState(null, "", address());
+    if (signal.aborted) return;
+    app.dashboard = view.dashboard;
+    history.replaceState(null, "", address());
 }
 
 async function usage(signal, record) {
@@ -291,6 +302,7 @@ async function usage(signal, record) {
     if (!module || signal.aborted) return;
     view.live = false;
     show("usage");
+    toTop("#usage");
     record();
     document.title = "Usage · Sigyn";
     await module.showUsage({hasTenants: Boolean(session.multiTenant), signal, go});

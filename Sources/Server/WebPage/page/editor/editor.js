@@ -166,6 +166,7 @@ export class Editor {
             }
             at -= node.length;
         }
+        this.list.scrollTop = 0;
         this.list.style.top = `${top + 6}px`;
         this.list.style.left = `${Math.max(8, Math.min(left - 14, innerWidth - this.list.offsetWidth - 8))}px`;
     }

@@ -39,6 +39,8 @@ export class List {
         for (const row of this.#drawn.values()) this.#remove(row);
         this.#drawn.clear();
         this.scroller.scrollTop = 0;
+        // `layout` finds its place by the positions, which are still those of the previous lines.
+        this.#place(0);
         this.layout();
     }
 

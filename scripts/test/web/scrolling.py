@@ -1,0 +1,73 @@
+"""A new result begins at its first row."""
+
+import itertools
+
+from aggregating import store
+from browser import address, push, shared, test
+
+
+@shared
+def varied(web):
+    server = web.server("scrolling")
+    for letters in itertools.product("bcdfg", "aeiou", "lmn"):
+        word = "".join(letters)
+        push(server, [f"ERROR {word} {word}er {word}ing"] * 4, {"service_name": word})
+    return server
+
+
+def position(view, selector):
+    return view.page.eval_on_selector(selector, "box => box.scrollTop")
+
+
+def scroll(view, selector):
+    view.settled()
+    view.page.eval_on_selector(selector, "box => { box.scrollTop = 150; }")
+    assert position(view, selector) > 0, selector
+
+
+@test
+def first_row_of_lines(web):
+    """a widened search begins at its first line"""
+    view = web.view(address(varied(web), "gumer"))
+    view.rows(4)
+    view.ask("")
+    assert position(view, "#scroller") == 0
+
+
+@test
+def first_row_of_tables(web):
+    """new patterns, errors, stats and completions begin at their first row"""
+    view = web.view(varied(web).url, height=500)
+    for box, search in ("patterns", ""), ("errors", ""), ("chart", "| stats count() by service"):
+        view.visit(address(varied(web), search, view=box))
+        view.page.locator(f"#{box} tbody tr").first.wait_for()
+        scroll(view, f"#{box}")
+        view.ask(f"-gumer {search}")
+        assert position(view, f"#{box}") == 0, box
+    view.page.fill("#query", "service=")
+    view.page.get_by_role("option", name="bal").wait_for()
+    scroll(view, "#choices")
+    view.page.keyboard.type("d")
+    view.page.get_by_role("option", name="bal").wait_for(state="detached")
+    assert position(view, "#choices") == 0
+
+
+@test
+def first_row_of_pages(web):
+    """a panel's new result, another dashboard and the usage page begin at their first row"""
+    server = varied(web)
+    board = store(server, {"Services": {"query": "| stats count() by service"}})
+    view = web.view(f"{server.url}/#dashboard={board}", height=400)
+    page = view.page
+    page.locator(".panel table").wait_for()
+    for box, name in (".panel > :last-child", "Zoom out"), ("#dashboard", "Service health"):
+        scroll(view, box)
+        page.get_by_role("button", name=name).click()
+        view.settled()
+        assert position(view, box) == 0, box
+    view.visit(f"{server.url}/#page=usage")
+    page.locator("#usage table").first.wait_for()
+    scroll(view, "#usage")
+    page.evaluate("location.hash += '&days=7'")
+    view.settled()
+    assert position(view, "#usage") == 0

@@ -3,7 +3,7 @@ import {Refusal} from "../common/api.js";
 import {splitStats} from "../stats/clause.js";
 import {sortedBy} from "../lines/export.js";
 import {translate} from "../logql/plain.js";
-import {isPlain, parse, tokens} from "../logql/query.js";
+import {isPlain, joined, parse, tokens} from "../logql/query.js";
 import {loadStats} from "../stats/result.js";
 import {setting} from "../common/state.js";
 
@@ -25,7 +25,9 @@ async function filtered(text, filter, range) {
     const stats = splitStats(text), lines = stats?.lines ?? text, suffix = stats ? `\n| stats ${stats.rest}` : "";
     if (isPlain(lines)) return `${filter} ${lines}${suffix.replace("\n", " ")}`;
     const selectorEnd = `, ${query.slice(query.indexOf("{") + 1)}`;
-    return tokens(lines).map((token) => (token.text === "}" ? selectorEnd : token.text)).join("") + suffix;
+    /** @type {(rest: string, token: {text: string}) => string} */
+    const prepend = (rest, {text}) => (text === "}" ? joined(selectorEnd, rest) : text + rest);
+    return tokens(lines).reduceRight(prepend, suffix);
 }
 
 /** @type {(panel: OwnPanel, filter: string, range: Range) => Promise<Resolved>} */

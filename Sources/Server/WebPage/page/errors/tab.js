@@ -1,12 +1,16 @@
 // The Errors tab: the groups of errors among the lines of the search.
 import { send } from "../common/api.js";
 import { byId, el, notice, toast } from "../common/dom.js";
-import { address, view } from "../common/state.js";
+import { address, shownRange, view } from "../common/state.js";
 import { loadStyles } from "../common/styles.js";
 import { appendLine, appendPattern, number, plural } from "../common/text.js";
 import { spoken } from "../common/time.js";
 import { sparkline } from "../fields/patterns.js";
+import { sortedBy } from "../lines/export.js";
+import { singlePage } from "../lines/pager.js";
 import { errorsOf } from "../logql/plain.js";
+import { wholeRangeStages } from "../logql/query.js";
+import { cursorOf, stream } from "../logql/search.js";
 import { loadMutes, mute, staleMutes, unmute } from "./mutes.js";
 
 /**
@@ -27,6 +31,25 @@ const heads = [
     ["Last seen", "last"],
     ["Actions", "actions"],
 ];
+
+/**
+ * Sets `isError` of loaded lines.
+ * @param {(import("../logql/search.js").Entry & {isError?: boolean})[]} entries
+ * @param {{query: string, order: string}} source
+ */
+export async function markErrors(entries, { query, order }) {
+    const errors = sortedBy(errorsOf({ text: query, plain: false, query, terms: [] }).query, order);
+    const { sort, subquery } = wholeRangeStages(errors);
+    const times = BigInt64Array.from(entries, ({ time }) => BigInt(time)).sort();
+    const range = subquery ? shownRange() : { from: times[0], to: times[times.length - 1] + 1n };
+    const limit = sort ? singlePage : undefined;
+    const request = { query: errors, ...range, forward: order === "oldest", limit };
+    const found = new Set();
+    await stream(request, undefined, (batch) => {
+        for (const entry of batch) found.add(cursorOf(entry));
+    });
+    for (const entry of entries) entry.isError = found.has(cursorOf(entry));
+}
 
 /**
  * A button that switches a state of a group.

@@ -15,6 +15,8 @@ const columnMax = 60, traceReach = 900_000_000_000n;
 export class Results {
     columns = [];
     hasDates = false;
+    /** What the lines are the result of, also while another search runs. */
+    #source = {query: "", order: ""};
 
     /// - Parameter hooks: `{query(text) runs another query, order(order), nearEnd(), nearStart(), columns() were changed}`.
     constructor(hooks) {
@@ -53,6 +55,7 @@ export class Results {
         const {from, to} = range();
         this.hasDates = written(from, view.zone).slice(0, 10) !== written(to, view.zone).slice(0, 10);
         this.#chooseColumns(entries);
+        this.#source = {query: view.query, order: view.live ? "oldest" : view.order};
         this.list.replace(entries);
     }
 
@@ -139,13 +142,31 @@ export class Results {
         copy(new URL(address({from, to, refresh: "", at: entry ? cursorOf(entry) : null, live: false}), location.href).href, "Link copied");
     }
 
-    /// The next line from the current one that is at least as grave.
-    next(levels, step) {
+    /** @param {number} step */
+    nextWarning(step) {
+        this.#next("warning", (entry) => levelOf(entry) === "warn", step);
+    }
+
+    /** @param {number} step the server says which lines are errors, once for each line */
+    async nextError(step) {
+        const {entries} = this.list;
+        const untested = entries.filter(({isError}) => isError === undefined);
+        try {
+            const module = untested.length > 0 && await this.hooks.later("errors/tab");
+            if (module) await module.markErrors(untested, this.#source);
+        } catch (error) {
+            return toast(error.message);
+        }
+        if (entries === this.list.entries) this.#next("error", ({isError}) => isError, step);
+    }
+
+    /// Selects the next line from the current one that passes a test.
+    #next(name, isWanted, step) {
         const {entries, current} = this.list;
         for (let at = current + step; at >= 0 && at < entries.length; at += step) {
-            if (levels.includes(levelOf(entries[at]))) return this.list.select(at, {center: true});
+            if (isWanted(entries[at])) return this.list.select(at, {center: true});
         }
-        toast(step > 0 ? `No further ${levels[0]} among the loaded lines` : `No ${levels[0]} before this line`);
+        toast(step > 0 ? `No further ${name} among the loaded lines` : `No ${name} before this line`);
     }
 
     /// What is selected in a line can be asked for.

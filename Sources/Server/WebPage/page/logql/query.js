@@ -163,8 +163,15 @@ export function withStage(text, stage) {
         end = stageEnd;
     }
     if (sinceLineChange(stages).some((other) => text.slice(other.start, other.end) === stage)) return text;
-    return `${text.slice(0, end)} ${stage}${text.slice(end)}`;
+    return joined(text.slice(0, end), ` ${stage}${text.slice(end)}`);
 }
+
+/**
+ * Joins stages. Directly after `errors`, `!= "text"` would be a label filter.
+ * @type {(before: string, after: string) => string}
+ */
+export const joined = (before, after) =>
+    before + (/errors$/.test(before) && /^\s*![=~]/.test(after) ? ' |= ""' : "") + after;
 
 /// The stages that see the line as it is shown.
 const sinceLineChange = (stages) => stages.slice(stages.findLastIndex(({op}) => ["line_format", "unpack", "keep"].includes(op)) + 1);

@@ -28,7 +28,7 @@ export function listenToKeys({results, find, stop, hold, go}) {
         ArrowDown: () => list.select(list.current + 1), ArrowUp: () => list.select(list.current - 1), Home: () => list.select(0), End: () => list.select(list.count - 1),
         PageDown: () => list.select(list.current + page()), PageUp: () => list.select(list.current - page()),
         ArrowRight: () => list.toggle(list.current, true), ArrowLeft: () => list.toggle(list.current, false), Enter: () => list.toggle(list.current), " ": () => list.toggle(list.current),
-        e: () => results.next(["error", "critical"], 1), E: () => results.next(["error", "critical"], -1), w: () => results.next(["warn"], 1), W: () => results.next(["warn"], -1),
+        e: () => results.nextError(1), E: () => results.nextError(-1), w: () => results.nextWarning(1), W: () => results.nextWarning(-1),
         x: act("around"), c: () => results.entry && copy(results.entry.text, "Line copied"), l: () => results.entry && results.copyLink(results.entry),
         z: press("wrap"), f: () => find.open(), n: () => find.next(1), N: () => find.next(-1), p: hold, v: press("live"), t: press("time"),
         "[": () => go(moved("earlier")), "]": () => go(moved("later")), "-": () => go(moved("wider")),

@@ -5,14 +5,14 @@ import {applyTheme, kept, themes, view} from "../common/state.js";
 
 const examples = [
     ["timeout -healthcheck", "lines with one word and without another, in any case"], ['"connection refused" OR reset', "a phrase, or a word"],
-    ["status>=500 path=/api/*", "conditions on labels, metadata, and JSON or logfmt fields"], ["level=error duration>1.5s", "error or worse; durations and sizes have units"],
+    ["status>=500 path=/api/*", "conditions on labels, metadata, and JSON or logfmt fields"], ["is:error duration>1.5s", "errors, with or without a level; durations and sizes have units"],
     ["4bf92f3577b34da6a3ce929d0e0e4736", "a trace or request ID, in lines and metadata"],
     ["status>=500 | sort duration desc", "stages may follow: here, the slowest of the whole range first"],
     ["| stats count(), p95(duration) by path", "a table; add time() to the groups for a chart"],
     ["| stats count(is:error) / count() as error_rate by service | filter error_rate > 2%", "a percentage, and only the rows above it"],
     ["| stats count() by bucket(duration) | compare 1w", "a histogram, beside that of a week earlier"],
     ['extract:"took <took_ms> ms" took_ms>100', "a field from plain text; or select a value in a line"],
-    ['{service_name=~".+"} |= "error" | json', "LogQL: a selector, a line filter, a parser"], ['sum by (service_name) (rate({service_name=~".+"}[$__auto]))', "LogQL: lines per second, as a chart"],
+    ['{service_name=~".+"} |= "timeout" | json', "LogQL: a selector, a line filter, a parser"], ['sum by (service_name) (rate({service_name=~".+"}[$__auto]))', "LogQL: lines per second, as a chart"],
 ];
 
 function openHelp(show) {

@@ -1,7 +1,7 @@
 // The dashboards and rules that read the lines which an ingest rule would drop.
 import { incidental, send } from "../common/api.js";
 import { splitStats } from "../stats/clause.js";
-import { linesOf, selectorOf, tokens, withoutSort } from "../logql/query.js";
+import { joined, linesOf, selectorOf, tokens, withoutSort } from "../logql/query.js";
 
 /** @param {string} expr the log query of each of its selectors */
 const logQueries = (expr) =>
@@ -13,7 +13,7 @@ const logQueries = (expr) =>
 function intersection(first, second) {
     const matchers = [first, second].map((query) => selectorOf(query).slice(1, -1));
     const stages = [first, second].map((query) => query.slice(selectorOf(query).length));
-    return `{${matchers.join(", ")}}${stages.join("")}`;
+    return `{${matchers.join(", ")}}${stages.reduce(joined)}`;
 }
 
 /**

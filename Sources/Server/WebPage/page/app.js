@@ -5,9 +5,9 @@ import {Editor} from "./editor/editor.js";
 import {Fields, requestField, summarise} from "./fields/fields.js";
 import {Find, mark, wantedBy} from "./lines/find.js";
 import {barStart, Histogram, stepFor} from "./charts/histogram.js";
-import {openKeys, listenToKeys} from "./shell/keys.js";
+import {listenToKeys} from "./shell/keys.js";
 import {Pager} from "./lines/pager.js";
-import {errorsOf, refined, translate} from "./logql/plain.js";
+import {refined, translate} from "./logql/plain.js";
 import {chipStages, parse, wholeRangeStages, withMatcher, without} from "./logql/query.js";
 import {Results} from "./lines/results.js";
 import {address, applyTheme, auditTenant, kept, moved, range, readAddress, shownRange, sortKey, view} from "./common/state.js";
@@ -42,7 +42,7 @@ async function later(name) {
 const showsErrors = () => document.body.dataset.view === "errors";
 
 /** @returns {{text: string, query: string}} the search that actions on the result take */
-const shownSearch = () => (showsErrors() ? errorsOf(app.search) : app.search);
+const shownSearch = () => (showsErrors() ? app.search.errors : app.search);
 
 /** @returns {string} the text of the query box; unless it was edited, that of the result */
 function scopedText() {
@@ -60,19 +60,6 @@ function setCurrent(isCurrent) {
     if (isCurrent && !app.isCurrent) toTop("#patterns, #errors, #chart");
     app.isCurrent = isCurrent;
     for (const id of ["export", "pin", "alert", "requests"]) byId(id).disabled = !isCurrent;
-}
-
-/**
- * The lines that may be deleted or masked. Charts and tails omit lines of their query.
- * @returns {import("./logql/search.js").Question | null}
- */
-function erasable() {
-    if (!app.isCurrent || view.live || !tabs.includes(document.body.dataset.view)) return null;
-    const {from, to} = shownRange();
-    // A range that ends in the future has gained lines since it was read.
-    const ends = results.list.entries.map(({time}) => BigInt(time) + 1n);
-    const end = ends.reduce((a, b) => (a > b ? a : b), app.readAt);
-    return end > from ? {query: shownSearch().query, from, to: end < to ? end : to} : null;
 }
 
 /// The chips of a LogQL query, as `[label, the query without it]`.
@@ -219,6 +206,10 @@ async function run({isBack = false, isRefresh = false} = {}) {
             if (!signal.aborted && error.status !== 400) { view.text = text; record(); }
             throw error;
         });
+        if (view.tab === "errors") {
+            search.errors = (await later("errors/tab"))?.errorsOf(search);
+            if (!search.errors) return;
+        }
         if (signal.aborted) return;
         app.search = search;
         Object.assign(view, {text, query: search.query});
@@ -479,12 +470,14 @@ on("export", async () => {
     (await later("lines/export"))?.openExport(byId("export"), {...lines, results, notice});
 });
 on("pin", async () => (await later("dashboards/add"))?.openAdd(byId("pin"), shownSearch(), go));
-on("columns", () => results.openColumns(byId("columns")));
-on("more", async () => (await later("shell/menu"))?.openMore(byId("more"), {openKeys, later, go, show: query, session: app.session, erasable}));
+on("columns", async () => (await later("shell/menu"))?.openColumns(byId("columns"), results));
+const result = () => ({...app, ...shownSearch(), entries: results.list.entries});
+on("more", async () => (await later("shell/menu"))?.openMore(byId("more"), {later, go, show: query, session: app.session, result}));
 applyTheme();
 const watchAlerts = () => document.hidden || !app.connecting || countAlerts();
 setInterval(watchAlerts, 15_000);
 document.addEventListener("visibilitychange", watchAlerts);
 addEventListener("popstate", () => begin());
-listenToKeys({results, find, go, stop: () => app.running && (stop(), true), hold: () => (app.live?.isPaused ? app.live.resume() : app.live?.pause(true))});
+const openKeys = async () => (await later("shell/menu"))?.openKeys();
+listenToKeys({results, find, go, openKeys, stop: () => app.running && (stop(), true), hold: () => (app.live?.isPaused ? app.live.resume() : app.live?.pause(true))});
 if (location.search || sessionStorage.getItem(signOnKey)) later("shell/signon").then((signOn) => signOn?.resume()).finally(begin); else begin();

@@ -8,8 +8,7 @@ import { spoken } from "../common/time.js";
 import { sparkline } from "../fields/patterns.js";
 import { sortedBy } from "../lines/export.js";
 import { singlePage } from "../lines/pager.js";
-import { errorsOf } from "../logql/plain.js";
-import { wholeRangeStages } from "../logql/query.js";
+import { parse, wholeRangeStages, withMatcher } from "../logql/query.js";
 import { cursorOf, stream } from "../logql/search.js";
 import { loadMutes, mute, staleMutes, unmute } from "./mutes.js";
 
@@ -19,6 +18,7 @@ import { loadMutes, mute, staleMutes, unmute } from "./mutes.js";
  *     example: string}} Group
  * @typedef {{name?: string, permissions?: string[]}} Session
  * @typedef {import("../logql/plain.js").Translation} Search
+ * @typedef {import("../logql/search.js").Entry & {isError?: boolean}} Entry
  */
 
 const styles = loadStyles("errors/errors.css");
@@ -33,11 +33,39 @@ const heads = [
 ];
 
 /**
+ * The errors among the lines of a search, or one group of them. As on the server, they are chosen
+ * before any stage that could change a line or its level.
+ * @param {Search} search
+ * @param {Group} [group]
+ * @returns {{text: string, query: string}}
+ */
+export function errorsOf({ text, plain, query, terms }, group) {
+    const term = group?.term ?? "is:error";
+    const hasTerm = terms.some((other) => other.text === term);
+    if (hasTerm || !parse(query).isLog) return { text, query };
+    const lines = group ? withMatcher(query, "service_name", "=", group.service) : query;
+    /** @type {{selector: any, stages: {op: string, end: number}[]}} */
+    const { selector, stages } = parse(lines);
+    const first = stages.findIndex(({ op }) => !/^[|!][=~>]$/.test(op));
+    const { end } = (first < 0 ? stages.at(-1) : stages[first - 1]) ?? selector;
+    const readsGroup = /error_(fingerprint|title)/.test(query);
+    let added = group || readsGroup ? " | errors | fingerprint" : " | errors";
+    if (group) added += ` | error_fingerprint="${group.fingerprint}"`;
+    const rest = lines.slice(end);
+    if (lines === query && `${rest} |`.startsWith(`${added} |`)) return { text, query };
+    const narrowed = lines.slice(0, end) + added + rest;
+    // After a term, an ID would be a word, and the "not" of "not found" an operator.
+    const mustLead = terms[0]?.kind === "id" || /^((and|or|not)\b|&&|\|\||!)/i.test(text);
+    const takesTerm = plain && !mustLead && !readsGroup;
+    return { text: takesTerm ? `${term} ${text}`.trim() : narrowed, query: narrowed };
+}
+
+/**
  * Sets `isError` of loaded lines.
- * @param {(import("../logql/search.js").Entry & {isError?: boolean})[]} entries
+ * @param {Entry[]} entries
  * @param {{query: string, order: string}} source
  */
-export async function markErrors(entries, { query, order }) {
+async function markErrors(entries, { query, order }) {
     const errors = sortedBy(errorsOf({ text: query, plain: false, query, terms: [] }).query, order);
     const { sort, subquery } = wholeRangeStages(errors);
     const times = BigInt64Array.from(entries, ({ time }) => BigInt(time)).sort();
@@ -49,6 +77,23 @@ export async function markErrors(entries, { query, order }) {
         for (const entry of batch) found.add(cursorOf(entry));
     });
     for (const entry of entries) entry.isError = found.has(cursorOf(entry));
+}
+
+/**
+ * Selects the next error of the list. The server says which lines are errors, once for each line.
+ * @type {(results: import("../lines/results.js").Results, step: number) => Promise<void>}
+ */
+export async function nextError(results, step) {
+    /** @type {Entry[]} */
+    const entries = results.list.entries;
+    const untested = entries.filter(({ isError }) => isError === undefined);
+    try {
+        if (untested.length) await markErrors(untested, results.source);
+    } catch (error) {
+        return notice(/** @type {Error} */ (error).message);
+    }
+    if (entries !== results.list.entries) return;
+    results.next("error", (/** @type {Entry} */ entry) => entry.isError, step);
 }
 
 /**

@@ -1,6 +1,5 @@
 // The lines as they are shown: columns, wrapping, open lines, what one can do with them.
-import {byId, copy, el, popUp, menuKeys, toast} from "../common/dom.js";
-import {summarise} from "../fields/fields.js";
+import {byId, copy, el, toast} from "../common/dom.js";
 import {fillDetails, makeRow, valueOf} from "./line.js";
 import {List} from "./list.js";
 import {levelOf} from "./message.js";
@@ -16,7 +15,7 @@ export class Results {
     columns = [];
     hasDates = false;
     /** What the lines are the result of, also while another search runs. */
-    #source = {query: "", order: ""};
+    source = {query: "", order: ""};
 
     /// - Parameter hooks: `{query(text) runs another query, order(order), nearEnd(), nearStart(), columns() were changed}`.
     constructor(hooks) {
@@ -55,7 +54,7 @@ export class Results {
         const {from, to} = range();
         this.hasDates = written(from, view.zone).slice(0, 10) !== written(to, view.zone).slice(0, 10);
         this.#chooseColumns(entries);
-        this.#source = {query: view.query, order: view.live ? "oldest" : view.order};
+        this.source = {query: view.query, order: view.live ? "oldest" : view.order};
         this.list.replace(entries);
     }
 
@@ -143,25 +142,17 @@ export class Results {
     }
 
     /** @param {number} step */
-    nextWarning(step) {
-        this.#next("warning", (entry) => levelOf(entry) === "warn", step);
+    async nextError(step) {
+        (await this.hooks.later("errors/tab"))?.nextError(this, step);
     }
 
-    /** @param {number} step the server says which lines are errors, once for each line */
-    async nextError(step) {
-        const {entries} = this.list;
-        const untested = entries.filter(({isError}) => isError === undefined);
-        try {
-            const module = untested.length > 0 && await this.hooks.later("errors/tab");
-            if (module) await module.markErrors(untested, this.#source);
-        } catch (error) {
-            return toast(error.message);
-        }
-        if (entries === this.list.entries) this.#next("error", ({isError}) => isError, step);
+    /** @param {number} step */
+    nextWarning(step) {
+        this.next("warning", (entry) => levelOf(entry) === "warn", step);
     }
 
     /// Selects the next line from the current one that passes a test.
-    #next(name, isWanted, step) {
+    next(name, isWanted, step) {
         const {entries, current} = this.list;
         for (let at = current + step; at >= 0 && at < entries.length; at += step) {
             if (isWanted(entries[at])) return this.list.select(at, {center: true});
@@ -177,21 +168,6 @@ export class Results {
             byId("offer")?.remove();
             if (!getSelection().isCollapsed) (await this.hooks.later("lines/selection"))?.offerSelection(this.hooks.query);
         }, 150);
-    }
-
-    /// Which columns there are to choose from: what the first lines have.
-    openColumns(opener) {
-        const names = summarise(this.list.entries).map(({name}) => name);
-        const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Columns"}));
-        const refill = () => { const at = document.activeElement.textContent; fill(); [...menu.children].find((item) => item.textContent === at)?.focus(); };
-        const option = (title, name, standard) => el("button", {type: "button", "aria-pressed": kept.get(name, standard) !== standard, disabled: name === "line" && !view.columns?.length,
-            onclick: () => { kept.set(name, !kept.get(name, standard)); this.redraw(); refill(); }}, title);
-        const fill = () => menu.replaceChildren(option("Raw lines", "raw", false), option("Columns only", "line", true), el("hr", {}), ...[...new Set([...this.columns, ...names])].slice(0, 200).map((name) =>
-            el("button", {type: "button", "aria-pressed": this.columns.includes(name), onclick: () => { this.toggleColumn(name); refill(); }}, termName(name))));
-        const panel = popUp(menu, opener, {align: "right"});
-        fill();
-        panel.place();
-        menu.firstChild?.focus();
     }
 }
 

@@ -1,6 +1,6 @@
 // Plain search: the server translates it to LogQL, and clicks add terms to it.
 import {send} from "../common/api.js";
-import {dropErrors, isPlain, parse, unquote, withMatcher} from "./query.js";
+import {dropErrors, isPlain, parse, unquote} from "./query.js";
 import {levelClass} from "../common/text.js";
 
 /**
@@ -43,33 +43,6 @@ function termFor(stage) {
     if (!quoted) return /^\| (?!level |service )\w+ [<>]=? ?[\d.]+[a-z]*$/.test(stage) ? stage.slice(2).replaceAll(" ", "") : null;
     const sign = (lineOp ?? fieldOp) === "!=" ? "-" : "";
     return `${sign}${name ? `${termName(name)}==` : ""}${phrase(unquote(quoted))}`;
-}
-
-/**
- * The errors among the lines of a search, or one group of them. As on the server, they are chosen
- * before any stage that could change a line or its level.
- * @param {Translation} search
- * @param {{term: string, service: string, fingerprint: string}} [group]
- * @returns {{text: string, query: string}}
- */
-export function errorsOf({text, plain, query, terms}, group) {
-    const term = group?.term ?? "is:error";
-    const hasTerm = terms.some((other) => other.text === term);
-    if (hasTerm || !parse(query).isLog) return {text, query};
-    const lines = group ? withMatcher(query, "service_name", "=", group.service) : query;
-    const {selector, stages} = parse(lines);
-    const first = stages.findIndex(({op}) => !/^[|!][=~>]$/.test(op));
-    const {end} = (first < 0 ? stages.at(-1) : stages[first - 1]) ?? selector;
-    const readsGroup = /error_(fingerprint|title)/.test(query);
-    let added = group || readsGroup ? " | errors | fingerprint" : " | errors";
-    if (group) added += ` | error_fingerprint="${group.fingerprint}"`;
-    const rest = lines.slice(end);
-    if (lines === query && `${rest} |`.startsWith(`${added} |`)) return {text, query};
-    const narrowed = lines.slice(0, end) + added + rest;
-    // After a term, an ID would be a word, and the "not" of "not found" an operator.
-    const mustLead = terms[0]?.kind === "id" || /^((and|or|not)\b|&&|\|\||!)/i.test(text);
-    const takesTerm = plain && !mustLead && !readsGroup;
-    return {text: takesTerm ? `${term} ${text}`.trim() : narrowed, query: narrowed};
 }
 
 /** @param {string} query */

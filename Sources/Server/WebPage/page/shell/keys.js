@@ -1,24 +1,9 @@
 // Everything by the keyboard. Letters count only while the lines have the focus.
-import {byId, copy, dialog, el} from "../common/dom.js";
+import {byId, copy} from "../common/dom.js";
 import {moved} from "../common/state.js";
 
-const table = [
-    ["Anywhere", [["/", "query"], ["Enter", "run it"], ["Shift Enter", "new line in it"], ["Esc", "stop, close, or back to the lines"], ["?", "these shortcuts"]]],
-    ["Lines", [["j k", "next and previous"], ["g G", "first and last"], ["→ ←", "open and close"], ["e E", "next and previous error"], ["w W", "next and previous warning"],
-        ["x", "show context"], ["c", "copy the line"], ["l", "copy a link to it"], ["z", "wrap"], ["f", "find in the loaded lines"], ["n N", "next and previous match"]]],
-    ["Time", [["[ ]", "earlier and later"], ["-", "zoom out"], ["t", "type a time"], ["v", "live"], ["p", "pause, resume"]]],
-];
-
-export function openKeys() {
-    dialog("Keyboard shortcuts", [
-        el("div", {class: "inside-keys"}, table.map(([title, keys]) => el("section", {}, el("h3", {}, title),
-            el("dl", {}, keys.map(([key, meaning]) => el("div", {}, el("dt", {}, key.split(" ").map((one) => el("kbd", {}, one))), el("dd", {}, meaning))))))),
-        el("p", {}, "Letter shortcuts work while the list of lines has focus."),
-    ]);
-}
-
-/// - Parameter page: `{results, find, stop(), hold(), go(range)}`; `stop` says whether there was something to stop.
-export function listenToKeys({results, find, stop, hold, go}) {
+/// - Parameter page: `{results, find, stop(), hold(), go(range), openKeys()}`; `stop` says whether there was something to stop.
+export function listenToKeys({results, find, stop, hold, go, openKeys}) {
     const {list} = results;
     const press = (id) => () => byId(id).click();
     const act = (name) => () => { if (list.current >= 0) { list.toggle(list.current, true); results.acts[name](results.entry, list.rowOf(list.current)); } };

@@ -1,7 +1,9 @@
 // What is needed rarely.
 import {authorizationKey, credentials} from "../common/api.js";
 import {dialog, el, menuKeys, popUp} from "../common/dom.js";
-import {applyTheme, kept, themes, view} from "../common/state.js";
+import {summarise} from "../fields/fields.js";
+import {termName} from "../logql/plain.js";
+import {applyTheme, kept, shownRange, themes, view} from "../common/state.js";
 
 const examples = [
     ["timeout -healthcheck", "lines with one word and without another, in any case"], ['"connection refused" OR reset', "a phrase, or a word"],
@@ -15,14 +17,58 @@ const examples = [
     ['{service_name=~".+"} |= "timeout" | json', "LogQL: a selector, a line filter, a parser"], ['sum by (service_name) (rate({service_name=~".+"}[$__auto]))', "LogQL: lines per second, as a chart"],
 ];
 
+const shortcuts = [
+    ["Anywhere", [["/", "query"], ["Enter", "run it"], ["Shift Enter", "new line in it"], ["Esc", "stop, close, or back to the lines"], ["?", "these shortcuts"]]],
+    ["Lines", [["j k", "next and previous"], ["g G", "first and last"], ["→ ←", "open and close"], ["e E", "next and previous error"], ["w W", "next and previous warning"],
+        ["x", "show context"], ["c", "copy the line"], ["l", "copy a link to it"], ["z", "wrap"], ["f", "find in the loaded lines"], ["n N", "next and previous match"]]],
+    ["Time", [["[ ]", "earlier and later"], ["-", "zoom out"], ["t", "type a time"], ["v", "live"], ["p", "pause, resume"]]],
+];
+
+export function openKeys() {
+    dialog("Keyboard shortcuts", [
+        el("div", {class: "inside-keys"}, shortcuts.map(([title, keys]) => el("section", {}, el("h3", {}, title),
+            el("dl", {}, keys.map(([key, meaning]) => el("div", {}, el("dt", {}, key.split(" ").map((one) => el("kbd", {}, one))), el("dd", {}, meaning))))))),
+        el("p", {}, "Letter shortcuts work while the list of lines has focus."),
+    ]);
+}
+
+/**
+ * The lines that may be deleted or masked. Charts and tails omit lines of their query.
+ * @param {{query: string, isCurrent: boolean, readAt: bigint, entries: {time: string}[]}} result
+ * @returns {import("../logql/search.js").Question | null}
+ */
+function erasable({query, isCurrent, readAt, entries}) {
+    if (!isCurrent || view.live || document.body.dataset.view !== view.tab) return null;
+    const {from, to} = shownRange();
+    // A range that ends in the future has gained lines since it was read.
+    const ends = entries.map(({time}) => BigInt(time) + 1n);
+    const end = ends.reduce((a, b) => (a > b ? a : b), readAt);
+    return end > from ? {query, from, to: end < to ? end : to} : null;
+}
+
+/// Which columns there are to choose from: what the first lines have.
+export function openColumns(opener, results) {
+    const names = summarise(results.list.entries).map(({name}) => name);
+    const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Columns"}));
+    const refill = () => { const at = document.activeElement.textContent; fill(); [...menu.children].find((item) => item.textContent === at)?.focus(); };
+    const option = (title, name, standard) => el("button", {type: "button", "aria-pressed": kept.get(name, standard) !== standard, disabled: name === "line" && !view.columns?.length,
+        onclick: () => { kept.set(name, !kept.get(name, standard)); results.redraw(); refill(); }}, title);
+    const fill = () => menu.replaceChildren(option("Raw lines", "raw", false), option("Columns only", "line", true), el("hr", {}), ...[...new Set([...results.columns, ...names])].slice(0, 200).map((name) =>
+        el("button", {type: "button", "aria-pressed": results.columns.includes(name), onclick: () => { results.toggleColumn(name); refill(); }}, termName(name))));
+    const panel = popUp(menu, opener, {align: "right"});
+    fill();
+    panel.place();
+    menu.firstChild?.focus();
+}
+
 function openHelp(show) {
     const box = dialog("Query help", [el("p", {}, "Type words and conditions to search all services. The LogQL button below the box shows the query that they stand for."),
         el("table", {class: "help"}, el("tbody", {}, examples.map(([text, meaning]) =>
             el("tr", {}, el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", onclick: () => { box.close(); show(text); }}, el("code", {}, text))), el("td", {}, meaning)))))]);
 }
 
-/// - Parameter page: `{openKeys(), later(module), go(changes), show(query), session, erasable()}`.
-export async function openMore(opener, {openKeys, later, go, show, session, erasable}) {
+/// - Parameter page: `{later(module), go(changes), show(query), session, result()}`.
+export async function openMore(opener, {later, go, show, session, result}) {
     const run = () => go();
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "More"}));
     const panel = popUp(menu, opener, {align: "right"});
@@ -45,7 +91,7 @@ export async function openMore(opener, {openKeys, later, go, show, session, eras
     menu.firstChild.focus();
     if (view.page || view.dashboard) return;
     const manage = await later("shell/manage"), deletes = await manage?.offersDeletes();
-    const lines = erasable();
+    const lines = erasable(result());
     if (!deletes || !lines) return;
     const search = {...lines, zone: view.zone, done: run};
     more.append(item("Mask text in matching logs…", async () => (await later("shell/redact"))?.openRedact(search)),

@@ -184,7 +184,7 @@ stage-web:
 	@$(STAGE) scripts/test/web-test $(BINARIES) --part core
 stage-released-stores:
 	@$(STAGE) scripts/setup/python scripts/test/upgrade_fixtures.py --binaries $(BINARIES) \
-	  $(addprefix Tests/Programs/EndToEndTests/Fixtures/,0.2.0 0.3.0 0.4.0 0.5.0)
+	  $(addprefix Tests/Programs/EndToEndTests/Fixtures/,0.2.0 0.3.0 0.4.0 0.5.0 0.6.0)
 stage-advice:
 	@$(STAGE) scripts/setup/python -m advice --binaries $(BINARIES)
 stage-end-to-end-rest:

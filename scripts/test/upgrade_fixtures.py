@@ -19,7 +19,10 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
+import upgrade_errors
 import upgrade_logship
+import upgrade_redactions
+import upgrade_retention
 import upgrade_sharing
 import upgrade_state
 from accidents.deployment import Deployment, Layout
@@ -31,6 +34,7 @@ from accidents.runner import DEFAULT_JOBS, load_program
 from accidents.workload import DELETE, RULES, Erasure, Workload
 from fake_aws import item_key
 from node import work_directory
+from upgrade_streams import Caller
 
 FIXTURES = {
     "data-directory": Layout.LOCAL, "single-node-bucket": Layout.BUCKET, "catalog-in-bucket": Layout.S3,
@@ -65,9 +69,49 @@ class Job(NamedTuple):
     def has_sharing(self) -> bool:
         return self.archive.parent.name not in (EARLY_RELEASE, "0.3.0")
 
+    @property
+    def has_rewrites(self) -> bool:
+        return self.has_sharing and self.archive.parent.name not in ("0.4.0", "0.5.0")
+
 
 def erasure_of(batch: Batch) -> Erasure:
     return Erasure(batch, batch.time // SECOND, batch.time // SECOND + 1)
+
+
+def restart(caller: Caller, cancel_period: object) -> None:
+    caller.node.stop()
+    caller.node.settings["deletes.cancel_period"] = cancel_period
+    caller.node.start()
+
+
+def write_rewrites(caller: Caller) -> None:
+    restart(caller, cancel_period="0s")
+    upgrade_redactions.write_processed(caller)
+    upgrade_errors.write(caller)
+    restart(caller, SETTINGS["deletes.cancel_period"])
+    upgrade_redactions.write_pending(caller)
+    upgrade_retention.write(caller)
+    if not caller.workload.deployment.segment_store.read("ids/cancelled_"):
+        raise Failure("the store lacks the record of a cancelled delete request")
+
+
+def check_rewrites(caller: Caller, is_restart: bool) -> None:
+    if not is_restart:
+        upgrade_redactions.check_processed(caller, has_late=False)
+    upgrade_redactions.check_pending(caller)
+    upgrade_retention.check(caller, has_late=is_restart)
+    upgrade_errors.check(caller)
+
+
+def finish_rewrites(caller: Caller) -> None:
+    """Cancels or carries out what the release has left pending."""
+    upgrade_errors.check_return(caller)
+    upgrade_redactions.cancel_some(caller)
+    restart(caller, cancel_period="0s")
+    upgrade_retention.check_enforcement(caller)
+    upgrade_redactions.check_carried_out(caller, has_late=False)
+    upgrade_redactions.check_processed(caller, has_late=True)
+    caller.workload.verify()
 
 
 def fill(workload: Workload, job: Job) -> None:
@@ -79,6 +123,8 @@ def fill(workload: Workload, job: Job) -> None:
         upgrade_state.write(workload)
     if job.has_sharing:
         upgrade_sharing.write(workload)
+    if job.has_rewrites:
+        write_rewrites(Caller(workload))
     for group in GROUPS:
         if group is GROUPS[-1]:
             workload.wait(lambda: None if node.metric("sigyn_merges_total") else "nothing is merged")
@@ -88,6 +134,9 @@ def fill(workload: Workload, job: Job) -> None:
             workload.push(node, tenant, [age])
         if group is not GROUPS[-1]:
             workload.flush(node)
+    if job.has_rewrites:
+        upgrade_redactions.write_unflushed(Caller(workload))
+        upgrade_retention.write_unflushed(Caller(workload))
     workload.observe()
     node.stop(kill=True)
     segments = deployment.segment_store.segments()
@@ -119,6 +168,8 @@ def pack(directory: Path, members: list[str], archive: Path) -> None:
                 data = b"" if path.is_dir() else path.read_bytes()
                 info.type, info.mode, info.size = (tarfile.DIRTYPE, 0o755, 0) if path.is_dir() else (tarfile.REGTYPE, 0o644, len(data))
                 tar.addfile(info, io.BytesIO(data))
+    if bytes(directory) in content.getvalue():
+        raise Failure(f"the archive would contain the path {directory}")
     archive.parent.mkdir(parents=True, exist_ok=True)
     archive.write_bytes(gzip.compress(content.getvalue(), mtime=0))
 
@@ -136,10 +187,14 @@ def unpack(deployment: Deployment, archive: Path) -> None:
 
 def check(workload: Workload, job: Job) -> None:
     deployment, node, ledger = workload.deployment, workload.deployment.nodes[0], workload.ledger
+    if job.has_rewrites:
+        upgrade_retention.configure(deployment)
     unpack(deployment, job.archive)
     if job.archive.name.startswith(LOGSHIP):
         upgrade_logship.check(workload)
         return
+    if job.has_rewrites and job.archive.name.startswith("backup"):
+        upgrade_retention.confirm_applied(Caller(workload))
     for layout in (Layout.BUCKET, Layout.DYNAMODB) if job.moves else ():
         deployment.configure(layout)
         node.command("move", status=0)
@@ -147,7 +202,7 @@ def check(workload: Workload, job: Job) -> None:
     hidden = batches[HIDDEN]
     ledger.mark(batches, State.DUE)
     ledger.mark([hidden], State.ERASED)
-    for _ in ("before the first start", "after a restart"):
+    for is_restart in (False, True):
         node.command("check", "--deep", status=0)
         node.start()
         workload.verify()
@@ -155,6 +210,8 @@ def check(workload: Workload, job: Job) -> None:
             upgrade_state.check(workload, has_summary=job.layout is not Layout.LOCAL)
         if job.has_sharing:
             upgrade_sharing.check(workload)
+        if job.has_rewrites:
+            check_rewrites(Caller(workload), is_restart)
         if f"> {RULE_THRESHOLD}" not in workload.retry(node, "GET", RULES + "/volume", "alpha").text:
             raise DataFailure("the rule group has changed")
         requests = workload.delete_requests(node, erasure_of(hidden))
@@ -167,6 +224,8 @@ def check(workload: Workload, job: Job) -> None:
     ledger.mark([hidden], State.DUE)
     workload.retry(node, "DELETE", DELETE, hidden.tenant, request_id=requests[0]["request_id"])
     workload.verify()
+    if job.has_rewrites:
+        finish_rewrites(Caller(workload))
 
 
 def process(program: Program, work: Path, writes: bool, job: Job) -> bool:

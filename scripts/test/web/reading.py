@@ -104,7 +104,8 @@ def walk_by_keys(web):
     assert page.evaluate("document.activeElement.id") == "lines", "Escape does not lead back"
     keys.press("e")
     current = page.locator(".row.current")
-    assert "error" in current.get_attribute("class") and page.get_attribute("#lines", "aria-activedescendant") == current.get_attribute("id")
+    assert current.evaluate("row => row.entry.isError")
+    assert page.get_attribute("#lines", "aria-activedescendant") == current.get_attribute("id")
     keys.press("ArrowRight")
     page.locator(".row.open .details").wait_for()
     keys.press("x")

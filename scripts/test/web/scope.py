@@ -62,6 +62,14 @@ def scope_of_deletes(web):
         left = server.lines(f'{{service_name="{service}"}}')
         assert set(left) == set(ERRORS + OTHERS) - set(erased), (search, left)
 
+    server, view = errors_tab(web, "e", "service=e cart OR till")
+    view.page.get_by_role("link", name="till is down").click()
+    view.page.locator("#errors").wait_for(state="hidden")
+    view.page.click("#tab-errors")
+    view.settled()
+    delete(view)
+    assert set(server.lines('{service_name="e"}')) == set(ERRORS + OTHERS) - {ERRORS[1]}
+
 
 @test
 def scope_of_errors(web):

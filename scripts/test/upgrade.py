@@ -2,15 +2,18 @@
 
 If the format level has risen, it must refuse and change nothing. Otherwise it must return every line.
 A cluster is upgraded node by node, with merges, kills and a delete request while both programs run.
+From 0.6.0 on, redactions are pending throughout, and are cancelled or carried out afterwards.
 """
 import argparse
 import contextlib
 import json
+import re
 import sys
 import time
 from pathlib import Path
 from random import Random
 
+import upgrade_redactions
 from accidents.deployment import Deployment, Layout
 from accidents.failure import DataFailure, Failure
 from accidents.ledger import State
@@ -19,6 +22,7 @@ from accidents.objects import Directory
 from accidents.round import AGES, Round
 from accidents.runner import load_program
 from node import work_directory
+from upgrade_streams import Caller
 
 # The release deletes any object that its catalog has not named for this long, including a slow flush of another node.
 ORPHAN_GRACE_SECONDS = 8
@@ -26,6 +30,7 @@ SETTINGS = {
     "server.log_level": "info", "storage.head_age_max": "2s", "cluster.dead_after": "3s",
     "s3.orphan_grace": f"{ORPHAN_GRACE_SECONDS}s", "limits.query_timeout": f"{ORPHAN_GRACE_SECONDS - 1}s",
 }
+FIRST_RELEASE_WITH_REDACTIONS = (0, 6, 0)
 
 
 def start_load(round: Round, seed: int) -> None:
@@ -64,11 +69,65 @@ def merge_everywhere(round: Round, chance: Random) -> None:
     round.workload.wait(problem)
 
 
+def can_redact(node: Member) -> bool:
+    version = re.findall(r"\d+", node.run("--version").text)[:3]
+    return tuple(map(int, version)) >= FIRST_RELEASE_WITH_REDACTIONS
+
+
+def set_deletion_mode(round: Round, mode: str) -> None:
+    round.other_overrides[upgrade_redactions.PENDING_TENANT] = {"deletion_mode": mode}
+    round.set_overrides()
+
+
+def has_redactions(round: Round) -> bool:
+    return upgrade_redactions.PENDING_TENANT in round.other_overrides
+
+
+def request_redactions(round: Round) -> None:
+    """Runs the first node alone, and leaves it stopped."""
+    round.note("request redactions")
+    caller = Caller(round.workload)
+    node = caller.node
+    node.start()
+    upgrade_redactions.write_processed(caller)
+    node.settings["deletes.cancel_period"] = "36500d"
+    round.restart(node, kill=False)
+    upgrade_redactions.write_pending(caller)
+    upgrade_redactions.write_unflushed(caller)
+    upgrade_redactions.check_processed(caller, has_late=False)
+    node.stop()
+    # Unlike a long cancel period, this mode does not hold the delete requests of other tenants.
+    set_deletion_mode(round, "filter-only")
+    del node.settings["deletes.cancel_period"]
+
+
+def check_pending_redactions(round: Round) -> None:
+    round.note("check the pending redactions")
+    for node in round.nodes:
+        caller = Caller(round.workload, node)
+        upgrade_redactions.check_pending(caller)
+        upgrade_redactions.check_processed(caller, has_late=True)
+
+
+def finish_redactions(round: Round) -> None:
+    check_pending_redactions(round)
+    round.note("cancel some redactions, and carry out the others")
+    upgrade_redactions.cancel_some(Caller(round.workload))
+    set_deletion_mode(round, "filter-and-delete")
+    for node in round.nodes:
+        caller = Caller(round.workload, node)
+        upgrade_redactions.check_carried_out(caller, has_late=node is not round.nodes[0])
+        upgrade_redactions.check_processed(caller, has_late=True)
+    print("    redactions that were pending during the upgrade are cancelled or carried out")
+
+
 def upgrade(round: Round, node: Member, new: Program, kill: bool) -> None:
     round.note(f"upgrade {node.name}")
     node.binary = new.path
     round.restart(node, kill)
     round.verify()
+    if has_redactions(round):
+        check_pending_redactions(round)
 
 
 def roll_cluster(round: Round, chance: Random, new: Program, level: int) -> None:
@@ -157,6 +216,8 @@ def describe_old_stray(round: Round, old: Program) -> None:
 
 def test(round: Round, seed: int, old: Program, new: Program, old_level: int, new_level: int) -> None:
     chance, workload = Random(seed), round.workload
+    if can_redact(round.nodes[0]):
+        request_redactions(round)
     # One after the other: nodes of 0.2.0 that create a catalog together may take it for damaged.
     for node in round.nodes:
         node.start()
@@ -168,6 +229,8 @@ def test(round: Round, seed: int, old: Program, new: Program, old_level: int, ne
         round.erase(chance)
         upgrade(round, round.nodes[0], new, kill=True)
     merge_everywhere(round, chance)
+    if has_redactions(round):
+        finish_redactions(round)
     workload.wait(lambda: workload.poll_erasures(checks_objects=False))
     workload.wait(workload.erased_copies, DataFailure)
     workload.stop()

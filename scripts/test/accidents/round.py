@@ -32,6 +32,7 @@ class Round:
         self.clocks_agree = True
         self.meanwhile: Callable[[], None] = lambda: None  # runs the accident that overlaps the current one
         self.overrides_file = deployment.directory / "overrides.yaml"
+        self.other_overrides: dict[str, dict[str, str]] = {}  # by tenant
         self.set_overrides()
         deployment.settings.update({"retention.period": RETENTION_PERIOD, "limits.per_tenant_override_config": str(self.overrides_file)})
 
@@ -55,7 +56,7 @@ class Round:
     def set_overrides(self, **periods: str) -> None:
         tenants = {tenant: {"retention_period": period} for tenant, period in (OVERRIDES | periods).items()}
         temporary = self.overrides_file.with_suffix(".tmp")
-        temporary.write_text(json.dumps({"overrides": tenants}))
+        temporary.write_text(json.dumps({"overrides": tenants | self.other_overrides}))
         temporary.replace(self.overrides_file)
 
     def total(self, metric: str) -> float:

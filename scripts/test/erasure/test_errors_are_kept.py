@@ -51,9 +51,11 @@ class ErrorsAreKeptTest(RewriteTest):
     def test_a_proposed_rule_spares_a_crash_that_has_its_pattern(self):
         node = self.serve()
         lines = [f"worker {n} has finished its job" for n in range(200)]
-        crash = f"{lines[0]}\n{ERRORS[0]}"
+        crash = "worker 200 has finished its job"
         at = time.time_ns() - SECOND
-        node.push((at, {"app": "shop"}, line) for line in [*lines, crash]).checked("the push")
+        node.push((at, {"app": "shop"}, line) for line in lines).checked("the push")
+        trace = {"exception_stacktrace": ERRORS[0]}
+        node.push([(at, {"app": "shop"}, crash, trace)]).checked("the push")
         pattern = node.get(SIGYN + "usage/patterns")["services"][0]["patterns"][0]
         self.assertIn(crash, node.lines(pattern["selector"]))
         self.assertCountEqual(node.lines(pattern["ruleSelector"]), lines)

@@ -1,3 +1,4 @@
+import HTTPTypes
 import LogModel
 import LogStorage
 import LokiAPI

@@ -48,7 +48,13 @@ public struct StoreBackups {
         var backup = try backup(includesSegments: includesSegments || isInBucket || repository.hasSegments)
         let now = clock.now()
         (backup.isQuick, backup.runningSince) = (isQuick, Self.name(at: now - 24 * 3600 * .nanosecondsPerSecond))
-        return (Self.name(at: now), try backup.run(name: Self.name(at: now), keeping: keeping))
+        var outcome = try backup.run(name: Self.name(at: now), keeping: keeping)
+        if !isInBucket { outcome.permissionWarnings += giveToServerUser(repository.location) }
+        return (Self.name(at: now), outcome)
+    }
+
+    private func giveToServerUser(_ directory: String) -> [String] {
+        ServerUser(ofDirectory: config.storage.directory)?.adoptFiles(in: directory) ?? []
     }
 
     private func backup(includesSegments: Bool) throws -> Backup {
@@ -127,7 +133,7 @@ public struct StoreBackups {
         skipped += try restoring.restoreNode(to: directory, segments: target, now: clock.now())
         // The first start claims the prefix: a node that is still running on it is not disturbed before.
         if let id { try StoreOwner(store: id, catalog: StoreOwner.localCatalog, segments: verified).write(directory: directory) }
-        return skipped
+        return skipped + giveToServerUser(directory)
     }
 
     /// - Returns: a warning if the bucket cannot be listed: restoring a backup without segments does not need it. Also whether the

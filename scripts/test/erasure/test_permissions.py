@@ -2,6 +2,7 @@
 
 import os
 import stat
+import time
 import unittest
 
 from harness import ProcessTest
@@ -33,6 +34,11 @@ class PermissionTest(ProcessTest):
         config = self.node.config_file
         self.run_program("sigyn", command, self.backup, "--config", config, *more, status=0)
 
+    def back_up_again(self):
+        second = int(time.time())
+        self.until(lambda: int(time.time()) > second, "the next backup gets another name")
+        self.sigyn("backup", "--keep", "2")
+
     def test_new_files_are_private_under_any_umask(self):
         self.node.stop(kill=True)
         restored = self.directory / "restored"
@@ -48,9 +54,21 @@ class PermissionTest(ProcessTest):
         self.run_program("chmod", "-R", "go+rX", self.node.data, self.backup, status=0)
         self.assertIn("catalog.sqlite", open_to_others(self.backup))
         self.node.start()
-        self.sigyn("backup", "--keep", "2")
+        self.back_up_again()
         self.assertEqual(open_to_others(self.node.data) + open_to_others(self.backup), [])
         self.assertEqual(stat.S_IMODE(foreign.stat().st_mode), 0o644)
+
+    @unittest.skipUnless(os.geteuid() == 0, "needs root")
+    def test_root_backs_up_and_restores_for_the_servers_user(self):
+        self.node.stop(kill=True)
+        restored = self.directory / "restored"
+        restored.mkdir()
+        directories = self.node.data, self.backup, restored
+        self.run_program("chown", "-R", str(NOBODY), *directories, status=0)
+        self.back_up_again()
+        self.sigyn("restore", "--data", restored)
+        for top in directories:
+            self.assertEqual({path.stat().st_uid for path in top.rglob("*")}, {NOBODY}, top)
 
     @unittest.skipUnless(os.geteuid() == 0, "needs root")
     def test_a_segment_that_root_repairs_belongs_to_the_servers_user(self):

@@ -23,7 +23,7 @@ public struct Backup {
         public var repaired: Set<String> = []
         /// Acknowledged data that the backup lacks. If there is any, no earlier backup was deleted.
         public var problems: [String] = []
-        /// About earlier backups that other users can still read.
+        /// About files that other users can read, or that the server's user cannot.
         public var permissionWarnings: [String] = []
     }
 

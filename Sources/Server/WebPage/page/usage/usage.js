@@ -59,7 +59,7 @@ function overview(usage, tables) {
         section(`By ${termName(usage.by ?? "tenant")}`, rows.length ? `Stored bytes are estimated where rows share segments. ${trackedSince(usage.trackedSince)}` : "No logs in this period.",
             rows.length > 0 && tables.amounts(usage)),
         tenants.length > 0 && section("Quotas", limited.length ? "A self-alert fires at 80%." : "No daily quota or size limit is set.", limited.length > 0 && tables.quotas(limited)),
-        tenants.length > 0 && section("Ingest rules", hasRules ? "They apply to new lines, in this order." : "No ingest rule is active.", hasRules && tables.rules(tenants)),
+        tenants.length > 0 && section("Ingest rules", hasRules ? "They apply in this order: to new lines, or after an age to stored ones." : "No ingest rule is active.", hasRules && tables.rules(tenants)),
     ];
 }
 

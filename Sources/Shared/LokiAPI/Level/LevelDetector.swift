@@ -16,6 +16,8 @@ public struct LevelDetector: Sendable {
 
     /// Of a line with color codes or inside Docker's JSON, only this much is read.
     private static let decodedBytesMax = 1024
+    /// A stack trace is looked for in this many lines of an entry.
+    private static let linesBeforeTraceMax = 8
     /// `grpcs 2026-08-20T10:00:00.000000Z`
     private static let loadBalancerTimeEnd = 33
     /// Serilog's compact format begins with its timestamp, and omits the level Information.
@@ -30,6 +32,30 @@ public struct LevelDetector: Sendable {
     ///   - status: the level of an HTTP status in the entry's metadata.
     ///   - isDecoded: the line is the result of decoding, which is not repeated.
     func level(of line: UnsafeRawBufferPointer, status: LogLevel?, isDecoded: Bool = false) -> LogLevel {
+        let level = anyLevel(of: line, status: status, isDecoded: isDecoded)
+        // These levels would hide a crash whose trace quotes `DEBUG = …` or `log_level="info"`.
+        guard level == .info || level == .debug || level == .trace else { return level }
+        guard let start = Self.traceStart(in: line) else { return level }
+        return anyLevel(of: line[..<start].buffer, status: status, isDecoded: isDecoded)
+    }
+
+    /// Returns where the stack trace of a multi-line entry begins.
+    private static func traceStart(in entry: UnsafeRawBufferPointer) -> Int? {
+        let firstBreak = entry.position(of: UInt8(ascii: "\n"), in: 0..<entry.count)
+        guard let firstBreak, firstBreak < entry.count - 1 else { return nil }
+        var rest = entry[...]
+        for _ in 0..<linesBeforeTraceMax {
+            guard let line = rest.popLine() else { break }
+            switch TraceLine(line.buffer) {
+            case .crash, .crashLocation, .rubyError, .traceback, .syntaxError, .exception, .qualifiedException:
+                return line.startIndex
+            default: continue
+            }
+        }
+        return nil
+    }
+
+    private func anyLevel(of line: UnsafeRawBufferPointer, status: LogLevel?, isDecoded: Bool) -> LogLevel {
         let level = statedLevel(of: line, status: status, isDecoded: isDecoded)
         guard level == .unknown else { return level }
         let structure = LineStructure(line)

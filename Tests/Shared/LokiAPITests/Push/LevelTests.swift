@@ -25,6 +25,19 @@ import Testing
     }
 
     @Test(arguments: [
+        "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\n    run(log_level=\"info\")\nKeyError: 7",
+        "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\n    DEBUG = env[\"DEBUG\"]\nKeyError: 'DEBUG'",
+        "/app/a.js:2\nconst info = u.id\n               ^\n\nTypeError: u is undefined\n    at f (/app/a.js:2:16)",
+        "java.lang.IllegalStateException: no info for user\n\tat shop.Cart.sum(Cart.java:3)",
+    ])
+    func `a stack trace gives its entry no harmless level`(trace: String) {
+        #expect(level(trace) == .unknown)
+        #expect(level("cannot start\n" + trace) == .unknown)
+        #expect(level("INFO retrying\n" + trace) == .info)
+        #expect(level("Aug 20, 2026 10:00:00 AM shop.Cart sum\nINFO: retrying\n" + trace) == .info)
+    }
+
+    @Test(arguments: [
         (#"{"severity":"error","a":1,"level":"info"}"#, LogLevel.info), ("lvl=warn severity=error", .error),
         ("level=custom severity=warn", .warn),
         (#"{"a":{"level":"debug"},"severity":"error"}"#, .error), (#"{"a":{"severity":"error","level":"debug"}}"#, .debug),

@@ -101,7 +101,7 @@ public struct CatalogRebuild {
             rules.groups = try SQLiteCatalog.readRules(path: path).groups
             if !rules.groups.isEmpty { notes.append("rule groups were read without a valid checksum: review them") }
             for request in try SQLiteCatalog.read(path: path, verifies: false).deletes where request.state == .received {
-                let query = request.query.hasPrefix("redact ") ? "a redaction" : request.query
+                let query = request.kind == .redaction ? "a redaction" : request.query
                 notes.append("not recovered: delete request \(request.id), \(request.extent): \(query)")
             }
         } catch { notes.append("rule groups or delete requests cannot be read from the corrupt catalog") }

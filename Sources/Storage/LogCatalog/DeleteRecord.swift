@@ -1,7 +1,12 @@
 import LogModel
 
-/// One request to delete entries, for as long as lists of requests show it.
+/// One request to delete or mask entries, for as long as lists of requests show it.
 public struct DeleteRecord: Hashable, Sendable {
+    public enum Kind: Sendable {
+        case delete
+        case redaction
+    }
+
     public enum State: Int, Sendable {
         /// Its entries are hidden from answers, and may still be in segments.
         case received = 0
@@ -11,7 +16,10 @@ public struct DeleteRecord: Hashable, Sendable {
 
     public var id: String
     public var tenant: String
-    /// What to delete, as it was asked for: a log query. Nobody below the query engine reads it.
+    public var kind: Kind
+    /// The ID of the redaction that this one extends to the alert history.
+    public var parent: String?
+    /// A delete request's log query, or a redaction's settings as a JSON object. Those contain the secret: never show them.
     public var query: String
     /// Bounds of the entry times, both included.
     public var start: Timestamp
@@ -21,10 +29,13 @@ public struct DeleteRecord: Hashable, Sendable {
     public var state: State
 
     public init(
-        id: String, tenant: String, query: String, start: Timestamp, end: Timestamp, created: Timestamp, state: State = .received
+        id: String, tenant: String, query: String, start: Timestamp, end: Timestamp, created: Timestamp, state: State = .received,
+        kind: Kind = .delete, parent: String? = nil
     ) {
         self.id = id
         self.tenant = tenant
+        self.kind = kind
+        self.parent = parent
         self.query = query
         self.start = start
         self.end = end

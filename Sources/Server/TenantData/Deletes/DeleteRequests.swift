@@ -28,7 +28,7 @@ public final class DeleteRequests: Sendable {
         /// For the compiled filters of `tombstone`.
         var memory: Reservation?
 
-        var isRedaction: Bool { record.query.hasPrefix(StoredRedaction.keyword) }
+        var isRedaction: Bool { record.kind == .redaction }
         /// False if it is processed or invalid.
         var hasWork: Bool { tombstone != nil || redaction?.pending != nil }
 
@@ -196,7 +196,7 @@ public final class DeleteRequests: Sendable {
     func copies(of record: DeleteRecord) -> [Known] {
         let all = known.withLock { known in InternalTenant.allCases.flatMap { known[$0.name(of: record.tenant)] ?? [] } }
         return all.filter { copy in
-            if copy.isRedaction { return copy.record.id.hasPrefix(record.id + Self.historySuffix) }
+            if copy.isRedaction { return copy.record.parent == record.id }
             return (copy.record.created, copy.record.query, copy.record.start, copy.record.end)
                 == (record.created, record.query, record.start, record.end)
         }
@@ -219,7 +219,7 @@ public final class DeleteRequests: Sendable {
         let new = try admit(record)
         let tenant = record.tenant
         let waiting = all(tenant).map(\.record).count {
-            $0.state == .received && !$0.id.contains(Self.historySuffix)
+            $0.state == .received && $0.parent == nil
         }
         guard waiting < Self.waitingMax else {
             throw APIError(400, "too many delete requests: \(Self.waitingMax) are pending; \(remedy(for: tenant))")
@@ -389,7 +389,7 @@ public final class DeleteRequests: Sendable {
             known.values.flatMap { $0 }.map(\.record).filter { $0.state == .processed && $0.created < limit }
         }
         for record in old {
-            if record.query.hasPrefix(StoredRedaction.keyword) && store.cluster.segments.overlaps(record.extent) { continue }
+            if record.kind == .redaction && store.cluster.segments.overlaps(record.extent) { continue }
             try store.erasure.removeDelete(record.id)
             known.withLock { $0[record.tenant]?.removeAll { $0.record.id == record.id } }
         }

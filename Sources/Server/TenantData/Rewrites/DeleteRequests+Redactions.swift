@@ -10,8 +10,6 @@ import LokiAPI
 import ServerConfig
 
 extension DeleteRequests {
-    /// Appended to the ID of a redaction request for its copies that mask the alert history.
-    static let historySuffix = "-history"
     /// An alert that quotes the text may resolve this long after the cancel period.
     private static let historyMargin = 30 * UTCDay.nanoseconds
 
@@ -43,7 +41,8 @@ extension DeleteRequests {
         redaction.settings["key"] = key
         let record = DeleteRecord(
             id: id, tenant: tenant, query: StoredRedaction.query(of: redaction, id: id, key: key),
-            start: time.start, end: time.end - 1, created: store.retention.latestTime)
+            start: time.start, end: time.end - 1, created: store.retention.latestTime,
+            kind: .redaction)
         try await add(record)
         if redaction.settings["text"] != nil {
             try await add(historyCopy(of: record, redaction.settings))
@@ -86,7 +85,8 @@ extension DeleteRequests {
         var settings = settings
         settings["selector"] = settings.removeValue(forKey: "history")
         var copy = record
-        copy.id += Self.historySuffix + suffix
+        copy.id = LegacyForms.idOfCopy(of: record.id) + suffix
+        copy.parent = record.id
         copy.tenant = InternalTenant.alertHistory.name(of: record.tenant)
         copy.end = record.created.saturatingAdd(cancelPeriod).saturatingAdd(Self.historyMargin)
         let redaction = try Redaction(settings, time: TimeRange(first: copy.start, last: copy.end))

@@ -4,11 +4,8 @@ import LogModel
 import LogQL
 import LokiAPI
 
-/// A redaction request as the query of a ``DeleteRecord`` (docs/format/rewrites.md). It is not LogQL, so
-/// no release can take it for a delete request.
+/// The settings of a redaction request in its ``DeleteRecord`` (docs/format/rewrites.md).
 struct StoredRedaction: Sendable {
-    static let keyword = "redact "
-    private static let prefix = keyword + "v1 "
     /// The settings that cannot have the secret.
     private static let lastingKeys: Set = [
         "id", "key", "streams", "replacement", "line_only", "keep_labels", "whole_word",
@@ -30,23 +27,20 @@ struct StoredRedaction: Sendable {
     }
 
     static func summary(_ matchers: [Matcher]) -> String {
-        keyword + LogQuery(matchers: matchers).description
+        "redact " + LogQuery(matchers: matchers).description
     }
 
     private static func encoded(_ settings: [String: String]) -> String {
         let members = settings.sorted { $0.key < $1.key }.map { ($0.key, JSONValue.text($0.value)) }
-        return prefix + Base64.encoded(Array(JSONValue.members(members).text.utf8))
+        return JSONValue.members(members).text
     }
 
     /// - Throws: an error that does not quote the record.
     init(_ record: DeleteRecord) throws(APIError) {
-        let invalid = APIError(400, "the redaction request is invalid, or of a newer release")
-        guard record.query.hasPrefix(Self.prefix),
-            let json = Base64.decoded(record.query.utf8.dropFirst(Self.prefix.count))
-        else { throw invalid }
+        let invalid = APIError(400, "the redaction request is invalid")
         time = TimeRange(start: record.start, end: record.end.saturatingAdd(1))
         do {
-            let members = try JSONValue(parsing: json).object ?? []
+            let members = try JSONValue(parsing: record.query).object ?? []
             let settings = Dictionary(members.map { ($0.name, $0.value.string ?? "") }) { $1 }
             key = Array(settings["key", default: ""].utf8)
             shownMatchers = try LogQuery(parsingFilter: settings["streams"] ?? "").matchers

@@ -39,7 +39,7 @@ extension JournalState {
         let processed = entry.puttingDeletes.filter { $0.state == .processed }
         let ended = entry.removingDeletes + processed.map(\.id)
         return ended.compactMap { deletes[$0] }.contains {
-            $0.state == .received && $0.query.hasPrefix("redact ")
+            $0.state == .received && $0.kind == .redaction
         }
     }
 }

@@ -61,6 +61,9 @@ public struct RetentionState: Sendable {
         (history, historyText) = (new, text)
     }
 
+    /// Anticipates the commit of these entries.
+    mutating func adopt(_ entries: [RetentionHistory.Entry]) { history?.entries = entries }
+
     public mutating func forget(_ segments: [UInt64]) { for id in segments { searched[id] = nil } }
 
     /// Reads the wall clock, and the time that it would show without a jump.

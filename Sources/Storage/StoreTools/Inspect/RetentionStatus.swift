@@ -6,6 +6,7 @@ import ObjectStores
 
 /// What the retention grace period keeps and the size limit does, for `sigyn retention` and `sigyn doctor`.
 public struct RetentionStatus {
+    public let pending: [PendingDestruction]
     public let held: [SegmentRecord]
     /// Nanoseconds until the grace period of the last change ends.
     public let remaining: Int64
@@ -43,6 +44,7 @@ public struct RetentionStatus {
         let shares = KeptShares { [stored = SegmentObjects(objects)] record in
             do { return try LiveSegment(record, in: stored).open(Scratch()).directory.streams.labelsAndRawBytes } catch { return nil }
         }
+        pending = state.pending(catalog.segments, shares, cluster, clock: clock)
         held = state.held(catalog.segments, shares, cluster, clock: clock)
         let current = state.visible(cluster, now: wall)
         let removals = current.removals(catalog.segments, shares, keeping: current)

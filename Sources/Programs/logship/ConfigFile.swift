@@ -30,6 +30,6 @@ struct ConfigFile: ParsableArguments {
         var bytes: [UInt8] = []
         var part = [UInt8](repeating: 0, count: 64 << 10)
         while case let count = fread(&part, 1, part.count, handle), count > 0 { bytes += part[..<count] }
-        return bytes
+        return ferror(handle) == 0 ? bytes : nil
     }
 }

@@ -10,18 +10,13 @@ import Synchronization
 public final class Notifier: Sendable {
     typealias WriterFactory = @Sendable (ReceiverChannel) throws(DiskError) -> RemoteWriter
 
-    private struct Reloading {
-        var file: WatchedFiles
-        var isRunning = false
-    }
-
     private let config: Config
     private let around: ReceiverChannel.Surroundings
     private let makeWriter: WriterFactory?
     private let members = Mutex(ReceiverSet())
     /// Held during a reload, which blocks on the disk.
-    private let reloading: Mutex<Reloading>
-    private let reloadError = Mutex<String?>(nil)
+    private let isRunning = Mutex(false)
+    private let file: ReloadedFile<[Receiver]>
     /// The notifications whose receiver has been removed.
     let unknown = Atomic(0)
 
@@ -30,10 +25,8 @@ public final class Notifier: Sendable {
     ///   - makeWriter: needed for receivers of recorded series.
     init(_ receivers: [Receiver]?, _ config: Config, _ around: ReceiverChannel.Surroundings, makeWriter: WriterFactory? = nil) throws {
         (self.config, self.around, self.makeWriter) = (config, around, makeWriter)
-        var file = WatchedFiles([config.ruler.receiversFile])
-        _ = file.haveChanged()
-        reloading = Mutex(Reloading(file: file))
-        _ = try replace(with: try receivers ?? [Receiver](config.ruler))
+        file = try ReloadedFile("the receivers file", log: around.log) { try receivers ?? [Receiver](config.ruler) }
+        _ = try replace(with: file.value)
     }
 
     /// Of all receivers, including those of recorded series.
@@ -44,17 +37,17 @@ public final class Notifier: Sendable {
     /// Whether there are receivers of alerts, or a reload can add some.
     var canNotify: Bool { !senders.isEmpty || !config.ruler.receiversFile.isEmpty }
     /// Whether the last load of the receivers file has succeeded.
-    public var isCurrent: Bool { reloadError.withLock { $0 == nil } }
+    public var isCurrent: Bool { file.health.isCurrent }
 
     /// Starts the queues, and allows reloads.
     func start() {
         for member in members.withLock({ $0.active }) { member.start() }
-        reloading.withLock { $0.isRunning = !config.ruler.receiversFile.isEmpty }
+        isRunning.withLock { $0 = !config.ruler.receiversFile.isEmpty }
     }
 
     /// Blocks for at most about this time, while what waits is sent.
     func stop(within nanoseconds: Int64) {
-        reloading.withLock { $0.isRunning = false }
+        isRunning.withLock { $0 = false }
         let end = around.clock.monotonic() + nanoseconds
         let (active, removed) = members.withLock { ($0.active, $0.removed) }
         let queues = (active + removed).compactMap(\.sender?.queue)
@@ -65,23 +58,17 @@ public final class Notifier: Sendable {
     }
 
     /// Applies a changed receivers file; an invalid one changes nothing. Blocks on the disk.
-    public func reloadIfChanged() {
-        reloading.withLock { reloading in
-            guard reloading.isRunning else { return }
+    public func reload(isForced: Bool) {
+        isRunning.withLock { isRunning in
+            guard isRunning else { return }
             prune()
-            // The error may be in another file, such as a secret that has not arrived yet.
-            guard reloading.file.haveChanged() || !isCurrent else { return }
-            do {
-                let receivers = try [Receiver](config.ruler, isReload: true)
+            let outcome = file.reload(isForced: isForced) {
+                let receivers = try [Receiver](config.ruler, replacing: file.value)
                 for member in try replace(with: receivers) { member.start() }
                 receivers.warnOfMistakes(around.log)
-                reloadError.withLock { $0 = nil }
-                around.log.info("reloaded the receivers file", metadata: ["receivers": "\(channels.count)"])
-            } catch {
-                let reason = "\(error)"
-                if reloadError.withLock({ exchange(&$0, with: reason) }) == reason { return }
-                around.log.error("cannot reload the receivers file, keeping the previous receivers", metadata: ["error": "\(reason)"])
+                return receivers
             }
+            if outcome == .loaded { around.log.info("reloaded the receivers file", metadata: ["receivers": "\(channels.count)"]) }
         }
     }
 

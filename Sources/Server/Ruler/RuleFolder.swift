@@ -1,114 +1,123 @@
 import Glibc
+import LogModel
+import Logging
+import ObjectStores
 import Rules
+import ServerConfig
 import ServerSupport
 
-/// Files of rules: `DIR/TENANT/FILE`, read again when they change. A file that is wrong keeps what it said before, and touches no other.
+/// The rule files, `DIR/TENANT/FILE`. A file counts as deleted only if its own directory is listed without it.
 struct RuleFolder {
-    struct Found: Sendable {
-        var tenant: String
+    typealias Failure = SelfAlertSources.InvalidFile
+
+    struct File: Sendable {
+        let tenant: String
         /// The file's name with its ending.
-        var namespace: String
-        var path: String
-        var groups: [RuleGroup]
+        let namespace: String
+        let path: String
+        let groups: ReloadedFile<[RuleGroup]>
     }
 
-    private struct Stamp: Equatable {
-        var inode: UInt64
-        var size: Int
-        var modified: Int
-        var nanoseconds: Int
-    }
-
-    private struct File {
-        var stamp: Stamp
-        var found: Found
-        var mistake: String?
-    }
+    private static let markerPrefix = "rules-"
 
     private let folder: String
     private let authEnabled: Bool
-    private var files: [String: File] = [:]
+    private let markers: LoadMarkers
+    private let log: Logger
+    /// By tenant; nil is the top directory.
+    private var directories: [String?: ReloadedFile<[File]>] = [:]
 
-    init(_ folder: String, authEnabled: Bool) {
-        self.folder = folder
-        self.authEnabled = authEnabled
+    init?(_ config: Config, log: Logger) {
+        if config.ruler.directory.isEmpty { return nil }
+        folder = config.ruler.directory
+        authEnabled = config.authEnabled
+        markers = LoadMarkers(config)
+        self.log = log
     }
 
-    /// What is wrong now, by file.
-    var mistakes: [String] { files.sorted { $0.key < $1.key }.compactMap(\.value.mistake) }
+    private var files: [File] { directories.values.flatMap(\.value).sorted { $0.path < $1.path } }
+    var failures: [Failure] { invalidDirectories + invalidFiles }
 
-    /// Whether a file that is invalid now may have had the groups of this namespace.
+    var invalidDirectories: [Failure] {
+        directories.compactMap { tenant, listing in listing.health.error.map { Failure(tenant: tenant, namespace: "*", error: $0) } }
+    }
+
+    var invalidFiles: [Failure] {
+        files.compactMap { file in file.groups.health.error.map { Failure(tenant: file.tenant, namespace: file.namespace, error: $0) } }
+    }
+
+    /// Whether a file or directory that cannot be loaded may have the groups of this namespace.
     func isInvalid(tenant: String, namespace: String) -> Bool {
-        files.values.contains { $0.mistake != nil && $0.found.tenant == tenant && $0.found.namespace == namespace }
+        failures.contains { [nil, tenant].contains($0.tenant) && ["*", namespace].contains($0.namespace) }
     }
 
-    var invalidFiles: [SelfAlertSources.InvalidFile] {
-        files.values.compactMap { file in
-            file.mistake.map { SelfAlertSources.InvalidFile(tenant: file.found.tenant, namespace: file.found.namespace, error: $0) }
+    /// Returns all files, or nil if nothing has changed. Blocks on the disk.
+    mutating func reload(isForced: Bool) -> [File]? {
+        var tenants: Set<String> = []
+        var isChanged = reload(nil, isForced: isForced) { [self] in
+            tenants = try self.tenants()
+            return authEnabled ? [] : try Self.ruleFiles(in: folder).filter { !tenants.contains($0) }
+        }
+        guard directories[nil]?.health.isCurrent == true else { return nil }
+        for case let tenant? in directories.keys where !tenants.contains(tenant) { directories[tenant] = nil }
+        for tenant in tenants {
+            let path = folder + "/" + tenant
+            if reload(tenant, isForced: isForced, list: { try Self.ruleFiles(in: path) }) { isChanged = true }
+        }
+        return isChanged ? files : nil
+    }
+
+    /// Reloads one directory and its files. Returns whether anything has changed.
+    private mutating func reload(_ tenant: String?, isForced: Bool, list: () throws -> [String]) -> Bool {
+        let wasCurrent = directories[tenant]?.health.isCurrent == true
+        let listing = directories[tenant] ?? ReloadedFile("a rule directory", log: log) { [] }
+        directories[tenant] = listing
+        let known = Dictionary(listing.value.map { ($0.namespace, $0) }) { first, _ in first }
+        let outcome = listing.reload(isForced: isForced) { try list().map { known[$0] ?? newFile($0, of: tenant) } }
+        guard outcome == .loaded else { return false }
+        let outcomes = listing.value.map { file in file.groups.reload(isForced: isForced) { try Self.read(file.path) } }
+        return !wasCurrent || outcomes.count != known.count || outcomes.contains { $0 != .unchanged }
+    }
+
+    /// Returns the tenants that have a directory, or had one with rule files.
+    private func tenants() throws -> Set<String> {
+        let listed = try Self.entries(folder).filter { [S_IFDIR, nil].contains(Self.kind(folder + "/" + $0)) }
+        let loaded = directories.filter { !$0.value.value.isEmpty }.compactMap(\.key)
+        let marked = try markers.names().filter { $0.hasPrefix(Self.markerPrefix) }.map { String($0.trimmingPrefix(Self.markerPrefix)) }
+        return Set(listed + loaded + marked).filter { name in
+            // Nobody can ask for the rules of what is no tenant.
+            let isTenant = (try? TenantHeader.tenants(name, authEnabled: true, severalAllowed: false)) == [name]
+            return isTenant && (authEnabled || name == TenantHeader.withoutAuthentication)
         }
     }
 
-    /// Looks at the folder; blocks on the disk.
-    ///
-    /// - Returns: all groups there are, with what is newly wrong; nil where nothing has changed.
-    mutating func read() -> (found: [Found], mistakes: [String])? {
-        var seen: Set<String> = []
-        var isChanged = false
-        var mistakes: [String] = []
-        for (tenant, name, path) in paths() {
-            guard let stamp = Self.stamp(path) else { continue }
-            seen.insert(path)
-            if files[path]?.stamp == stamp { continue }
-            isChanged = true
-            var file = File(
-                stamp: stamp, found: files[path]?.found ?? Found(tenant: tenant, namespace: name, path: path, groups: []), mistake: nil)
-            do {
-                file.found.groups = try RuleGroupReader().file(try WatchedFiles.read(path)).groups
-            } catch let mistake as RuleMistake {
-                file.mistake = "\(path): \(mistake)"
-            } catch { file.mistake = "\(error)" }
-            if let mistake = file.mistake { mistakes.append(mistake) }
-            files[path] = file
+    /// Records for the next start which tenants have rule files.
+    func updateMarkers() {
+        for case (let tenant?, let listing) in directories where listing.health.isCurrent {
+            markers.set(Self.markerPrefix + tenant, to: !listing.value.isEmpty, log: log)
         }
-        for path in files.keys where !seen.contains(path) {
-            files[path] = nil
-            isChanged = true
-        }
-        return isChanged ? (files.values.map(\.found), mistakes) : nil
     }
 
-    /// Returns a warning for each unreadable directory and misplaced file. Blocks on the disk.
-    func warnings() -> [String] {
-        let loaded = Set(paths().map(\.path))
-        let subdirectories = Self.entries(folder).map { folder + "/" + $0 }.filter(Self.isFolder)
+    /// Returns a warning for each file that is in no tenant's directory. Blocks on the disk.
+    func misplacedFiles() -> [String] {
+        let loaded = Set(files.map(\.path))
+        let subdirectories = ((try? Self.entries(folder)) ?? []).map { folder + "/" + $0 }
         let expected = authEnabled ? folder + "/TENANT" : folder
-        return ([folder] + subdirectories.sorted()).flatMap { directory -> [String] in
-            guard access(directory + "/", R_OK | X_OK) == 0 else {
-                let cause = String(cString: strerror(errno))
-                return ["cannot load rule files from \(directory): \(cause)"]
-            }
-            let files = Self.entries(directory).filter(Self.isRules).map { directory + "/" + $0 }
-            let ignored = files.filter { !loaded.contains($0) && !Self.isFolder($0) }
-            return ignored.sorted().map { "the rule file \($0) is ignored: move it to \(expected)" }
+        return ([folder] + subdirectories).flatMap { directory in
+            let paths = ((try? Self.ruleFiles(in: directory)) ?? []).map { directory + "/" + $0 }
+            return paths.filter { !loaded.contains($0) }.map { "the rule file \($0) is ignored: move it to \(expected)" }
         }
     }
 
-    private func paths() -> [(tenant: String, name: String, path: String)] {
-        var paths: [(String, String, String)] = []
-        for name in Self.entries(folder) {
-            let path = folder + "/" + name
-            if Self.isFolder(path) {
-                // Nobody can ask for the rules of what is no tenant.
-                let isTenant = (try? TenantHeader.tenants(name, authEnabled: true, severalAllowed: false)) == [name]
-                guard isTenant, authEnabled || name == TenantHeader.withoutAuthentication else { continue }
-                for file in Self.entries(path) where Self.isRules(file) && !Self.isFolder(path + "/" + file) {
-                    paths.append((name, file, path + "/" + file))
-                }
-            } else if !authEnabled, Self.isRules(name) {
-                paths.append((TenantHeader.withoutAuthentication, name, path))
-            }
-        }
-        return paths.sorted { $0.2 < $1.2 }
+    private func newFile(_ name: String, of tenant: String?) -> File {
+        let path = [folder, tenant, name].compactMap(\.self).joined(separator: "/")
+        let groups = ReloadedFile<[RuleGroup]>("a rule file", log: log) { [] }
+        return File(tenant: tenant ?? TenantHeader.withoutAuthentication, namespace: name, path: path, groups: groups)
+    }
+
+    private static func read(_ path: String) throws(ConfigError) -> [RuleGroup] {
+        let bytes = try WatchedFiles.read(path)
+        do { return try RuleGroupReader().file(bytes).groups } catch { throw ConfigError(path, "\(error)") }
     }
 
     /// Tests of rules lie beside them; editors leave copies.
@@ -116,26 +125,19 @@ struct RuleFolder {
         !name.hasSuffix("~") && !name.hasSuffix(".test.yaml") && !name.hasSuffix(".test.yml") && !name.hasSuffix(".md")
     }
 
-    private static func entries(_ folder: String) -> [String] {
-        guard let directory = opendir(folder) else { return [] }
-        defer { closedir(directory) }
-        var names: [String] = []
-        while let entry = readdir(directory) {
-            let name = withUnsafeBytes(of: &entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
-            if !name.hasPrefix(".") { names.append(name) }
+    private static func ruleFiles(in directory: String) throws -> [String] {
+        try entries(directory).filter { isRules($0) && [S_IFREG, nil].contains(kind(directory + "/" + $0)) }
+    }
+
+    private static func entries(_ directory: String) throws(ConfigError) -> [String] {
+        do { return try SystemDisk().list(directory).filter { !$0.hasPrefix(".") }.sorted() } catch {
+            throw ConfigError("cannot load rule files: \(error); restore the directory, or leave it empty to remove its rules")
         }
-        return names
     }
 
-    private static func isFolder(_ path: String) -> Bool {
+    /// Nil if it is unknown, as for a dangling link.
+    private static func kind(_ path: String) -> mode_t? {
         var info = stat()
-        return stat(path, &info) == 0 && info.st_mode & S_IFMT == S_IFDIR
-    }
-
-    private static func stamp(_ path: String) -> Stamp? {
-        var info = stat()
-        guard stat(path, &info) == 0, info.st_mode & S_IFMT == S_IFREG else { return nil }
-        return Stamp(
-            inode: UInt64(info.st_ino), size: Int(info.st_size), modified: info.st_mtim.tv_sec, nanoseconds: info.st_mtim.tv_nsec)
+        return stat(path, &info) == 0 ? info.st_mode & S_IFMT : nil
     }
 }

@@ -1,8 +1,10 @@
 import LogCatalog
 import LogModel
+import Logging
 import ObjectStores
 import Rules
 import ServerConfig
+import ServerSupport
 
 /// What `sigyn doctor` reports about alerting, without a running ruler.
 extension Ruler {
@@ -20,17 +22,16 @@ extension Ruler {
         return silences.count { $0.hasEarlierGrouping && $0.state(at: time) == .active }
     }
 
-    /// Returns the rules in `ruler.directory`, and each invalid file's error. Blocks on the disk.
-    public static func ruleFiles(_ config: Config) -> (rules: [Rule], errors: [String]) {
-        var folder = RuleFolder(config.ruler.directory, authEnabled: config.authEnabled)
-        guard let (files, errors) = folder.read() else { return ([], []) }
-        return (files.flatMap(\.groups).flatMap(\.rules), errors)
-    }
-
-    /// Returns warnings of what is not loaded from `ruler.directory`. Blocks on the disk.
-    public static func ruleDirectoryWarnings(_ config: Config) -> [String] {
-        if config.ruler.directory.isEmpty { return [] }
-        return RuleFolder(config.ruler.directory, authEnabled: config.authEnabled).warnings()
+    /// Returns the rules in `ruler.directory`, each invalid file's error, and warnings of
+    /// unreadable directories and misplaced files. Blocks on the disk.
+    public static func ruleFiles(
+        _ config: Config
+    ) -> (rules: [Rule], errors: [String], warnings: [String]) {
+        let log = Logger(label: "rules") { _ in SwiftLogNoOpLogHandler() }
+        guard var folder = RuleFolder(config, log: log) else { return ([], [], []) }
+        let rules = (folder.reload(isForced: true) ?? []).flatMap(\.groups.value).flatMap(\.rules)
+        let warnings = folder.invalidDirectories.map(\.error) + folder.misplacedFiles()
+        return (rules, folder.invalidFiles.map(\.error), warnings)
     }
 
     /// Returns a warning for each remote-write queue that has no receiver. Blocks on the disk.

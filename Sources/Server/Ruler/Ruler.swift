@@ -110,8 +110,7 @@ public final class Ruler: Sendable {
                 file: documents.isShared ? SelfAlertFile(disk: SystemDisk(), directory: config.storage.directory, log: log) : nil,
                 authEnabled: config.authEnabled, clock: clock, log: log))
         imports = ImportTable(store: documents, log: log)
-        folder = Mutex(
-            config.ruler.directory.isEmpty ? nil : RuleFolder(config.ruler.directory, authEnabled: config.authEnabled))
+        folder = Mutex(RuleFolder(config, log: log))
         reference.ruler = self
     }
 
@@ -140,7 +139,7 @@ public final class Ruler: Sendable {
     private func selfAlertSources(_ conditions: ([Alert]) -> [ServerCondition]) -> SelfAlertSources {
         let firing = selfAlerts.reports(of: nil).flatMap(\.run.announcedAlerts).filter { $0.state == .firing }
         return SelfAlertSources(
-            groups: states(of: nil, includesRemoved: true), invalidFiles: folder.withLock { $0?.invalidFiles ?? [] },
+            groups: states(of: nil, includesRemoved: true), invalidFiles: folder.withLock { $0?.failures ?? [] },
             channels: notifier.channels, writers: writers, server: conditions(firing))
     }
 
@@ -152,7 +151,10 @@ public final class Ruler: Sendable {
     }
 
     /// Blocks on the disk.
-    public func pollFolder() { documents.exclusively { readFolder(memories: [:]) } }
+    public func pollFolder(isForced: Bool = false) { documents.exclusively { readFolder(memories: [:], isForced: isForced) } }
+
+    /// False while the receivers file or a rule file cannot be reloaded.
+    public var isCurrent: Bool { notifier.isCurrent && (fileMistakes ?? []).isEmpty }
 
     private static func place(_ key: Key, _ reason: String) -> Logger.Metadata {
         ["tenant": "\(key.tenant)", "namespace": "\(key.namespace)", "group": "\(key.name)", "reason": "\(reason)"]
@@ -203,7 +205,7 @@ public final class Ruler: Sendable {
             let since = unclaimed.withLock { $0[key].flatMap { $0.memory == memory ? $0.since : nil } } ?? clock.monotonic()
             // In a cluster, its file may not have reached this node yet.
             let mayArrive = documents.isShared && !config.ruler.directory.isEmpty && clock.monotonic() - since < Self.filePatience
-            if mayArrive || folder.withLock({ $0?.isInvalid(tenant: key.tenant, namespace: key.namespace) }) == true {
+            if mayArrive || mayHaveFile(key) {
                 guard unclaimed.withLock({ $0.updateValue((memory, since), forKey: key) }) == nil else { continue }
                 log.warning("this node lacks the file of a rule group", metadata: Self.place(key, "its state is in the catalog"))
             } else {
@@ -263,16 +265,14 @@ public final class Ruler: Sendable {
         install(nil, key, endsSeries: live(key.tenant).count > 1)
     }
 
-    private func readFolder(memories: [Key: String]) {
-        guard let (found, mistakes) = folder.withLock({ $0?.read() }) else { return }
-        for mistake in mistakes {
-            log.error(
-                "a rule file is invalid: only rules that were loaded from it since the start are evaluated",
-                metadata: ["reason": "\(mistake)"])
-        }
+    private func mayHaveFile(_ key: Key) -> Bool { folder.withLock { $0?.isInvalid(tenant: key.tenant, namespace: key.namespace) == true } }
+
+    private func readFolder(memories: [Key: String], isForced: Bool = false) {
+        guard let found = folder.withLock({ $0?.reload(isForced: isForced) }) else { return }
+        folder.withLock { $0?.updateMarkers() }
         var left = groups.withLock { $0.filter { $0.value.file != nil } }
         for file in found {
-            for group in file.groups {
+            for group in file.groups.value {
                 let key = Key(tenant: file.tenant, namespace: file.namespace, name: group.name)
                 if left.removeValue(forKey: key)?.loop.state.run.group == group { continue }
                 do throws(RuleMistake) {
@@ -285,9 +285,14 @@ public final class Ruler: Sendable {
             }
         }
         for key in left.keys { uninstall(key) }
+        // In a cluster, the next reading of the catalog does this.
+        for (key, state) in unclaimed.withLock({ $0 }) where !documents.isShared && !mayHaveFile(key) {
+            unclaimed.withLock { $0[key] = nil }
+            if groups.withLock({ $0[key] == nil }) { install(nil, key, memory: state.memory) }
+        }
     }
 
-    var fileMistakes: [String]? { folder.withLock { $0?.mistakes } }
+    var fileMistakes: [String]? { folder.withLock { $0?.failures.map(\.error) } }
 
     /// - Parameter tenant: nil: of all.
     func states(of tenant: String?, includesRemoved: Bool = false) -> [GroupState] {

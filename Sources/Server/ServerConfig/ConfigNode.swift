@@ -33,6 +33,11 @@ package struct ConfigNode {
     package var place: String { yaml.mark.map { "\(file):\($0.line):\($0.column)" } ?? file }
     package var isNull: Bool { yaml.isNull }
     package var isMapping: Bool { yaml.mapping != nil }
+    /// Whether a file has only comments, or keys with nothing below them. `{}` is not blank.
+    package var isBlank: Bool {
+        guard let mapping = yaml.mapping, !mapping.isEmpty else { return yaml.mark == nil }
+        return mapping.values.allSatisfy(\.isNull)
+    }
     /// The text as it is written; nil for a list or a mapping.
     package var string: String? { yaml.string }
     /// Nil unless this is a list.

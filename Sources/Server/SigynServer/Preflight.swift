@@ -15,12 +15,7 @@ enum Preflight {
         let receivers = try [Receiver](config.ruler)
         receivers.warnOfMistakes(context.log)
         // These are only warnings, because earlier releases start with them.
-        if !config.ruler.directory.isEmpty, access(config.ruler.directory, F_OK) != 0 {
-            context.log.warning(
-                "ruler.directory does not exist, so no rule files are loaded", metadata: ["path": "\(config.ruler.directory)"])
-        } else {
-            for warning in Ruler.ruleDirectoryWarnings(config) { context.log.warning("\(warning)") }
-        }
+        for warning in Ruler.ruleFiles(config).warnings { context.log.warning("\(warning)") }
         for warning in Ruler.queueWarnings(config, receivers: receivers) {
             context.log.warning("\(warning)")
         }

@@ -90,23 +90,23 @@ final class ServerContext: Sendable {
         OwnThread.start { [self] in
             while true {
                 usleep(microseconds)
-                reloadWatchedFiles()
+                reloadWatchedFiles(isForced: false)
             }
         }
     }
 
-    private func reloadWatchedFiles() {
-        tls?.reloadIfChanged()
-        access.reloadIfChanged()
+    private func reloadWatchedFiles(isForced: Bool) {
+        tls?.reload(isForced: isForced)
+        access.reload(isForced: isForced)
         grants.record(access)
-        services?.ruler.notifier.reloadIfChanged()
+        services?.ruler.notifier.reload(isForced: isForced)
     }
 
     /// For SIGHUP: reads now the files that are otherwise polled. Of the configuration only the log level can change; other changes are named.
     func reload(_ reread: () throws -> LoadedConfig) {
-        reloadWatchedFiles()
-        tenants.poll()
-        services?.ruler.pollFolder()
+        reloadWatchedFiles(isForced: true)
+        tenants.poll(isForced: true)
+        services?.ruler.pollFolder(isForced: true)
         do {
             let config = try reread().config
             threshold.level = LogThreshold.level(named: config.server.logLevel) ?? threshold.level
@@ -114,6 +114,8 @@ final class ServerContext: Sendable {
             if !changed.isEmpty {
                 log.warning("these settings need a restart", metadata: ["settings": "\(changed.map(\.key).joined(separator: ","))"])
             }
+            let areCurrent = [tls?.isCurrent, access.isCurrent, access.signOn.isCurrent, tenants.isCurrent, services?.ruler.isCurrent]
+            if areCurrent.contains(false) { return log.error("the reload is incomplete: see the previous errors") }
             log.info("reloaded")
         } catch { log.error("the configuration is invalid, so a restart would fail", metadata: ["error": "\(error)"]) }
     }

@@ -52,7 +52,8 @@ final class Services: Sendable {
         audit = context.audit
         audit.attach(store)
         tenants = context.tenants
-        tenants.follow { [store] overrides in
+        tenants.follow { [store, config, log = context.log] overrides in
+            if !overrides.isBlank { LoadMarkers(config).set(LoadMarkers.overrides, to: true, log: log) }
             store.retention.setPolicy(overrides.retention)
             // The invalid file may be an attempt to correct one of them.
             if overrides.isOutdated { store.retention.suspendWaitingAgeRules() }

@@ -19,7 +19,10 @@ package struct FirehoseOptions: SourceType {
             Setting(
                 "access_key", as: "string, or `access_key_file`", "Access key of the Firehose stream; requests without it are rejected."
             ) {
-                (section, options) throws(ConfigError) in options.accessKey = try section.secret("access_key")?.text
+                (section, options) throws(ConfigError) in
+                guard let key = try section.secret("access_key") else { return }
+                if key.text.isEmpty && key.path != nil { throw section.error("access_key_file", "is empty, which would admit anyone") }
+                options.accessKey = key.text
             },
         ] + FormatOptions.settings.map { $0.at(\.format) }
 

@@ -1,4 +1,6 @@
 import Glibc
+import LogModel
+import ObjectStores
 
 /// File name patterns: what the shell knows with `{a,b}`, and `**` for folders at any depth; at the end it stands for every file below.
 package enum Glob {
@@ -131,15 +133,6 @@ package enum Glob {
 /// Names in a folder.
 package enum FolderNames {
     package static func list(_ folder: String) throws(FileFailure) -> [String] {
-        guard let handle = opendir(folder) else { throw FileFailure(code: errno) }
-        defer { closedir(handle) }
-        var names: [String] = []
-        while let entry = readdir(handle) {
-            let name = withUnsafePointer(to: &entry.pointee.d_name) {
-                $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-            }
-            if name != "." && name != ".." { names.append(name) }
-        }
-        return names.sorted()
+        do { return try SystemDisk().list(folder).sorted() } catch { throw FileFailure(code: error.code) }
     }
 }

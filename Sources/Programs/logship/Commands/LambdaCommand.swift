@@ -30,6 +30,8 @@ struct LambdaCommand: ParsableCommand {
             for note in try LambdaEnvironment.unused(variable, by: bytes) { StandardError.say(note) }
         } else if let named {
             throw CommandFailure("cannot read LOGSHIP_CONFIG \(named): \(String(cString: strerror(errno)))")
+        } else if errno != ENOENT {
+            throw CommandFailure("cannot read logship.yaml: \(String(cString: strerror(errno)))")
         } else {
             let environment = try LambdaEnvironment(variable)
             for note in environment.notes { StandardError.say(note) }

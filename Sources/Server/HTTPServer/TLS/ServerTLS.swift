@@ -6,55 +6,30 @@ import Synchronization
 
 /// The certificate that the listener shows, read again when its files change. Connections keep what they began with.
 public final class ServerTLS: Sendable {
-    private struct State {
-        var identity: TLSIdentity
-        var watched: WatchedFiles
-        var reloads = 0
-        var failedReads = 0
-        var isCurrent = true
-        var failedHandshakes = 0
-    }
-
     private let config: TLSSettings
     private let log: Logger
-    private let state: Mutex<State>
+    private let files: ReloadedFile<TLSIdentity>
+    private let failedHandshakes = Atomic(0)
 
     /// - Throws: ``ConfigError`` when a file cannot be read, or key and certificate do not belong together.
     public init(_ config: TLSSettings, log: Logger) throws(ConfigError) {
         self.config = config
         self.log = log
-        var watched = WatchedFiles([config.certificateFile, config.keyFile, config.clientCAFile].filter { !$0.isEmpty })
-        // Looked at before they are read: what changes in between is read again.
-        _ = watched.haveChanged()
-        state = Mutex(State(identity: try Self.load(config), watched: watched))
+        files = try ReloadedFile("the certificate", log: log) { () throws(ConfigError) in try Self.load(config) }
     }
 
     /// For the next connection.
-    var identity: TLSIdentity { state.withLock { $0.identity } }
+    var identity: TLSIdentity { files.value }
 
     /// False while the files cannot be reloaded.
-    public var isCurrent: Bool { state.withLock { $0.isCurrent } }
+    public var isCurrent: Bool { files.health.isCurrent }
 
-    func handshakeFailed() { state.withLock { $0.failedHandshakes += 1 } }
+    func handshakeFailed() { failedHandshakes.add(1, ordering: .relaxed) }
 
     /// Keeps the former certificate when the new files are wrong, as they are for a moment while one of two is replaced. Blocks on the disk.
-    public func reloadIfChanged() {
-        guard state.withLock({ $0.watched.haveChanged() }) else { return }
-        do throws(ConfigError) {
-            let identity = try Self.load(config)
-            state.withLock { state in
-                state.identity = identity
-                state.reloads += 1
-                state.isCurrent = true
-            }
-            log.info("certificate loaded", metadata: ["file": "\(config.certificateFile)"])
-        } catch {
-            state.withLock { state in
-                state.failedReads += 1
-                state.isCurrent = false
-            }
-            log.error("cannot reload the certificate, keeping the previous one", metadata: ["error": "\(error)"])
-        }
+    public func reload(isForced: Bool) {
+        let outcome = files.reload(isForced: isForced) { try Self.load(config) }
+        if outcome == .loaded { log.info("certificate loaded", metadata: ["file": "\(config.certificateFile)"]) }
     }
 
     /// When the certificate ends, in seconds since 1970.
@@ -81,16 +56,15 @@ public final class ServerTLS: Sendable {
     }
 
     /// The expiry of the certificate in use, in Unix seconds.
-    public var expirySeconds: Int { state.withLock { $0.identity.notAfter } }
+    public var expirySeconds: Int { identity.notAfter }
 
     public func write(to page: inout MetricsPage) {
-        let state = state.withLock { $0 }
         page.gauge(
             "sigyn_tls_certificate_expiry_timestamp_seconds", "Expiry of the server certificate, in Unix seconds.",
-            Double(state.identity.notAfter))
-        page.gauge("sigyn_tls_files_current", "1 if the last load of the certificate files succeeded.", state.isCurrent ? 1 : 0)
-        page.counter("sigyn_tls_reloads_total", "Certificate reloads.", state.reloads)
-        page.counter("sigyn_tls_file_failures_total", "Failed certificate reloads.", state.failedReads)
-        page.counter("sigyn_tls_handshake_failures_total", "Failed TLS handshakes.", state.failedHandshakes)
+            Double(expirySeconds))
+        page.gauge("sigyn_tls_files_current", "1 if the last load of the certificate files succeeded.", isCurrent ? 1 : 0)
+        page.counter("sigyn_tls_reloads_total", "Certificate reloads.", files.health.loads)
+        page.counter("sigyn_tls_file_failures_total", "Failed certificate reloads.", files.health.failures)
+        page.counter("sigyn_tls_handshake_failures_total", "Failed TLS handshakes.", failedHandshakes.load(ordering: .relaxed))
     }
 }

@@ -32,8 +32,11 @@ extension Receiver {
             request.headers = [HTTPHeader("Content-Type", template.contentType)]
         case .pagerDuty(let key):
             guard let notice = notification.notices.first else { return nil }
+            let routingKey = try key.read()
+            // PagerDuty would reject the event, which is never retried.
+            if routingKey.isEmpty { throw ConfigError("routing_key_file is empty") }
             request.body = PagerDutyEvent.json(
-                notice, routingKey: try key.read(), tenant: tenant, externalURL: pageURL, isBrief: message.isBrief)
+                notice, routingKey: routingKey, tenant: tenant, externalURL: pageURL, isBrief: message.isBrief)
         case .mail(let mail, _): request.body = mail.bytes(chat, identity: "\(notification.identity)-\(tenant)-\(name.prefix(64))", at: now)
         case .sns(let topic):
             var form = [("Action", "Publish"), ("Version", "2010-03-31"), ("TopicArn", topic)] + chat.sns.map { ($0.name, $0.value) }

@@ -7,17 +7,16 @@ import ServerSupport
 extension [Receiver] {
     /// Those of the settings and of `ruler.receivers_file`.
     ///
-    /// - Parameter isReload: rejects an empty file, which a failed or unfinished write leaves behind.
+    /// - Parameter previous: a blank file, which a failed or unfinished write leaves behind, cannot remove them.
     /// - Throws: ``ConfigError`` when that file, or one that it names, cannot be read or is invalid.
-    public init(_ config: Config.Ruler, isReload: Bool = false) throws(ConfigError) {
+    public init(_ config: Config.Ruler, replacing previous: [Receiver] = []) throws(ConfigError) {
         self = []
         var alertRelabeling: [Relabeling] = []
+        var isBlank = false
         if !config.receiversFile.isEmpty {
             let text = try TextFile.read(config.receiversFile)
-            if isReload && text.allSatisfy(\.isWhitespace) {
-                throw ConfigError(config.receiversFile, "the file is empty: to remove all receivers, write {}")
-            }
             (self, alertRelabeling) = try ReceiversFile(name: config.receiversFile).read(text)
+            isBlank = try ConfigNode(parsing: text, file: config.receiversFile, example: "{}").isBlank
         }
         for (index, url) in config.alertmanagerURL.enumerated() {
             append(Receiver(name: "alertmanager\(index + 1)", kind: .alertmanager, url: .text(url)))
@@ -33,6 +32,9 @@ extension [Receiver] {
         }
         if !config.remoteWriteURL.isEmpty {
             append(Receiver(name: "main", kind: .remoteWrite, url: .text(config.remoteWriteURL), timeoutSeconds: 30))
+        }
+        if isBlank && count < previous.count {
+            throw ConfigError(config.receiversFile, "the file is empty: to remove all receivers, write {}")
         }
         for (place, receiver) in enumerated() {
             let url = try receiver.url.read()

@@ -22,7 +22,9 @@ public struct ServerCondition: Sendable {
 /// Everything that can raise a self-alert, at one moment.
 struct SelfAlertSources: Sendable {
     struct InvalidFile: Sendable {
-        var tenant: String
+        /// Nil for `ruler.directory` itself.
+        var tenant: String?
+        /// `*` for a directory.
         var namespace: String
         var error: String
     }
@@ -68,7 +70,9 @@ struct SelfAlertSources: Sendable {
         for file in invalidFiles {
             let labels = Labels([Label("alertname", SelfAlertCondition.ruleFileInvalid), Label("namespace", file.namespace)])
             let summary = "Invalid rule file: \(file.error.cut(to: 1000))"
-            found[file.tenant, default: []].append(SelfAlertCondition(labels, summary: summary, state: .due, since: now))
+            for tenant in file.tenant.map({ [$0] }) ?? operatorTenants(authEnabled: authEnabled) {
+                found[tenant, default: []].append(SelfAlertCondition(labels, summary: summary, state: .due, since: now))
+            }
         }
         for channel in channels {
             for (tenant, condition) in failures(of: channel, reports: reports, at: now) {

@@ -16,6 +16,6 @@ extension LoadedConfig {
 
     private func overrides() throws(ConfigError) -> Overrides? {
         let path = config.limits.perTenantOverrideConfig
-        return path.isEmpty ? nil : try OverridesFile.parse(TextFile.read(path), name: path, over: config)
+        return path.isEmpty ? nil : try OverridesFile.load(TextFile.read(path), over: config)
     }
 }

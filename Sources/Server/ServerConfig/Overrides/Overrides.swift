@@ -12,6 +12,8 @@ public struct Overrides: Sendable {
     var mistakes: [String] = []
     /// The file has changed since, and cannot be loaded.
     public internal(set) var isOutdated = false
+    /// There is no file, or it has no values.
+    public internal(set) var isBlank = true
 
     /// The file has no effect on the audit log, nor on how series are stored.
     private let audit: TenantLimits
@@ -46,17 +48,6 @@ public struct Overrides: Sendable {
 
     var hasQuotas: Bool { ([others] + tenants.values).contains { $0.limits.dailyIngestionQuota > 0 } }
 
-    /// Returns whether the queries of any tenant are restricted in another way than by the server's settings.
-    func restrictsQueries(of config: Config) -> Bool {
-        ([others] + tenants.values).map(\.limits).contains { limits in
-            limits.maxQueryLookback != config.limits.maxQueryLookback || limits.requiredLabels != config.limits.requiredLabels
-                || limits.minimumLabelsNumber != config.limits.minimumLabelsNumber || !limits.blockedQueries.isEmpty
-                || limits.areQueriesDisabled
-        }
-    }
-
-    var redacts: Bool { ([others] + tenants.values).contains { $0.ingestRules.redacts } }
-
     /// Returns these limits with the pushes of some tenants rejected.
     func rejectingPushes(of pending: PendingRedaction) -> Overrides {
         var result = self
@@ -65,13 +56,5 @@ public struct Overrides: Sendable {
         }
         if pending.affectsAll { result.others = TenantLimits(others, ingestRules: .invalid) }
         return result
-    }
-
-    /// Returns whether any tenant or stream has a retention period or size limit other than the global one.
-    func changesRetention(of config: Config) -> Bool {
-        ([others] + tenants.values).contains { tenant in
-            tenant.retention.period != config.retention.period || !tenant.retention.rules.isEmpty
-                || tenant.limits.maxStoredBytes != config.limits.maxStoredBytes
-        }
     }
 }

@@ -42,20 +42,26 @@ struct OverridesFile {
         try OverridesFile(name: name).read(yaml, over: config)
     }
 
-    /// Returns whether the file has no values: only comments, or top-level keys with nothing below them.
-    static func isBlank(_ yaml: String, name: String) throws(ConfigError) -> Bool {
-        let root = try ConfigNode(parsing: yaml, file: name, example: "overrides: {}")
-        return try root.entries(expected: "a mapping").allSatisfy { _, value in value.isNull }
+    /// Parses the server's file. `generator > overrides.yaml` leaves it blank if the generator fails, so a blank file
+    /// never replaces one that is not, even after a restart.
+    static func load(_ yaml: String, over config: Config, replacing previous: Overrides? = nil) throws(ConfigError) -> Overrides {
+        let path = config.limits.perTenantOverrideConfig
+        let overrides = try parse(yaml, name: path, over: config)
+        if overrides.isBlank, previous?.isBlank == false || LoadMarkers(config).contains(LoadMarkers.overrides) {
+            throw ConfigError(path, "the file is empty: to remove all overrides, write `overrides: {}`")
+        }
+        return overrides
     }
 
     private func read(_ yaml: String, over config: Config) throws(ConfigError) -> Overrides {
         var others = Draft(config: config)
         let root = try ConfigNode(parsing: yaml, file: name, example: "overrides: {}")
         let ignoredKeys = ["configs", "multi_kv_config"]
-        try root.allowKeys(["overrides", "defaults"] + ignoredKeys)
+        let sections = try root.allowKeys(["overrides", "defaults"] + ignoredKeys)
         others.ignored = Set(ignoredKeys.filter { root[$0] != nil })
         if let defaults = root["defaults"] { try apply(defaults, to: &others) }
         var overrides = Overrides(config)
+        overrides.isBlank = sections.allSatisfy { _, value in value.isNull }
         overrides.others = try finished(others, at: name)
         overrides.ignored = others.ignored
         var unknown = others.unknown

@@ -1,8 +1,9 @@
 import Glibc
 import LogModel
+import Synchronization
 
 /// Tells when one of some files is another than before: by inode, size and times, so that a file that was moved into place counts too.
-public struct WatchedFiles: Sendable {
+public struct WatchedFiles: Equatable, Sendable {
     private struct Stamp: Equatable {
         var inode: UInt64
         var size: Int64
@@ -10,18 +11,22 @@ public struct WatchedFiles: Sendable {
         var changed: Int64
     }
 
-    let paths: [String]
-    private var stamps: [Stamp?] = []
-
-    public init(_ paths: [String]) {
-        self.paths = paths
+    private final class Recording: Sendable {
+        let stamps = Mutex<[String: Stamp?]>([:])
     }
 
-    /// True at first, then whenever something changed since the last call.
-    public mutating func haveChanged() -> Bool {
-        let now = paths.map(Self.stamp)
-        defer { stamps = now }
-        return now != stamps
+    @TaskLocal private static var recording: Recording?
+    private var stamps: [String: Stamp?] = [:]
+
+    /// False if no file has been read.
+    var areUnchanged: Bool { !stamps.isEmpty && stamps.allSatisfy { Self.stamp($0.key) == $0.value } }
+
+    /// Watches the files that `body` passes to ``read(_:)``, even if it fails.
+    mutating func record<Value, Failure>(_ body: () throws(Failure) -> Value) throws(Failure) -> Value {
+        let recording = Recording()
+        let result = Self.$recording.withValue(recording) { Result(catching: body) }
+        stamps = recording.stamps.withLock { $0 }
+        return try result.get()
     }
 
     private static func stamp(_ path: String) -> Stamp? {
@@ -36,6 +41,8 @@ public struct WatchedFiles: Sendable {
     ///
     /// - Throws: ``ConfigError`` when it cannot be read or is larger than 16 MiB.
     public static func read(_ path: String) throws(ConfigError) -> [UInt8] {
+        // Before the read, so that a change during it is noticed.
+        recording?.stamps.withLock { $0.merge([path: stamp(path)]) { first, _ in first } }
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw ConfigError(path, "cannot be read: \(String(cString: strerror(errno)))") }
         defer { close(descriptor) }

@@ -9,16 +9,6 @@ import TenantData
 
 /// Decides who may do what: nothing is asked of anybody without `auth.credentials_file` or single sign-on.
 final class AccessControl: Sendable {
-    private struct State {
-        var credentials = Credentials()
-        var watched: WatchedFiles
-        var refused: [AccessRefusal.Reason: Int] = [:]
-        var isCurrent = true
-        var failedReads = 0
-        var version = 0
-        var warnings: [String] = []
-    }
-
     /// Whether credentials are asked for.
     let isOn: Bool
     let signOn: SignOn
@@ -27,7 +17,8 @@ final class AccessControl: Sendable {
     private let tenantsNeeded: Bool
     private let log: Logger
     private let passwords = PasswordChecks()
-    private let state: Mutex<State>
+    private let file: ReloadedFile<(credentials: Credentials, warnings: [String])>
+    private let refused = Mutex<[AccessRefusal.Reason: Int]>([:])
     /// What an unknown user's password is held against, so that the time of the answer does not tell users from others.
     private let nobody: String
 
@@ -39,61 +30,41 @@ final class AccessControl: Sendable {
         isOn = config.hasAuthentication
         hasFile = !config.auth.credentialsFile.isEmpty
         tenantsNeeded = config.authEnabled
-        state = Mutex(State(watched: WatchedFiles(hasFile ? [config.auth.credentialsFile] : [])))
+        file = ReloadedFile("credentials", log: log) { (Credentials(), []) }
         nobody = isOn ? SecretHash.bcrypt("nobody") ?? "" : ""
-        guard hasFile else { return }
-        try load()
+        if hasFile { try file.load(read) }
     }
 
     /// Reads the file again when it is another; keeps what was when the new one is wrong. Blocks on the disk.
-    func reloadIfChanged() {
-        signOn.reloadIfChanged()
-        guard hasFile, state.withLock({ $0.watched.haveChanged() }) else { return }
-        do throws(ConfigError) {
-            try load()
-            state.withLock { $0.isCurrent = true }
-            log.info("credentials loaded", metadata: ["file": "\(config.credentialsFile)", "credentials": "\(count)"])
-        } catch {
-            state.withLock { state in
-                state.isCurrent = false
-                state.failedReads += 1
-            }
-            log.error("cannot reload credentials, keeping the previous ones", metadata: ["error": "\(error)"])
-        }
+    func reload(isForced: Bool) {
+        signOn.reload(isForced: isForced)
+        guard hasFile, file.reload(isForced: isForced, read) == .loaded else { return }
+        log.info("credentials loaded", metadata: ["file": "\(config.credentialsFile)", "credentials": "\(count)"])
     }
 
-    var count: Int { state.withLock { $0.credentials.count } }
+    var count: Int { file.value.credentials.count }
 
     /// Sentences about entries of the credentials file that are likely mistakes.
-    var warnings: [String] { state.withLock { $0.warnings } }
+    var warnings: [String] { file.value.warnings }
 
     /// The credentials and roles that are in effect.
-    var grants: [AccessGrant] { state.withLock { $0.credentials }.all.map { AccessGrant($0) } + signOn.grants }
+    var grants: [AccessGrant] { file.value.credentials.all.map { AccessGrant($0) } + signOn.grants }
 
     /// Changes whenever the credentials do.
-    var version: Int { state.withLock { $0.version } }
+    var version: Int { file.health.loads + file.health.failures }
 
-    private func load() throws(ConfigError) {
-        _ = state.withLock { $0.watched.haveChanged() }
+    private func read() throws(ConfigError) -> (credentials: Credentials, warnings: [String]) {
         let file = try CredentialsFile(
             yaml: try TextFile.read(config.credentialsFile), name: config.credentialsFile, tenantsNeeded: tenantsNeeded)
         if let shared = file.sharedTokens.first {
             // The previous credentials stay, but nothing tells any longer who holds these tokens.
             let refused = Set(file.sharedTokens.map(\.secret))
-            use(state.withLock { $0.credentials.all }.filter { !refused.contains($0.secret) })
+            self.file.restrict { $0.credentials = Credentials($0.credentials.all.filter { !refused.contains($0.secret) }) }
             throw shared.error
         }
         let warnings = file.sharedPasswords.map(\.error.description)
         for warning in warnings { log.warning("\(warning)") }
-        state.withLock { $0.warnings = warnings }
-        use(file.credentials)
-    }
-
-    private func use(_ credentials: [Credential]) {
-        state.withLock { state in
-            state.credentials = Credentials(credentials)
-            state.version += 1
-        }
+        return (Credentials(file.credentials), warnings)
     }
 
     /// Returns who sends a request, if they have the permission that it needs.
@@ -114,15 +85,15 @@ final class AccessControl: Sendable {
     /// Returns the user of a request's Basic authentication. An unknown name may be a mistyped password, so it is not returned.
     func existingUser(namedBy request: RouteRequest) -> String? {
         guard case .basic(let user, _)? = request.headers[.authorization].flatMap(AuthorizationHeader.init) else { return nil }
-        return state.withLock { $0.credentials.users[user] } == nil ? nil : user
+        return file.value.credentials.users[user] == nil ? nil : user
     }
 
     /// False while the credentials file cannot be reloaded.
-    var isCurrent: Bool { state.withLock { $0.isCurrent } }
+    var isCurrent: Bool { file.health.isCurrent }
 
     /// Counts a refusal, and returns it.
     func counted(_ refusal: AccessRefusal) -> AccessRefusal {
-        state.withLock { $0.refused[refusal.reason, default: 0] += 1 }
+        refused.withLock { $0[refusal.reason, default: 0] += 1 }
         return refusal
     }
 
@@ -146,9 +117,9 @@ final class AccessControl: Sendable {
 
     private func credential(_ header: AuthorizationHeader) async throws(AccessRefusal) -> Credential? {
         switch header {
-        case .bearer(let token): return state.withLock { $0.credentials }.token(token)
+        case .bearer(let token): return file.value.credentials.token(token)
         case .basic(let user, let password):
-            let credentials = state.withLock { $0.credentials }
+            let credentials = file.value.credentials
             let credential = credentials.users[user]
             // Many clients can send only a user name and a password.
             let mayBeToken = credential == nil && !password.isEmpty
@@ -160,14 +131,14 @@ final class AccessControl: Sendable {
     }
 
     func write(to page: inout MetricsPage) {
-        let (refused, failedReads) = state.withLock { ($0.refused, $0.failedReads) }
+        let refused = refused.withLock { $0 }
         page.family("sigyn_auth_refused_total", .counter, "Requests rejected by authentication or authorization, by reason.")
         for reason in AccessRefusal.Reason.allCases {
             page.sample("sigyn_auth_refused_total", Double(refused[reason] ?? 0), ["reason": reason.rawValue])
         }
         page.gauge("sigyn_auth_credentials", "Credentials loaded; 0 if authentication is disabled.", Double(count))
         page.gauge("sigyn_auth_file_current", "1 if the last load of the credentials file succeeded.", isCurrent ? 1 : 0)
-        page.counter("sigyn_auth_file_failures_total", "Failed reloads of the credentials file.", failedReads)
+        page.counter("sigyn_auth_file_failures_total", "Failed reloads of the credentials file.", file.health.failures)
         signOn.write(to: &page)
     }
 }

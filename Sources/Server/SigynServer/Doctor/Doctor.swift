@@ -83,9 +83,8 @@ public struct Doctor {
             check("alert receivers, \(config.ruler.receiversFile)") { () throws(ConfigError) in _ = try [Receiver](config.ruler) }
         }
         if !config.ruler.directory.isEmpty {
-            let errors = Ruler.ruleFiles(config).errors
+            let (_, errors, warnings) = Ruler.ruleFiles(config)
             for error in errors { add(.wrong, "invalid rule file, whose rules the server does not load: \(error)") }
-            let warnings = Ruler.ruleDirectoryWarnings(config)
             for warning in warnings { add(.warning, warning) }
             if errors.isEmpty && warnings.isEmpty {
                 add(.fine, "rule files, \(config.ruler.directory)")

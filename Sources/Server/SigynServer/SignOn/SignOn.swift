@@ -5,18 +5,10 @@ import Logging
 import LokiAPI
 import ServerConfig
 import ServerSupport
-import Synchronization
 import TenantData
 
 /// Single sign-on: turns the tokens of a request into an identity (docs/reference/single-sign-on.md).
 final class SignOn: Sendable {
-    private struct State {
-        var roles = Roles([])
-        var watched: WatchedFiles
-        var isCurrent = true
-        var failedReads = 0
-    }
-
     /// Grafana forwards the user's ID token in this header, next to the access token.
     private static let idTokenHeader = "X-ID-Token"
 
@@ -29,7 +21,7 @@ final class SignOn: Sendable {
     private let resolver: UserResolver?
     private let loadBalancers: LoadBalancers?
     private let log: Logger
-    private let state: Mutex<State>
+    private let file: ReloadedFile<Roles>
 
     /// Sends no request and writes nothing, so the server starts while the provider is down.
     init(_ server: Config, clock: WallClock = .system, log: Logger) throws(ConfigError) {
@@ -48,8 +40,8 @@ final class SignOn: Sendable {
         } else {
             client = nil
         }
-        state = Mutex(State(watched: WatchedFiles(isOn ? [config.rolesFile] : [])))
-        if isOn { try loadRoles() }
+        file = ReloadedFile("roles", log: log) { Roles([]) }
+        if isOn { try file.load(readRoles) }
     }
 
     /// Starts to fetch and store signing keys. Called once the store is open.
@@ -68,32 +60,21 @@ final class SignOn: Sendable {
 
     // MARK: Roles
 
-    var grants: [AccessGrant] { state.withLock { $0.roles }.grants }
+    var grants: [AccessGrant] { file.value.grants }
 
     /// Keeps the previous roles if the file is invalid. Blocks on the disk.
-    func reloadIfChanged() {
-        guard isOn, state.withLock({ $0.watched.haveChanged() }) else { return }
-        do throws(ConfigError) {
-            try loadRoles()
-            state.withLock { $0.isCurrent = true }
-            log.info("roles loaded", metadata: ["file": "\(config.rolesFile)"])
-        } catch {
-            state.withLock { state in
-                state.isCurrent = false
-                state.failedReads += 1
-            }
-            log.error("cannot reload roles, keeping the previous ones", metadata: ["error": "\(error)"])
-        }
+    func reload(isForced: Bool) {
+        guard isOn, file.reload(isForced: isForced, readRoles) == .loaded else { return }
+        log.info("roles loaded", metadata: ["file": "\(config.rolesFile)"])
     }
 
     /// False while the roles file cannot be reloaded.
-    var isCurrent: Bool { state.withLock { $0.isCurrent } }
+    var isCurrent: Bool { file.health.isCurrent }
 
-    private func loadRoles() throws(ConfigError) {
-        _ = state.withLock { $0.watched.haveChanged() }
+    private func readRoles() throws(ConfigError) -> Roles {
         let yaml = try TextFile.read(config.rolesFile)
         let roles = try RolesFile.roles(yaml: yaml, name: config.rolesFile, tenantsNeeded: tenantsNeeded, issuer: config.issuer)
-        state.withLock { $0.roles = Roles(roles) }
+        return Roles(roles)
     }
 
     // MARK: Requests
@@ -101,7 +82,7 @@ final class SignOn: Sendable {
     /// Returns the token that the UI or logq sends after signing in, and its expiry.
     func bearerToken(for tokens: OAuthClient.Tokens) async throws(APIError) -> (text: Secret, expires: Timestamp) {
         guard let resolver else { preconditionFailure("a client needs an issuer") }
-        let roles = state.withLock { $0.roles }
+        let roles = file.value
         do throws(AccessRefusal) { return try await resolver.bearerToken(for: tokens, roles: roles) } catch { throw error.failedSignIn }
     }
 
@@ -110,7 +91,7 @@ final class SignOn: Sendable {
     /// - Parameter needed: the permission of the route.
     func identity(of request: RouteRequest, needing needed: Rights?) async throws(AccessRefusal) -> Identity? {
         guard isOn else { return nil }
-        let roles = state.withLock { $0.roles }
+        let roles = file.value
         var bearer: String?
         if let authorization = request.headers[.authorization] {
             guard case .bearer(let token) = AuthorizationHeader(authorization) else { return nil }
@@ -179,6 +160,6 @@ final class SignOn: Sendable {
         page.counter("sigyn_oidc_key_failures_total", "Failed fetches of signing keys.", caches.reduce(0) { $0 + $1.failures })
         page.gauge("sigyn_oidc_roles_file_current", "1 if the last load of the roles file succeeded.", isCurrent ? 1 : 0)
         page.counter("sigyn_oidc_userinfo_failures_total", "Failed requests to the UserInfo endpoint.", resolver?.userInfo.failures ?? 0)
-        page.counter("sigyn_oidc_roles_file_failures_total", "Failed reloads of the roles file.", state.withLock { $0.failedReads })
+        page.counter("sigyn_oidc_roles_file_failures_total", "Failed reloads of the roles file.", file.health.failures)
     }
 }

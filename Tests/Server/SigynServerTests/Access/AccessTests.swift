@@ -192,11 +192,11 @@ import Testing
         let access = harness.context.access
         #expect(await status(harness, .get, "/loki/api/v1/labels", "t") == 200)
         _ = folder.write("credentials.yaml", "credentials: [nonsense]")
-        access.reloadIfChanged()
+        access.reload(isForced: false)
         #expect(await status(harness, .get, "/loki/api/v1/labels", "t") == 200)
         let digest = SecretHash.sha256(Array("u".utf8)).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
         _ = folder.write("credentials.yaml", "credentials: [{token: u, token_sha256: \(digest), rights: [read], tenants: ['*']}]")
-        access.reloadIfChanged()
+        access.reload(isForced: false)
         #expect(await status(harness, .get, "/loki/api/v1/labels", "t", tenant: "a") == 401)
         #expect(await status(harness, .get, "/loki/api/v1/labels", "u", tenant: "a") == 200)
     }

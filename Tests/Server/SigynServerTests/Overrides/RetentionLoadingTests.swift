@@ -89,11 +89,11 @@ import Testing
         try store.close()
     }
 
-    @Test func `an emptied overrides file removes other limits`() async throws {
+    @Test func `an emptied overrides file keeps other limits too`() async throws {
         let (store, table) = try await open("{period: 7d}", overrides: "overrides: {audit: {max_query_series: 1}}")
         folder.write("o.yaml", "")
         table.poll()
-        #expect(table.limits(of: "audit").limits.maxQuerySeries == Config().limits.maxQuerySeries)
+        #expect(table.limits(of: "audit").limits.maxQuerySeries == 1)
         try store.close()
     }
 }

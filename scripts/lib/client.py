@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 from urllib.parse import urlencode, urlsplit
 
-from server_process import PATIENCE, Response, ServerError, request
+from server_process import PATIENCE, Response, ServerError, request, until
 from tail_client import Tail
 
 SECOND = 10**9
@@ -25,6 +25,11 @@ class Entry(NamedTuple):
     time: int
     labels: dict[str, str]
     line: str
+
+
+def avoid_midnight() -> None:
+    """Waits if midnight (UTC), when quotas and daily usage restart, is near or has just passed."""
+    until(lambda: 10 * SECOND < time.time_ns() % DAY < DAY - 3 * MINUTE, "midnight has passed")
 
 
 def timestamp(nanoseconds: int | None = None) -> str:

@@ -8,7 +8,7 @@ import sys
 import time
 from pathlib import Path
 
-from client import LOKI
+from client import DAY, LOKI
 from node import configured_node, work_directory
 from processes import memory_bytes
 from server_process import ROOT, until
@@ -68,8 +68,9 @@ def main():
             for first in range(0, a.streams, PER_PUSH):
                 push(server, round, first, start)
             server.flush()
-        # Merging takes two segments already here.
-        until(lambda: len(os.listdir(server.data / "segments")) <= 2, "the segments are merged")
+        # Merging takes two segments already here, but only of one day.
+        days = {start // DAY, (start - 7200 * 10**9) // DAY}
+        until(lambda: len(os.listdir(server.data / "segments")) <= 1 + len(days), "the segments are merged")
         check("merged", 3)
         server.stop()
         server.start()

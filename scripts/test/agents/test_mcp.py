@@ -32,7 +32,8 @@ class MCPTest(SharingTest):
         incident = self.now - 2 * MINUTE + 1
         errors = [(incident + n * SECOND, {"app": "db"}, f"ERROR deadlock in table t{n}", {"pod": "db-0"}) for n in range(90)]
         others = [(self.now - SECOND, {"app": "vault"}, "hunter2"), (self.now - SECOND, {"app": "odd"}, FORGED)]
-        long = [(self.now - 40 * MINUTE + n, {"app": "long"}, f"{n} " + "é" * 3000) for n in range(30)]
+        # A line on a whole second may end one step, while the others begin the next.
+        long = [(self.now - 40 * MINUTE + 1 + n, {"app": "long"}, f"{n} " + "é" * 3000) for n in range(30)]
         User(self.server, tenant="a").push(shop + errors + others + long).checked("the push")
 
     def variables(self, token="agent"):

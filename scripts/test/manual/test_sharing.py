@@ -2,7 +2,7 @@
 
 import re
 
-from client import SIGYN
+from client import SIGYN, avoid_midnight
 from listener import Receiver
 from manual import test_tasks
 from manual.pages import block, blocks
@@ -55,6 +55,7 @@ class SharingTests(test_tasks.ManualTest):
             self.shell(command)
 
     def test_cap_the_cost(self):
+        avoid_midnight()
         page, chat = "how-to/reduce-volume.md", self.closing(Receiver())
         second_team = block("reference/limits.md", "yaml").replace("overrides:", "").replace("-a", "-b")
         self.write("overrides.yaml", block(page, "yaml", "team-a") + second_team)

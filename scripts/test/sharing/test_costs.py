@@ -6,7 +6,7 @@ import time
 import urllib.error
 import urllib.request
 
-from client import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN
+from client import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN, avoid_midnight
 from sharing.users import EVERYTHING, SharingTest, User
 
 
@@ -93,8 +93,7 @@ class LimitsTest(SharingTest):
 class UsageTest(SharingTest):
     def setUp(self):
         super().setUp()
-        # A test that crosses midnight would see its quota reset.
-        self.until(lambda: DAY - time.time_ns() % DAY > 3 * MINUTE, "midnight has passed")
+        avoid_midnight()
 
     def test_usage_adds_up_and_reads_no_lines(self):
         self.set_credentials(team={})

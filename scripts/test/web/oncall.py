@@ -172,7 +172,10 @@ def live_across_restart(web):
 @test
 def zones(web):
     """B7: a typed range means the same in every zone, and the zone is remembered"""
-    view = opened(web, PINO)
+    # Without daylight saving time, no local time is ambiguous.
+    view = web.view(address(server(web), PINO), zone="Asia/Tokyo", permissions=["clipboard-read", "clipboard-write"])
+    view.rows()
+    view.settled()
     page = view.page
     page.click("#time")
     local_range = "(end) => [600, 300].map((back) => new Date(end - back * 1000).toLocaleString('sv')).join(' to ')"

@@ -4,7 +4,7 @@ import time
 
 from browser import push, shared, test
 
-from client import DAY
+from client import DAY, avoid_midnight
 from server_process import PATIENCE
 
 HOSTILE = '<img src=x onerror=alert(1)>"\\'
@@ -13,6 +13,7 @@ HOSTILE = '<img src=x onerror=alert(1)>"\\'
 @shared
 def company(web):
     """A server with two tenants, one of them near its daily quota."""
+    avoid_midnight()
     overrides = web.write("company-overrides.yaml", {"overrides": {"north": {"daily_ingestion_quota": "100KiB"}}})
     server = web.server("company", auth_enabled=True, limits={"per_tenant_override_config": overrides})
     north, south, now = {"X-Scope-OrgID": "north"}, {"X-Scope-OrgID": "south"}, time.time_ns()

@@ -19,7 +19,7 @@ public struct DocumentKey: Hashable, Sendable {
     }
 }
 
-/// The documents of one kind, of all tenants (docs/format/rules.md#documents). Each is a row of the
+/// The documents of one kind, of all tenants (docs/format/records.md). Each is a record of the
 /// catalog, which backups, moves and the nodes of a cluster share.
 public final class DocumentTable<Value: Document>: Sendable {
     private struct Row {
@@ -28,17 +28,15 @@ public final class DocumentTable<Value: Document>: Sendable {
         let value: Value?
     }
 
-    private let prefix: String
+    private let kind: RecordKind
     private let store: DocumentStore
     private let log: Logger
     /// By tenant and ID.
     private let rows = Mutex<[String: [String: Row]]>([:])
 
     /// It is empty until the store's next reading.
-    ///
-    /// - Parameter prefix: the name of a row is this and the ID.
-    public init(prefix: String, store: DocumentStore, log: Logger) {
-        self.prefix = prefix
+    public init(kind: RecordKind, store: DocumentStore, log: Logger) {
+        self.kind = kind
         self.store = store
         self.log = log
         store.subscribe { [weak self] in self?.update(from: $0) }
@@ -73,9 +71,11 @@ public final class DocumentTable<Value: Document>: Sendable {
         let before = rows.withLock { $0 }
         var change = RuleChange()
         for (key, row) in changed {
-            let name = RuleGroupRecord.Key(tenant: key.tenant, namespace: "", name: prefix + key.id)
-            change.remembering[name] = row.text
-            if isConditional { change.expecting[name] = before[key.tenant]?[key.id]?.text ?? "" }
+            let name = CatalogRecord.Key(kind, tenant: key.tenant, id: key.id)
+            change.records.set(name, to: row.text)
+            if isConditional {
+                change.expectingRecords[name] = before[key.tenant]?[key.id]?.text ?? ""
+            }
         }
         try store.commit(change)
         rows.withLock { [changed] rows in
@@ -88,23 +88,23 @@ public final class DocumentTable<Value: Document>: Sendable {
     private func update(from state: RuleState) {
         let before = rows.withLock { $0 }
         var current: [String: [String: Row]] = [:]
-        for (key, text) in state.memories where key.namespace.isEmpty && !text.isEmpty {
-            guard key.name.hasPrefix(prefix) else { continue }
-            let id = String(key.name.dropFirst(prefix.count))
-            let known = before[key.tenant]?[id]
-            current[key.tenant, default: [:]][id] =
-                known?.text == text ? known : parse(text, id, key)
+        for (key, text) in state.bodies(of: kind) {
+            let known = before[key.tenant]?[key.id]
+            current[key.tenant, default: [:]][key.id] =
+                known?.text == text ? known : parse(text, key)
         }
         rows.withLock { [current] in $0 = current }
     }
 
-    private func parse(_ text: String, _ id: String, _ key: RuleGroupRecord.Key) -> Row {
+    private func parse(_ text: String, _ key: CatalogRecord.Key) -> Row {
         do {
-            return Row(text: text, value: try Value(id: id, stored: text))
+            return Row(text: text, value: try Value(id: key.id, stored: text))
         } catch {
             log.error(
                 "a row of the catalog is invalid, and has no effect",
-                metadata: ["tenant": "\(key.tenant)", "row": "\(key.name)", "error": "\(error)"])
+                metadata: [
+                    "tenant": "\(key.tenant)", "row": "\(key.kind)/\(key.id)", "error": "\(error)",
+                ])
             return Row(text: text, value: nil)
         }
     }

@@ -10,8 +10,8 @@ public struct SavedSearchTable: Sendable {
     private let clock: WallClock
 
     public init(store: DocumentStore, clock: WallClock, log: Logger) {
-        searches = DocumentTable(prefix: "search/", store: store, log: log)
-        dashboards = DocumentTable(prefix: "dashboard/", store: store, log: log)
+        searches = DocumentTable(kind: .savedSearch, store: store, log: log)
+        dashboards = DocumentTable(kind: .dashboard, store: store, log: log)
         self.clock = clock
     }
 

@@ -45,6 +45,8 @@ final class GroupState: Sendable {
     private static let relevantFor: Int64 = 86_400 * .nanosecondsPerSecond
 
     let key: RuleGroupRecord.Key
+    /// The record that stores a report of ``SelfAlertMonitor``; nil for a rule group.
+    let report: CatalogRecord.Key?
     let isOurs: @Sendable () -> Bool
     /// In a cluster, reads who its nodes are at this moment; blocks briefly.
     private let refreshOwner: (@Sendable () -> Void)?
@@ -60,8 +62,10 @@ final class GroupState: Sendable {
 
     init(
         _ run: GroupRun, _ key: RuleGroupRecord.Key, notifier: Notifier, writer: RuleStateWriter, clock: WallClock,
-        context: Context = Context(), refreshOwner: (@Sendable () -> Void)? = nil, isOurs: @escaping @Sendable () -> Bool
+        report: CatalogRecord.Key? = nil, context: Context = Context(), refreshOwner: (@Sendable () -> Void)? = nil,
+        isOurs: @escaping @Sendable () -> Bool
     ) {
+        self.report = report
         self.context = context
         self.refreshOwner = refreshOwner
         (self.key, self.notifier, self.writer, self.clock, self.isOurs) = (key, notifier, writer, clock, isOurs)
@@ -220,7 +224,7 @@ final class GroupState: Sendable {
     /// Returns the notices that no silence, pause, deletion or newer alert has made obsolete.
     private func withdraw(from notices: [AlertNotice], to receiver: String) -> [AlertNotice] {
         let withdrawal = Withdrawal(
-            notices, to: receiver, from: run, isReport: key.namespace.isEmpty, routes: notifier.routes(of: key.tenant),
+            notices, to: receiver, from: run, isReport: report != nil, routes: notifier.routes(of: key.tenant),
             silences: context.silences(key.tenant), now: clock.now()
         ) { context.otherAlerts(key) }
         guard withdrawal.changesAlerts else { return withdrawal.remaining }
@@ -240,8 +244,7 @@ final class GroupState: Sendable {
     func snapshot() -> (text: String, saved: @Sendable () -> Void)? {
         guard checkOwned() else { return nil }
         let held = state.withLock { $0 }
-        // The empty namespace has the reports of ``SelfAlertMonitor``.
-        let isIdleReport = key.namespace.isEmpty && held.run.announcedAlerts.isEmpty && !held.outbox.hasDurable
+        let isIdleReport = report != nil && held.run.announcedAlerts.isEmpty && !held.outbox.hasDurable
         let isFinished = isIdleReport || held.isEnded && held.outbox.pending.isEmpty
         guard let text = isFinished ? "" : GroupSnapshot(held.run, outbox: held.outbox).text else { return nil }
         return (

@@ -28,7 +28,7 @@ struct ImportTable: Sendable {
 
     private let table: DocumentTable<ImportRange>
 
-    init(store: DocumentStore, log: Logger) { table = DocumentTable(prefix: ImportRecord.prefix, store: store, log: log) }
+    init(store: DocumentStore, log: Logger) { table = DocumentTable(kind: .importedRange, store: store, log: log) }
 
     func all(of tenant: String) -> [ImportRange] { table.values(of: tenant) }
 

@@ -92,7 +92,9 @@ final class RuleStateWriter: Sendable {
         let due = snapshots.filter { unsaved[$0.key] == nil }
         do throws(CatalogError) {
             var change = RuleChange()
-            change.remembering = due.mapValues(\.text)
+            for (key, (text, _)) in due {
+                if let report = groups[key]?.report { change.records.set(report, to: text) } else { change.remembering[key] = text }
+            }
             if !change.isEmpty { try commit(change) }
             for snapshot in due.values { snapshot.saved() }
         } catch {

@@ -14,11 +14,8 @@ extension Ruler {
 
     /// Returns the number of active mutes whose fingerprints an upgrade may have changed.
     public static func earlierMutes(in state: RuleState, at time: Timestamp) throws -> Int {
-        let stored = state.memories.filter {
-            $0.key.namespace.isEmpty && $0.key.name.hasPrefix(SilenceTable.prefix)
-                && !$0.value.isEmpty
-        }
-        let silences = try stored.map { try Silence(id: $0.key.name, stored: $0.value) }
+        let stored = state.bodies(of: .silence)
+        let silences = try stored.map { try Silence(id: $0.key.id, stored: $0.value) }
         return silences.count { $0.hasEarlierGrouping && $0.state(at: time) == .active }
     }
 

@@ -201,7 +201,7 @@ public final class Ruler: Sendable {
             }
         }
         // What a removed group has left is sent, and its alerts are resolved.
-        for (key, memory) in known.memories where !key.namespace.isEmpty && !stored.contains(key) && groups.withLock({ $0[key] == nil }) {
+        for (key, memory) in known.memories where !stored.contains(key) && groups.withLock({ $0[key] == nil }) {
             let since = unclaimed.withLock { $0[key].flatMap { $0.memory == memory ? $0.since : nil } } ?? clock.monotonic()
             // In a cluster, its file may not have reached this node yet.
             let mayArrive = documents.isShared && !config.ruler.directory.isEmpty && clock.monotonic() - since < Self.filePatience
@@ -214,7 +214,7 @@ public final class Ruler: Sendable {
             }
         }
         // After the groups, so that an adopted alert is compared with their current state.
-        if !isStopped.load(ordering: .relaxed) { selfAlerts.follow(known.memories) }
+        if !isStopped.load(ordering: .relaxed) { selfAlerts.follow(known.bodies(of: .selfAlerts)) }
     }
 
     private func restore(_ memory: String, to state: GroupState) {

@@ -9,7 +9,6 @@ extension Silence: Document {}
 
 /// The silences of all tenants. Changes must run in ``DocumentStore/change(_:)``.
 public struct SilenceTable: Sendable {
-    static let prefix = "silence/"
     private static let countMax = 1000
     private static let bytesMax = 16 << 10
     /// How long an expired one is listed.
@@ -19,7 +18,7 @@ public struct SilenceTable: Sendable {
     private let clock: WallClock
 
     init(store: DocumentStore, clock: WallClock, log: Logger) {
-        table = DocumentTable(prefix: Self.prefix, store: store, log: log)
+        table = DocumentTable(kind: .silence, store: store, log: log)
         self.clock = clock
     }
 

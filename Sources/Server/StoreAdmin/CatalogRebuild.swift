@@ -70,7 +70,7 @@ public struct CatalogRebuild {
         let known = isForeign ? CatalogState() : found ?? CatalogState()
         var result = try plan(reconciler, known, id: id)
         try result.planRestart(of: known, directory: store.directory)
-        let (rules, notes) = isCorrupt ? salvage(store.catalogPath) : (RuleState(), [])
+        let (rules, notes) = isCorrupt ? try salvage(store.catalogPath, into: &result.change) : (RuleState(), [])
         var lines = notes
         if isCorrupt || isForeign { lines.insert(try setAside(store.catalogPath), at: 0) }
         try store.record(id: id)
@@ -94,13 +94,26 @@ public struct CatalogRebuild {
         if try store.prefix == nil ? found.isEmpty : !found.recognizes(catalog) { throw store.lacksSegments(of: catalog) }
     }
 
-    /// Rule groups are kept. A delete request is only listed, because a damaged one could erase the wrong lines.
-    private func salvage(_ path: String) -> (rules: RuleState, notes: [String]) {
+    /// Rule groups and intact records are kept. A delete request is only listed, because a damaged one could erase the wrong lines.
+    private func salvage(_ path: String, into change: inout CatalogChange) throws(CatalogError) -> (rules: RuleState, notes: [String]) {
         var (rules, notes) = (RuleState(), [String]())
+        do throws(CatalogError) {
+            let (intact, damaged) = try SQLiteCatalog.salvageRecords(path: path)
+            rules.records = intact.records.putting
+            for var redaction in intact.requests {
+                if redaction.state == .received { redaction.created = clock.now() }
+                change.puttingDeletes.append(redaction)
+            }
+            if !intact.requests.isEmpty { notes.append("redaction requests were kept; pending ones restart their cancel period") }
+            if damaged > 0 { notes.append("not recovered: \(plural(damaged, "corrupt record")), such as redactions or saved searches") }
+        } catch {
+            if error.kind == .incompatible { throw error }
+            notes.append("redactions, saved searches and other records cannot be read from the corrupt catalog")
+        }
         do {
-            rules.groups = try SQLiteCatalog.readRules(path: path).groups
+            rules.groups = try SQLiteCatalog.salvageGroups(path: path)
             if !rules.groups.isEmpty { notes.append("rule groups were read without a valid checksum: review them") }
-            for request in try SQLiteCatalog.read(path: path, verifies: false).deletes where request.state == .received {
+            for request in try SQLiteCatalog.salvageDeletes(path: path) where request.state == .received {
                 let query = request.kind == .redaction ? "a redaction" : request.query
                 notes.append("not recovered: delete request \(request.id), \(request.extent): \(query)")
             }

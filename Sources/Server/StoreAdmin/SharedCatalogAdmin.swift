@@ -64,7 +64,9 @@ public struct SharedCatalogAdmin {
     public func show() throws(StorageError) -> [String] {
         let state = try opened().state
         return ["\(plural(state.segmentCount, "segment")), journal entry \(state.number)" + (state.isClosed ? ", exported" : "")]
-            + state.nodes.sorted { $0.key < $1.key }.map { "node \($0.key): \($0.value.about), since \($0.value.since)" }
+            + state.nodes.sorted { $0.key < $1.key }.map {
+                "node \($0.key): \($0.value.about) format=\($0.value.abilities.format), since \($0.value.since)"
+            }
     }
 
     public func forget(_ node: UInt64) throws(StorageError) {

@@ -83,7 +83,7 @@ public final class SharedCatalogSession: Sendable {
     }
 
     private func begin(_ catalog: JournalCatalog, firstWAL: UInt64?) throws(CatalogError) {
-        let about = "\(LocalAddress.machineName) (\(SigynVersion.number))" + JournalState.Node.rewritesMarker
+        let about = "\(LocalAddress.machineName) (\(SigynVersion.number))"
         guard config.keepsLog else { return try catalog.begin(about: about, address: address) }
         let file = NodeFile(directory: config.storage.directory)
         let (former, state) = (try file.read(), catalog.state)

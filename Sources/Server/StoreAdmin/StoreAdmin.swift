@@ -49,7 +49,7 @@ public struct StoreAdmin {
 
     private func commit(_ change: CatalogChange) throws {
         // Opening a SQLite catalog for writing would migrate it under a running server of an earlier release.
-        guard try catalog().format >= .lifecycle else {
+        guard try catalog().format >= (shared == nil ? .current : .lifecycle) else {
             throw StorageError(.cannotOpen, "the catalog still has the format of an earlier release: upgrade and start every node first")
         }
         if let shared { return try shared.commit(change).get() }

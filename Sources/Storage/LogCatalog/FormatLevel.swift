@@ -8,15 +8,17 @@ public enum FormatLevel: Int, Comparable, Sendable {
     case lifecycle = 2
     /// Segment version 6.
     case segmentSummaries = 3
+    /// ``CatalogRecord`` and ``NodeAbilities``, in place of the ``LegacyForms``.
+    case records = 4
 
-    public static let current = FormatLevel.segmentSummaries
+    public static let current = FormatLevel.records
 
     /// The newest segment version that may be written.
     public var segmentVersion: UInt32 {
         switch self {
         case .initial: 4
         case .lifecycle: 5
-        case .segmentSummaries: 6
+        case .segmentSummaries, .records: 6
         }
     }
 

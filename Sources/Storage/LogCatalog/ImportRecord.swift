@@ -1,12 +1,10 @@
 import LogModel
 
-/// The rule state that marks lines as imported or restored (docs/format/rules.md).
+/// The record that marks lines as imported or restored (docs/format/rules.md).
 public enum ImportRecord {
-    public static let prefix = "import/"
-
     /// - Parameter selector: empty for all streams.
-    public static func key(tenant: String, author: String, selector: String) -> RuleGroupRecord.Key {
-        RuleGroupRecord.Key(tenant: tenant, namespace: "", name: prefix + author + "/" + selector)
+    public static func key(tenant: String, author: String, selector: String) -> CatalogRecord.Key {
+        CatalogRecord.Key(.importedRange, tenant: tenant, id: author + "/" + selector)
     }
 
     public static func body(first: Timestamp, last: Timestamp, until: Timestamp) -> String {
@@ -20,7 +18,7 @@ extension RuleState {
         var state = self
         for (key, memory) in memories where memory.contains(#""late":{"#) {
             let record = ImportRecord.key(tenant: key.tenant, author: "restore", selector: "")
-            state.memories[record] = ImportRecord.body(first: 0, last: now, until: now)
+            state.records[record] = CatalogRecord(key: record, body: ImportRecord.body(first: 0, last: now, until: now))
         }
         return state
     }

@@ -28,7 +28,7 @@ public struct RuleGroupRecord: Hashable, Sendable {
     }
 }
 
-/// One atomic change of what the catalog knows of rules.
+/// One atomic change of rules and records.
 public struct RuleChange: Sendable, Equatable {
     /// New groups, or known ones with another body.
     public var putting: [RuleGroupRecord] = []
@@ -39,21 +39,34 @@ public struct RuleChange: Sendable, Equatable {
     /// The bodies that groups must still have, empty for an absent one; otherwise the change is refused as `changedConcurrently`. Only a
     /// shared catalog checks this, because any other has one writer. It is not stored.
     public var expecting: [RuleGroupRecord.Key: String] = [:]
+    public var records = RecordChange()
+    /// As `expecting`, for records. One that is not understood counts as absent.
+    public var expectingRecords: [CatalogRecord.Key: String] = [:]
 
     public init() {}
 
-    public init(copying state: RuleState) { (putting, remembering) = (state.groups, state.memories) }
+    public init(copying state: RuleState) {
+        (putting, remembering) = (state.groups, state.memories)
+        records = RecordChange(putting: state.records.values)
+    }
 
-    public var isEmpty: Bool { putting.isEmpty && removing.isEmpty && remembering.isEmpty }
+    public var isEmpty: Bool { putting.isEmpty && removing.isEmpty && remembering.isEmpty && records.isEmpty }
 }
 
-/// Everything that the catalog knows of rules.
+/// The part of a catalog that is independent of segments: rules and records.
 public struct RuleState: Sendable, Equatable {
     /// By tenant, namespace and name.
     public var groups: [RuleGroupRecord] = []
     public var memories: [RuleGroupRecord.Key: String] = [:]
+    /// Includes those that are not understood. Redactions and the retention history are in ``CatalogState``.
+    public var records: [CatalogRecord.Key: CatalogRecord] = [:]
 
     public init() {}
+
+    /// Returns the bodies of the records of one kind, without those of a newer version.
+    public func bodies(of kind: RecordKind) -> [CatalogRecord.Key: String] {
+        records.filter { $0.key.kind == kind.rawValue && $0.value.understoodKind != nil }.mapValues(\.body)
+    }
 }
 
 /// Where rule groups are kept, and how far they are. Each node of many may read it again and again: what changes is put whole, and nothing

@@ -41,7 +41,6 @@ extension SQLiteCatalog {
         }
         if let id = change.storeID { try put("store", "", "\(id)") }
         if change.drops > 0 { try put("drops", "", "\(change.drops)") }
-        if let retention = change.retention { try put("retention", "", retention) }
         for retirement in change.retiring { try put("retired", "\(retirement.segment)", retirement.json.text) }
         for segment in change.deletedSegments { try remove("retired", "\(segment)") }
         for damage in change.damagedWAL { try put("damaged_wal", damage.name, damage.json.text) }

@@ -19,47 +19,87 @@ extension SQLiteCatalog: RuleCatalog {
     public static func readRules(path: String) throws(CatalogError) -> RuleState {
         let connection = try Connection(path: path, isReadOnly: true)
         try connection.execute("PRAGMA busy_timeout=2000")
-        return try connection.number("PRAGMA user_version") < 4 ? RuleState() : try rules(connection)
+        return try connection.number("PRAGMA user_version") < 4
+            ? RuleState() : try rules(connection)
     }
 
     private static func rules(_ connection: Connection) throws(CatalogError) -> RuleState {
         try connection.execute("BEGIN")
         defer { try? connection.execute("COMMIT") }
         var state = RuleState()
-        func key(_ row: Connection.Row) -> RuleGroupRecord.Key {
-            RuleGroupRecord.Key(tenant: row.text(0), namespace: row.text(1), name: row.text(2))
-        }
-        try connection.query("SELECT tenant, namespace, name, body, changed FROM rule_groups ORDER BY tenant, namespace, name") { row in
-            state.groups.append(RuleGroupRecord(key(row), body: row.text(3), changed: row.integer(4)))
-        }
-        try connection.query("SELECT tenant, namespace, name, body FROM rule_memories") { row in state.memories[key(row)] = row.text(3) }
+        state.groups = try groups(connection)
+        let stored = CatalogRows(
+            ruleStates: try ruleStates(connection), records: try records(connection))
+        let rows = try stored.decoded(from: format(connection))
+        (state.memories, state.records) = (rows.ruleStates, rows.records.putting)
         return state
     }
 
+    /// Reads only the groups, which damage to other tables does not prevent.
+    public static func salvageGroups(path: String) throws(CatalogError) -> [RuleGroupRecord] {
+        let connection = try Connection(path: path, isReadOnly: true)
+        return try connection.number("PRAGMA user_version") < 4 ? [] : groups(connection)
+    }
+
+    private static func groups(_ connection: Connection) throws(CatalogError) -> [RuleGroupRecord] {
+        var groups: [RuleGroupRecord] = []
+        try connection.query(
+            "SELECT tenant, namespace, name, body, changed FROM rule_groups ORDER BY tenant, namespace, name"
+        ) { row in
+            groups.append(RuleGroupRecord(key(row), body: row.text(3), changed: row.integer(4)))
+        }
+        return groups
+    }
+
+    static func ruleStates(_ connection: Connection) throws(CatalogError) -> [RuleGroupRecord.Key:
+        String]
+    {
+        var states: [RuleGroupRecord.Key: String] = [:]
+        try connection.query("SELECT tenant, namespace, name, body FROM rule_memories") { row in
+            states[key(row)] = row.text(3)
+        }
+        return states
+    }
+
+    private static func key(_ row: Connection.Row) -> RuleGroupRecord.Key {
+        RuleGroupRecord.Key(tenant: row.text(0), namespace: row.text(1), name: row.text(2))
+    }
+
     public func commit(_ change: RuleChange) -> CommitOutcome {
-        writing { (connection) throws(CatalogError) in
-            for key in change.removing {
-                let values: [Connection.Value] = [.text(key.tenant), .text(key.namespace), .text(key.name)]
-                for table in ["rule_groups", "rule_memories"] {
-                    try connection.run("DELETE FROM \(table) WHERE tenant=? AND namespace=? AND name=?", values)
-                }
-            }
-            for record in change.putting {
+        writing { (connection) throws(CatalogError) in try Self.apply(change, to: connection) }
+    }
+
+    static func apply(_ change: RuleChange, to connection: Connection) throws(CatalogError) {
+        for key in change.removing {
+            let values: [Connection.Value] = [
+                .text(key.tenant), .text(key.namespace), .text(key.name),
+            ]
+            for table in ["rule_groups", "rule_memories"] {
                 try connection.run(
-                    "INSERT OR REPLACE INTO rule_groups VALUES (?,?,?,?,?)",
-                    [
-                        .text(record.key.tenant), .text(record.key.namespace), .text(record.key.name), .text(record.body),
-                        .integer(record.changed),
-                    ])
-            }
-            for (key, body) in change.remembering {
-                let values: [Connection.Value] = [.text(key.tenant), .text(key.namespace), .text(key.name)]
-                if body.isEmpty {
-                    try connection.run("DELETE FROM rule_memories WHERE tenant=? AND namespace=? AND name=?", values)
-                } else {
-                    try connection.run("INSERT OR REPLACE INTO rule_memories VALUES (?,?,?,?)", values + [.text(body)])
-                }
+                    "DELETE FROM \(table) WHERE tenant=? AND namespace=? AND name=?", values)
             }
         }
+        for record in change.putting {
+            try connection.run(
+                "INSERT OR REPLACE INTO rule_groups VALUES (?,?,?,?,?)",
+                [
+                    .text(record.key.tenant), .text(record.key.namespace), .text(record.key.name),
+                    .text(record.body),
+                    .integer(record.changed),
+                ])
+        }
+        for (key, body) in change.remembering {
+            let values: [Connection.Value] = [
+                .text(key.tenant), .text(key.namespace), .text(key.name),
+            ]
+            if body.isEmpty {
+                try connection.run(
+                    "DELETE FROM rule_memories WHERE tenant=? AND namespace=? AND name=?", values)
+            } else {
+                try connection.run(
+                    "INSERT OR REPLACE INTO rule_memories VALUES (?,?,?,?)", values + [.text(body)])
+            }
+        }
+        try apply(change.records, to: connection)
     }
 }

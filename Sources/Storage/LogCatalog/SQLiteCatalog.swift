@@ -8,9 +8,7 @@ import Synchronization
 /// docs/format/catalog.md lists the tables.
 public final class SQLiteCatalog: Catalog {
     /// Raised when a table changes; a file of a newer version is refused.
-    static let schemaVersion = 6
-    /// The last version that changed the tables. Later ones keep older releases away from segments that they cannot read.
-    private static let tablesVersion = 5
+    static let schemaVersion = 7
     /// Files of this version can be read as they are.
     private static let readableVersion = 3
 
@@ -26,6 +24,7 @@ public final class SQLiteCatalog: Catalog {
         \(rulesTables)
         \(placesTable)
         \(lifecycleTables)
+        \(recordsTable)
         """
 
     /// What version 4 added for segments that share an object.
@@ -72,20 +71,36 @@ public final class SQLiteCatalog: Catalog {
         try connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
         let version = try connection.number("PRAGMA user_version")
         guard version <= Self.schemaVersion else { throw Self.newerVersion(version, path: path) }
-        if version < Self.tablesVersion {
-            let migrations = [
-                Self.deletesTable, "INSERT INTO positions SELECT 'next_segment', coalesce(max(id), 0) + 1 FROM segments;",
-                Self.rulesTables + Self.placesTable, Self.lifecycleTables,
-            ]
-            let creation = "\(Self.tables) INSERT INTO positions VALUES ('flushed_log', 0), ('next_segment', 1), ('id', \(newID));"
-            let steps = version <= 0 ? creation : migrations.dropFirst(version - 1).joined()
-            try connection.execute(
-                "BEGIN IMMEDIATE; \(steps) \(SQLiteChecksum.initialize) PRAGMA user_version=\(Self.schemaVersion); COMMIT")
-        } else if version < Self.schemaVersion {
-            try connection.execute("PRAGMA user_version=\(Self.schemaVersion)")
-        }
+        // Without recursive triggers INSERT OR REPLACE does not report the replaced row to the checksum.
+        try connection.execute("PRAGMA temp_store=MEMORY; PRAGMA recursive_triggers=ON")
+        if version < Self.schemaVersion { try Self.migrate(connection, from: version, newID: newID) }
         try SQLiteChecksum.maintain(connection)
         try Self.assignMissingIdentity(newID, connection)
+    }
+
+    /// Runs as one transaction. A checksum that was wrong stays wrong.
+    private static func migrate(_ connection: Connection, from version: Int, newID: Int64) throws(CatalogError) {
+        // Version 6 changed no table.
+        let migrations = [
+            deletesTable, "INSERT INTO positions SELECT 'next_segment', coalesce(max(id), 0) + 1 FROM segments;",
+            rulesTables + placesTable, lifecycleTables, "", recordsTable,
+        ]
+        let creation = "\(tables) INSERT INTO positions VALUES ('flushed_log', 0), ('next_segment', 1), ('id', \(newID));"
+        try connection.execute("BEGIN IMMEDIATE")
+        try connection.execute(version <= 0 ? creation : migrations.dropFirst(version - 1).joined())
+        if version < 5 { try connection.execute(SQLiteChecksum.initialize) }
+        try SQLiteChecksum.maintain(connection)
+        if version > 0 { try migrateToRecords(connection) }
+        try connection.execute("PRAGMA user_version=\(schemaVersion); COMMIT")
+    }
+
+    static func format(_ connection: Connection) throws(CatalogError) -> FormatLevel {
+        switch try connection.number("PRAGMA user_version") {
+        case ..<5: .initial
+        case 5: .lifecycle
+        case 6: .segmentSummaries
+        default: .records
+        }
     }
 
     /// Opens the catalog of a data directory, with the space reserve for a full disk.
@@ -107,9 +122,7 @@ public final class SQLiteCatalog: Catalog {
     }
 
     /// What a catalog holds that a server may be using: nothing of it is changed, and a file that is not there is not made.
-    ///
-    /// - Parameter verifies: false skips the checksum, to tell an operator what a corrupt catalog may have held.
-    public static func read(path: String, verifies: Bool = true) throws(CatalogError) -> CatalogState {
+    public static func read(path: String) throws(CatalogError) -> CatalogState {
         let connection = try Connection(path: path, isReadOnly: true)
         try connection.execute("PRAGMA busy_timeout=2000")
         let version = try connection.number("PRAGMA user_version")
@@ -117,7 +130,7 @@ public final class SQLiteCatalog: Catalog {
         guard version >= readableVersion else {
             throw .needsRebuild("catalog \(path) has version \(version), which no release has written")
         }
-        return try state(connection, verifies: verifies)
+        return try state(connection)
     }
 
     private static func newerVersion(_ version: Int, path: String) -> CatalogError {
@@ -133,16 +146,15 @@ public final class SQLiteCatalog: Catalog {
         return try connection.number("SELECT count(*) FROM sqlite_schema") == 0 ? nil : read(path: path)
     }
 
-    private static func state(_ connection: Connection, verifies: Bool = true) throws(CatalogError) -> CatalogState {
+    private static func state(_ connection: Connection) throws(CatalogError) -> CatalogState {
         // One read transaction: a commit of another process may come between two statements.
         try connection.execute("BEGIN")
         defer { try? connection.execute("COMMIT") }
         var state = CatalogState()
-        if try connection.number("PRAGMA user_version") >= 5 {
-            if verifies && Safeguard.checksums.isEnabled { try SQLiteChecksum.verify(connection) }
+        state.format = try format(connection)
+        if state.format >= .lifecycle {
+            if Safeguard.checksums.isEnabled { try SQLiteChecksum.verify(connection, at: state.format) }
             (state.lifecycle, state.number) = (try lifecycle(connection), try externalChanges(connection))
-        } else {
-            state.format = .initial
         }
         var places: [UInt64: SegmentRecord.Place] = [:]
         if try connection.number("PRAGMA user_version") >= 4 {
@@ -164,20 +176,34 @@ public final class SQLiteCatalog: Catalog {
                     streams: Int(row.integer(7)), rawBytes: Int(row.integer(8)), storedBytes: Int(row.integer(9)),
                     tailOffset: Int(row.integer(10)), place: places[UInt64(bitPattern: row.integer(0))]))
         }
-        try connection.query(
-            "SELECT id, tenant, query, first_time, last_time, created, state FROM deletes ORDER BY created, id"
-        ) { row in
-            state.deletes.append(
-                DeleteRecord(
-                    id: row.text(0), tenant: row.text(1), query: row.text(2), start: row.integer(3), end: row.integer(4),
-                    created: row.integer(5), state: DeleteRecord.State(rawValue: Int(row.integer(6))) ?? .received))
-        }
+        // The other records are no part of this state.
+        let required = try records(connection, where: "must_understand")
+        let stored = CatalogRows(requests: try deletes(connection), retention: state.lifecycle.retention, records: required)
+        let rows = try stored.decoded(from: state.format)
+        state.deletes = rows.requests.sorted { ($0.created, $0.id) < ($1.created, $1.id) }
+        state.lifecycle.retention = rows.retention
         state.flushedLog = UInt64(bitPattern: Int64(try connection.number("SELECT value FROM positions WHERE name='flushed_log'")))
         state.nextSegment = UInt64(bitPattern: Int64(try connection.number("SELECT value FROM positions WHERE name='next_segment'")))
         try connection.query("SELECT value FROM positions WHERE name LIKE 'sought %'") { row in
             state.sought.insert(UInt64(bitPattern: row.integer(0)))
         }
         return state
+    }
+
+    static func deletes(_ connection: Connection) throws(CatalogError) -> [DeleteRecord] {
+        var deletes: [DeleteRecord] = []
+        try connection.query("SELECT id, tenant, query, first_time, last_time, created, state FROM deletes") { row in
+            deletes.append(
+                DeleteRecord(
+                    id: row.text(0), tenant: row.text(1), query: row.text(2), start: row.integer(3), end: row.integer(4),
+                    created: row.integer(5), state: DeleteRecord.State(rawValue: Int(row.integer(6))) ?? .received))
+        }
+        return deletes
+    }
+
+    /// Reads only the requests that are not records, without a checksum, to tell an operator what a corrupt catalog may have held.
+    public static func salvageDeletes(path: String) throws(CatalogError) -> [DeleteRecord] {
+        LegacyForms.decode(CatalogRows(requests: try deletes(Connection(path: path, isReadOnly: true)))).requests
     }
 
     public func commit(_ change: CatalogChange) -> CommitOutcome {
@@ -256,8 +282,16 @@ public final class SQLiteCatalog: Catalog {
                     .integer(Int64(place.objectBytes)),
                 ])
         }
-        for id in change.removingDeletes { try connection.run("DELETE FROM deletes WHERE id=?", [.text(id)]) }
-        for record in change.puttingDeletes {
+        var endsRedaction = change.puttingDeletes.contains { $0.kind == .redaction && $0.state == .processed }
+        for id in change.removingDeletes {
+            try connection.run("DELETE FROM deletes WHERE id=?", [.text(id)])
+            try connection.run("DELETE FROM records WHERE kind=? AND id=?", [.text(RecordKind.redaction.rawValue), .text(id)])
+            if try connection.number("SELECT changes()") > 0 { endsRedaction = true }
+        }
+        let stored = CatalogRows(requests: change.puttingDeletes, retention: change.lifecycle.retention).encoded(at: .current)
+        try apply(stored.records, to: connection)
+        if endsRedaction { try SQLiteChecksum.scrub("records", connection) }
+        for record in stored.requests {
             try connection.run(
                 "INSERT OR REPLACE INTO deletes VALUES (?,?,?,?,?,?,?)",
                 [

@@ -7,34 +7,50 @@ enum SQLiteChecksum {
         "places": "id object start object_bytes", "positions": "name value", "lifecycle": "kind key body",
         "deletes": "id tenant query first_time last_time created state",
         "rule_groups": "tenant namespace name body changed", "rule_memories": "tenant namespace name body",
+        "records": "kind tenant id version must_understand body crc",
     ]
 
     private static func checksum(of row: String, _ columns: String) -> String {
         "row_checksum(" + columns.split(separator: " ").map { "\(row).\($0)" }.joined(separator: ", ") + ")"
     }
 
-    private static var total: String {
-        columns.map { "(SELECT coalesce(sum(\(checksum(of: $0, $1))), 0) FROM \($0))" }.joined(separator: " + ")
+    private static func total(at level: FormatLevel) -> String {
+        columns.filter { $0.key != "records" || level >= .records }
+            .map { "(SELECT coalesce(sum(\(checksum(of: $0, $1))), 0) FROM \($0))" }.joined(separator: " + ")
     }
 
-    static var initialize: String { "INSERT INTO checksum SELECT \(total);" }
+    static var initialize: String { "INSERT INTO checksum SELECT \(total(at: .current));" }
 
     /// Makes every change through this connection update the sum.
     static func maintain(_ connection: Connection) throws(CatalogError) {
-        // Without recursive triggers INSERT OR REPLACE does not report the replaced row.
-        try connection.execute("PRAGMA temp_store=MEMORY; PRAGMA recursive_triggers=ON")
         for (table, columns) in columns {
             let (added, removed) = ("+" + checksum(of: "new", columns), "-" + checksum(of: "old", columns))
             for (event, difference) in [("INSERT", added), ("DELETE", removed), ("UPDATE", added + removed)] {
                 try connection.execute(
-                    "CREATE TEMP TRIGGER \(table)_\(event) AFTER \(event) ON \(table) BEGIN UPDATE checksum SET value=value\(difference); END"
-                )
+                    "CREATE TEMP TRIGGER IF NOT EXISTS \(table)_\(event) AFTER \(event) ON \(table) "
+                        + "BEGIN UPDATE checksum SET value=value\(difference); END")
             }
         }
     }
 
-    static func verify(_ connection: Connection) throws(CatalogError) {
-        guard try connection.number("SELECT value = \(total) FROM checksum") == 1,
+    /// Rewrites a table within the caller's transaction, so that nothing remains of its deleted rows.
+    ///
+    /// `secure_delete` misses the copies that rows leave when they move between pages. A `DELETE` without triggers zeroes whole pages.
+    static func scrub(_ table: String, _ connection: Connection) throws(CatalogError) {
+        try connection.execute(
+            """
+            DROP TRIGGER \(table)_INSERT;
+            DROP TRIGGER \(table)_DELETE;
+            CREATE TEMP TABLE kept AS SELECT * FROM \(table);
+            DELETE FROM \(table);
+            INSERT INTO \(table) SELECT * FROM kept;
+            DROP TABLE kept;
+            """)
+        try maintain(connection)
+    }
+
+    static func verify(_ connection: Connection, at level: FormatLevel) throws(CatalogError) {
+        guard try connection.number("SELECT value = \(total(at: level)) FROM checksum") == 1,
             try connection.number("SELECT integrity_check = 'ok' FROM pragma_integrity_check(1)") == 1
         else { throw .needsRebuild("catalog \(connection.path) is corrupt (checksum mismatch)") }
     }

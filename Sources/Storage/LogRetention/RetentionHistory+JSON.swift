@@ -27,50 +27,43 @@ extension RetentionHistory.Entry {
         json.set("grace", grace)
         json.set("size_max", policy.bytesMax)
         json.set("default", policy.others.json)
-        let tenants = policy.tenants.map { ($0.key, $0.value.json) } + policy.tenantSizes.members
-        json.set("tenants", .members(tenants.sorted { $0.0 < $1.0 }))
+        json.set("tenants", .byTenant(policy.tenants.mapValues(\.json)))
+        var sizes = policy.tenantSizes.tenants
+        if policy.tenantSizes.others > 0 { sizes[""] = policy.tenantSizes.others }
+        if !sizes.isEmpty { json.set("tenant_size_max", .byTenant(sizes.mapValues { .number("\($0)") })) }
+        let ageRules = policy.ageFingerprints.mapValues { JSONValue.array($0.map { .text($0) }) }
+        if !ageRules.isEmpty { json.set("age_rules", .byTenant(ageRules)) }
         return json.value
     }
 
     fileprivate init?(_ json: JSONValue) {
         guard let nodes = json.list("nodes", \.unsigned), let bytesMax = json["size_max"]?.integer,
-            let others = json["default"].flatMap({ RetentionRules($0) }), let members = json["tenants"]?.object
+            let others = json["default"].flatMap({ RetentionRules($0) }), let tenants = json["tenants"]?.values({ RetentionRules($0) }),
+            var sizes = (json["tenant_size_max"] ?? .members([])).values({ $0.unsigned.flatMap { Int(exactly: $0) } }),
+            let ageRules = (json["age_rules"] ?? .members([])).values({ $0.array?.compactMap(\.string) })
         else { return nil }
-        var tenants: [String: RetentionRules] = [:]
-        var sizes: [String: Int] = [:]
-        for (tenant, value) in members {
-            guard let rules = RetentionRules(value) else { return nil }
-            if tenant.hasPrefix(TenantSizeLimits.memberPrefix) {
-                guard let limit = rules.rules.first?.priority, limit >= 0 else { return nil }
-                sizes[String(tenant.dropFirst(TenantSizeLimits.memberPrefix.count))] = limit
-            } else {
-                tenants[tenant] = rules
-            }
-        }
         let otherSizes = sizes.removeValue(forKey: "") ?? 0
         let policy = RetentionPolicy(
-            tenants: tenants, others: others, bytesMax: Int(bytesMax), tenantSizes: TenantSizeLimits(tenants: sizes, others: otherSizes))
+            tenants: tenants, others: others, bytesMax: Int(bytesMax), tenantSizes: TenantSizeLimits(tenants: sizes, others: otherSizes),
+            ageFingerprints: ageRules)
         self.init(policy: policy, nodes: Set(nodes), ended: json["ended"]?.integer, grace: json["grace"]?.integer ?? 0)
     }
 }
 
-/// A size limit is stored as the rule priority of a tenant that cannot exist, because earlier releases drop unknown members when they
-/// rewrite the history.
-extension TenantSizeLimits {
-    fileprivate static let memberPrefix = "@size/"
+extension JSONValue {
+    fileprivate static func byTenant(_ values: [String: JSONValue]) -> JSONValue {
+        .members(values.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
+    }
 
-    fileprivate var members: [(String, JSONValue)] {
-        let limits = tenants.map { ($0.key, $0.value) } + (others > 0 ? [("", others)] : [])
-        return limits.map { tenant, bytesMax in
-            var rule = JSONMembers()
-            rule.set("match", [.array([.text("size_max"), .text("="), .text("")])])
-            rule.set("priority", bytesMax)
-            rule.set("period", 0)
-            var rules = JSONMembers()
-            rules.set("period", 0)
-            rules.set("streams", [rule.value])
-            return (Self.memberPrefix + tenant, rules.value)
+    /// Returns nil unless this is an object whose values are all valid.
+    fileprivate func values<T>(_ decode: (JSONValue) -> T?) -> [String: T]? {
+        guard let object else { return nil }
+        var values: [String: T] = [:]
+        for (name, json) in object {
+            guard let value = decode(json) else { return nil }
+            values[name] = value
         }
+        return values
     }
 }
 

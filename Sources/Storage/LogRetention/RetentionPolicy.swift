@@ -11,18 +11,21 @@ public struct RetentionPolicy: Equatable, Sendable {
     /// Maximum stored size of all segments, above which the oldest entries that no rule keeps forever are evicted; 0 disables the limit.
     let bytesMax: Int
     let tenantSizes: TenantSizeLimits
+    /// The fingerprints of the ingest rules with `after`, by tenant; "" is the default.
+    var ageFingerprints: [String: [String]]
     /// Of all users' tenants and streams; nil if nothing expires by age.
     let shortestPeriod: Int64?
 
     /// - Parameter others: the rules for tenants that are not in `tenants`.
     public init(
         tenants: [String: RetentionRules] = [:], others: RetentionRules = RetentionRules(), bytesMax: Int = 0,
-        tenantSizes: TenantSizeLimits = TenantSizeLimits()
+        tenantSizes: TenantSizeLimits = TenantSizeLimits(), ageFingerprints: [String: [String]] = [:]
     ) {
         self.tenants = tenants.filter { $0.value != others }
         self.others = others
         self.bytesMax = bytesMax
         self.tenantSizes = tenantSizes
+        self.ageFingerprints = ageFingerprints
         shortestPeriod = ([others] + tenants.filter { Self.isWithinSizeLimit($0.key) }.values).compactMap(\.periods.first).min()
     }
 

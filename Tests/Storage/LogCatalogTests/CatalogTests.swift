@@ -108,7 +108,7 @@ extension Catalog {
         new.close()
         let old = try Connection(path: path)
         try old.execute(
-            "DROP TABLE deletes; DROP TABLE rule_groups; DROP TABLE rule_memories; DROP TABLE places; DROP TABLE lifecycle; DROP TABLE checksum; DELETE FROM positions WHERE name='next_segment'; PRAGMA user_version=1"
+            "DROP TABLE deletes; DROP TABLE rule_groups; DROP TABLE rule_memories; DROP TABLE places; DROP TABLE lifecycle; DROP TABLE checksum; DROP TABLE records; DELETE FROM positions WHERE name='next_segment'; PRAGMA user_version=1"
         )
         let opened = try SQLiteCatalog(path: path)
         var change = CatalogChange()
@@ -127,7 +127,7 @@ extension Catalog {
         new.close()
         let old = try Connection(path: path)
         try old.execute(
-            "DROP TABLE rule_groups; DROP TABLE rule_memories; DROP TABLE places; DROP TABLE lifecycle; DROP TABLE checksum; DELETE FROM positions WHERE name='next_segment'; PRAGMA user_version=2"
+            "DROP TABLE rule_groups; DROP TABLE rule_memories; DROP TABLE places; DROP TABLE lifecycle; DROP TABLE checksum; DROP TABLE records; DELETE FROM positions WHERE name='next_segment'; PRAGMA user_version=2"
         )
         #expect(try SQLiteCatalog(path: path).load().nextSegment == 8)
     }

@@ -25,7 +25,7 @@ import Testing
         if version >= 5 {
             later.lifecycle.retiring = [Retirement(CatalogTests.record(3), .expired, at: 9)]
             later.lifecycle.damagedWAL = [WALDamage(name: "wal/1", extent: nil, at: 2)]
-            (later.lifecycle.storeID, later.lifecycle.retention, later.isExternal) = (7, "{}", true)
+            (later.lifecycle.storeID, later.lifecycle.retention, later.isExternal) = (7, version >= 7 ? "{}" : nil, true)
         }
         for outcome in [catalog.commit(change), catalog.commit(rules), catalog.commit(rules), catalog.commit(later)] { try outcome.get() }
         let state = try catalog.load()
@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    @Test(arguments: ["segments", "places", "positions", "lifecycle", "deletes", "rule_groups", "rule_memories", "checksum"])
+    @Test(arguments: ["segments", "places", "positions", "lifecycle", "deletes", "rule_groups", "rule_memories", "records", "checksum"])
     func `a change to any column and a lost row are detected`(table: String) throws {
         _ = try fill()
         var statements = ["DELETE FROM \(table)"]
@@ -76,8 +76,8 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func `version 5 is migrated with its checksum, right or wrong`(isDamaged: Bool) throws {
-        let (state, _) = try fill()
-        try Connection(path: path).execute("PRAGMA user_version=5;" + (isDamaged ? "UPDATE segments SET last_time=0" : ""))
+        let (state, _) = try fill(version: 5)
+        try Connection(path: path).execute("DROP TABLE records; PRAGMA user_version=5;" + (isDamaged ? "UPDATE segments SET last_time=0" : ""))
         try SQLiteCatalog(path: path).close()
         #expect(try Connection(path: path).number("PRAGMA user_version") == SQLiteCatalog.schemaVersion)
         if isDamaged { expectCorrupt() } else { #expect(try SQLiteCatalog.read(path: path) == state) }
@@ -85,7 +85,7 @@ import Testing
 
     @Test(arguments: [3, 4]) func `an older version is read as it is, then migrated and protected`(version: Int) throws {
         let (state, rules) = try fill(version: version)
-        let dropped = ["lifecycle", "checksum"] + (version < 4 ? ["places", "rule_groups", "rule_memories"] : [])
+        let dropped = ["lifecycle", "checksum", "records"] + (version < 4 ? ["places", "rule_groups", "rule_memories"] : [])
         try Connection(path: path).execute(dropped.map { "DROP TABLE \($0);" }.joined() + "PRAGMA user_version=\(version)")
         var old = state
         old.format = .initial

@@ -57,7 +57,7 @@ import Testing
         let number = catalog.state.number
         #expect(try catalog.upgradeIfPossible(storeID: 7) && !catalog.upgradeIfPossible(storeID: 7))
         try catalog.commit(merge(1, into: 2)).get()
-        #expect(try entries(after: number).map { $0["id"]?.string != nil ? $0["v"]?.integer : nil } == [3, 3])
+        #expect(try entries(after: number).map { $0["id"]?.string != nil ? $0["v"]?.integer : nil } == [4, 4])
         let state = try JournalCatalog.open(journal, bytes, clock: .system).load()
         #expect(state.format == .current && state.lifecycle.storeID == 7 && state.lifecycle.retired.keys.sorted() == [1])
     }

@@ -26,13 +26,6 @@ import Testing
         }
     }
 
-    @Test func `a node of an earlier release is known to lack redactions`() throws {
-        let earlier = try start()
-        let catalog = try JournalCatalog.open(BucketJournal(bytes), bytes, clock: .system)
-        try catalog.begin(about: "test" + JournalState.Node.rewritesMarker)
-        #expect(catalog.state.nodesWithoutRedactions == [earlier.node])
-    }
-
     @Test(arguments: [false, true])
     func `an ended redaction request leaves the journal, also across restarts`(isCancelled: Bool)
         throws
@@ -41,7 +34,8 @@ import Testing
         var change = CatalogChange()
         change.puttingDeletes = [
             DeleteRecord(
-                id: "a", tenant: "t", query: "redact v1 secret", start: 0, end: 1, created: 1)
+                id: "a", tenant: "t", query: "secret", start: 0, end: 1, created: 1,
+                kind: .redaction)
         ]
         try catalog.commit(change).get()
         try JournalStorage(journal: BucketJournal(bytes), bytes: bytes).checkpoint(catalog.state)
@@ -50,7 +44,7 @@ import Testing
             change.removingDeletes = ["a"]
         } else {
             change.puttingDeletes[0].state = .processed
-            change.puttingDeletes[0].query = "redact v1 done"
+            change.puttingDeletes[0].query = "done"
         }
         try catalog.commit(change).get()
         #expect(try holders(of: "secret").count == 2)

@@ -5,10 +5,10 @@ import Rules
 
 /// Turns the server's own failures into notifications (docs/decisions/0045-self-alerts.md).
 ///
-/// Each node keeps one *report* per tenant: a group without rules that holds the self-alerts which the node has announced. It is stored and
-/// delivered as any group is. When its node has gone, another one adopts it and resolves its alerts.
+/// Each node keeps one *report* per tenant: a group without rules that holds the self-alerts which the node has announced. It is stored as a
+/// record, and delivered as any group is. When its node has gone, another one adopts it and resolves its alerts.
 final class SelfAlertMonitor: Sendable {
-    typealias Key = RuleGroupRecord.Key
+    typealias Key = CatalogRecord.Key
 
     struct Dependencies: Sendable {
         var notifier: Notifier
@@ -37,7 +37,6 @@ final class SelfAlertMonitor: Sendable {
         var deferredSince: [String: Int64] = [:]
     }
 
-    private static let prefix = "self/"
     private static let checkInterval: Int64 = .nanosecondsPerSecond
     /// The head start of the node that is responsible for a condition which all nodes may see.
     private static let peerWait: Int64 = 5 * .nanosecondsPerSecond
@@ -76,14 +75,14 @@ final class SelfAlertMonitor: Sendable {
     }
 
     /// Takes the reports from a catalog that has just been read, and adopts those that are now this node's.
-    func follow(_ memories: [Key: String]) {
+    func follow(_ bodies: [Key: String]) {
         let node = dependencies.work()?.node
         state.withLock { state in
-            for (key, text) in memories where state.reports[key] == nil && !text.isEmpty {
+            for (key, text) in bodies where state.reports[key] == nil && !text.isEmpty {
                 if let author = Self.author(of: key) { state.reports[key] = Report(state: makeState(key, author: author)) }
             }
             for (key, report) in state.reports {
-                let text = memories[key] ?? ""
+                let text = bodies[key] ?? ""
                 let isOwned = report.state.checkOwned()
                 state.reports[key]?.stored = text
                 if text.isEmpty {
@@ -121,7 +120,7 @@ final class SelfAlertMonitor: Sendable {
             update(&report, conditions: conditions[key.tenant] ?? [], others: others, isAdopted: Self.author(of: key) != work.node)
             state.withLock { [report] in $0.reports[key]?.grouping = report.grouping }
         }
-        let ownReports = reports.values.filter { Self.author(of: $0.state.key) == work.node }
+        let ownReports = reports.filter { Self.author(of: $0.key) == work.node }.values
         guard let file = dependencies.file else { return }
         var unsaved: [String: String] = [:]
         for report in ownReports {
@@ -167,9 +166,10 @@ final class SelfAlertMonitor: Sendable {
     private func restoreFile() {
         guard let node = dependencies.work()?.node, let unsaved = dependencies.file?.read() else { return }
         for (tenant, text) in unsaved {
-            let report = makeState(Self.key(tenant: tenant, author: node), author: node)
+            let key = Self.key(tenant: tenant, author: node)
+            let report = makeState(key, author: node)
             load(text, into: report)
-            state.withLock { $0.reports[report.key] = Report(state: report) }
+            state.withLock { $0.reports[key] = Report(state: report) }
             dependencies.writer.save(report, atOnce: true)
         }
     }
@@ -184,30 +184,30 @@ final class SelfAlertMonitor: Sendable {
     }
 
     private func makeState(_ key: Key, author: UInt64) -> GroupState {
-        GroupState(
-            GroupRun(empty: key.name), key, notifier: dependencies.notifier, writer: dependencies.writer, clock: dependencies.clock,
+        // All releases must agree on this name, which decides the node that adopts a report.
+        let name = "self/\(author)"
+        return GroupState(
+            GroupRun(empty: name), RuleGroupRecord.Key(tenant: key.tenant, namespace: "", name: name),
+            notifier: dependencies.notifier, writer: dependencies.writer, clock: dependencies.clock, report: key,
             context: dependencies.context, refreshOwner: dependencies.refreshWork,
             isOurs: { [work = dependencies.work] in
                 guard let work = work() else { return false }
-                return author == work.node || (!work.living.contains(author) && work.isOurs("\(key.tenant)//\(key.name)"))
+                return author == work.node || (!work.living.contains(author) && work.isOurs("\(key.tenant)//\(name)"))
             })
     }
 
     /// Returns the firing self-alerts of the reports in a catalog.
     static func firing(in state: RuleState) throws(FormatError) -> [Alert] {
         var alerts: [Labels: Alert] = [:]
-        for (key, text) in state.memories where author(of: key) != nil && !text.isEmpty {
-            let run = try GroupSnapshot(restoring: text, into: GroupRun(empty: key.name)).run
+        for (key, text) in state.bodies(of: .selfAlerts) {
+            let run = try GroupSnapshot(restoring: text, into: GroupRun(empty: key.id)).run
             for alert in run.announcedAlerts where alert.state == .firing { alerts[alert.labels] = alert }
         }
         return alerts.values.sorted { $0.labels < $1.labels }
     }
 
-    /// No rule group can have the empty namespace.
-    private static func key(tenant: String, author: UInt64) -> Key { Key(tenant: tenant, namespace: "", name: prefix + "\(author)") }
+    private static func key(tenant: String, author: UInt64) -> Key { Key(.selfAlerts, tenant: tenant, id: "\(author)") }
 
-    /// The node that began a report; nil for other rule state.
-    private static func author(of key: Key) -> UInt64? {
-        key.namespace.isEmpty && key.name.hasPrefix(prefix) ? UInt64(key.name.dropFirst(prefix.count)) : nil
-    }
+    /// The node that began a report.
+    private static func author(of key: Key) -> UInt64? { UInt64(key.id) }
 }

@@ -37,13 +37,12 @@ public struct Overrides: Sendable {
         all[Config.Audit.tenant] = audit
         var rules = all.mapValues(\.retention)
         rules[RetentionPolicy.internalPrefix] = internalStreams.retention
-        if !others.ageRules.isEmpty { rules[RetentionPolicy.ageRulesPrefix] = others.ageFingerprints }
-        for (tenant, limits) in tenants where !tenant.isEmpty && limits.ageFingerprints != others.ageFingerprints {
-            rules[RetentionPolicy.ageRulesPrefix + tenant] = limits.ageFingerprints
-        }
+        var ageFingerprints = tenants.mapValues(\.ageFingerprints).filter { $0.value != others.ageFingerprints }
+        ageFingerprints[""] = others.ageRules.isEmpty ? nil : others.ageFingerprints
         return RetentionPolicy(
             tenants: rules, others: others.retention, bytesMax: others.config.retention.sizeMax,
-            tenantSizes: TenantSizeLimits(tenants: all.mapValues(\.limits.maxStoredBytes), others: others.limits.maxStoredBytes))
+            tenantSizes: TenantSizeLimits(tenants: all.mapValues(\.limits.maxStoredBytes), others: others.limits.maxStoredBytes),
+            ageFingerprints: ageFingerprints)
     }
 
     var hasQuotas: Bool { ([others] + tenants.values).contains { $0.limits.dailyIngestionQuota > 0 } }

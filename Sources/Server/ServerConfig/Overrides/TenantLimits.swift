@@ -15,9 +15,8 @@ public final class TenantLimits: Sendable {
     public let ingestRules: IngestRuleSet
     /// The ingest rules with `after`, by age.
     public let ageRules: [Rewrite]
-    /// Stands for them in the retention policy.
-    let ageFingerprints: RetentionRules
 
+    var ageFingerprints: [String] { ageRules.map(\.fingerprint) }
     public var limits: Config.Limits { config.limits }
 
     /// - Parameter keepsForever: an override has set the period to 0, which exempts the tenant from the size limit.
@@ -28,7 +27,6 @@ public final class TenantLimits: Sendable {
     ) throws(RegexError) {
         self.ingestRules = ingestRules
         self.ageRules = ageRules
-        ageFingerprints = try RetentionRules(ageRules: ageRules.map(\.fingerprint))
         self.config = config
         self.retentionStreams = retentionStreams
         self.otlp = otlp
@@ -46,7 +44,6 @@ public final class TenantLimits: Sendable {
         attributes = other.attributes
         retention = other.retention
         ageRules = other.ageRules
-        ageFingerprints = other.ageFingerprints
         self.ingestRules = ingestRules
     }
 }

@@ -2,6 +2,7 @@ import APIParameters
 import HTTPServer
 import HTTPTypes
 import IngestRules
+import LogCatalog
 import LogModel
 import LogScan
 import LokiAPI
@@ -27,7 +28,8 @@ enum RewriteRoutes {
         let (services, tenant) = try DeleteRoutes.enabled(call)
         let redaction = try await redaction(call)
         let earlier = await Blocking.run {
-            services.cluster?.session.catalog?.state.nodesWithoutRedactions.first
+            services.cluster?.session.catalog?.state.node(
+                unableToRead: RecordKind.redaction.rawValue, version: RecordKind.redaction.version)
         }
         if let node = earlier.get() {
             throw APIError(

@@ -49,7 +49,7 @@ public struct ErrorResolutionTable: Sendable {
     private let table: DocumentTable<Resolution>
 
     public init(store: DocumentStore, log: Logger) {
-        table = DocumentTable(prefix: "resolved/", store: store, log: log)
+        table = DocumentTable(kind: .resolvedError, store: store, log: log)
     }
 
     public func all(of tenant: String) -> [ErrorKey: Timestamp] {

@@ -38,8 +38,8 @@ public struct RewriteLedger: Sendable {
 
     public init(store: DocumentStore, log: Logger) {
         self.store = store
-        keys = DocumentTable(prefix: "rewrite-key/", store: store, log: log)
-        progress = DocumentTable(prefix: "rewrite-progress/", store: store, log: log)
+        keys = DocumentTable(kind: .rewriteKey, store: store, log: log)
+        progress = DocumentTable(kind: .rewriteProgress, store: store, log: log)
     }
 
     func knownKey(of tenant: String) -> String? { keys.values(of: tenant).first?.values.first }

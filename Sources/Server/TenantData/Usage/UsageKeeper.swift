@@ -47,8 +47,8 @@ public final class UsageKeeper: Sendable {
     public init(store: LogStore, documents: DocumentStore, tenants: TenantTable, clock: WallClock, log: Logger) throws(StorageError) {
         self.store = store
         self.documents = documents
-        ingested = DocumentTable(prefix: "ingested/", store: documents, log: log)
-        queried = DocumentTable(prefix: "queried", store: documents, log: log)
+        ingested = DocumentTable(kind: .ingestedUsage, store: documents, log: log)
+        queried = DocumentTable(kind: .queriedUsage, store: documents, log: log)
         self.tenants = tenants
         self.clock = clock
         self.log = log

@@ -29,7 +29,7 @@ public struct RetentionEnforcer: Sendable {
     public func suspendWaitingAgeRules() {
         let (policy, view) = state.withLock { ($0.retention.policy, $0.retention.promised(clock: clock)) }
         guard let policy else { return }
-        do { setPolicy(try policy.withoutAgeRules(waitingIn: view)) } catch { setPolicy(RetentionPolicy()) }
+        setPolicy(policy.withoutAgeRules(waitingIn: view))
     }
 
     /// Set while pushes are rejected because the lines that are kept forever exceed the size limit.

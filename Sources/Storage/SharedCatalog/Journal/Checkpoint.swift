@@ -18,6 +18,12 @@ enum Checkpoint {
     }
 
     static func encode(_ state: JournalState) throws(CatalogError) -> [UInt8] {
+        let rows = CatalogRows(
+            requests: Array(state.deletes.values), retention: state.lifecycle.retention, ruleStates: state.memories,
+            records: RecordChange(putting: state.records.values)
+        ).encoded(at: state.format)
+        var lifecycle = LifecycleChange(copying: state.lifecycle)
+        lifecycle.retention = rows.retention
         var head = JSONMembers()
         head.set("v", state.format.rawValue)
         head.set("number", state.number)
@@ -30,7 +36,7 @@ enum Checkpoint {
         if state.format >= .lifecycle {
             head.set("epoch", state.epoch)
             head.set("last_entry", state.lastEntry)
-            head.set("lifecycle", LifecycleChange(copying: state.lifecycle).json)
+            head.set("lifecycle", lifecycle.json)
             let ended = state.lifecycle.endedWALs.sorted { $0.key < $1.key }
             head.set("ended_wals", ended.map { .array([.number("\($0.key)"), .number("\($0.value)")]) })
         }
@@ -41,15 +47,16 @@ enum Checkpoint {
             json.set("node", number)
             json.set("seq", node.sequence)
             json.set("log", node.log)
-            json.set("about", .text(node.about))
+            json.set(about: node.about, node.abilities, at: state.format)
             if !node.address.isEmpty { json.set("address", .text(node.address)) }
             if node.keepsLog { json.set("keeps_log", .boolean(true)) }
             json.set("since", .text(node.since))
             line("node", json.value)
         }
-        for record in state.deletes.values.sorted(by: { $0.id < $1.id }) { line("delete", record.json) }
+        for record in rows.requests.sorted(by: { $0.id < $1.id }) { line("delete", record.json) }
         for record in state.rules.groups { line("rules", record.json) }
-        for (key, body) in state.memories.sorted(by: { $0.key < $1.key }) { line("rules_state", key.json(with: "body", body)) }
+        for (key, body) in rows.ruleStates.sorted(by: { $0.key < $1.key }) { line("rules_state", key.json(with: "body", body)) }
+        for record in rows.records.sorted { line("record", record.json) }
         for record in state.segments {
             if text.utf8.count >= memberBytes { packed += try gzip(exchange(&text, with: "")) }
             line("segment", record.json)
@@ -70,9 +77,10 @@ enum Checkpoint {
 
     static func decode(_ packed: [UInt8], _ name: String) throws(CatalogError) -> JournalState {
         var (head, state) = (JSONValue?.none, JournalState())
+        var stored = CatalogRows()
         var isUnderstood = true
         let isIntact = forEachLine(of: packed) { json in
-            if head == nil { head = json } else if !take(json, into: &state) { isUnderstood = false }
+            if head == nil { head = json } else if !take(json, into: &state, &stored) { isUnderstood = false }
         }
         let damaged = CatalogError.needsRebuild("\(name) is corrupt")
         guard isIntact, let head, let number = head["number"]?.unsigned, let next = head["next_node"]?.unsigned,
@@ -93,6 +101,10 @@ enum Checkpoint {
         state.purgeBefore = min(number, head["purge_before"]?.unsigned ?? 0)
         (state.number, state.nextNode, state.sought, state.isClosed) = (number, next, Set(sought), head["closed"] == .boolean(true))
         guard head["segments"]?.integer == Int64(state.segments.count) else { throw damaged }
+        stored.retention = lifecycle.retention
+        let rows = try stored.decoded(from: format)
+        state.deletes = Dictionary(rows.requests.map { ($0.id, $0) }) { $1 }
+        (state.lifecycle.retention, state.memories, state.records) = (rows.retention, rows.ruleStates, rows.records.putting)
         return state
     }
 
@@ -123,21 +135,24 @@ enum Checkpoint {
         } catch { return false }
     }
 
-    private static func take(_ json: JSONValue, into state: inout JournalState) -> Bool {
+    private static func take(_ json: JSONValue, into state: inout JournalState, _ rows: inout CatalogRows) -> Bool {
         if let record = json["segment"].flatMap(SegmentRecord.init) {
             state.segments.insert(record)
         } else if let record = json["delete"].flatMap(DeleteRecord.init) {
-            state.deletes[record.id] = record
+            rows.requests.append(record)
+        } else if let record = json["record"].flatMap(CatalogRecord.init) {
+            rows.records.put(record)
         } else if let record = json["rules"].flatMap(RuleGroupRecord.init) {
             state.groups[record.key] = record
         } else if let memory = json["rules_state"], let key = RuleGroupRecord.Key(memory), let body = memory["body"]?.string {
-            state.memories[key] = body
+            rows.ruleStates[key] = body
         } else if let node = json["node"], let number = node["node"]?.unsigned, let sequence = node["seq"]?.unsigned,
             let log = node["log"]?.unsigned
         {
+            let (about, abilities) = node.nodeDescription
             state.nodes[number] = JournalState.Node(
                 sequence: sequence, log: log, address: node["address"]?.string ?? "", keepsLog: node["keeps_log"] == .boolean(true),
-                about: node["about"]?.string ?? "", since: node["since"]?.string ?? "")
+                about: about, since: node["since"]?.string ?? "", abilities: abilities)
         } else {
             return false
         }

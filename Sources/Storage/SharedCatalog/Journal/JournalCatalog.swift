@@ -192,7 +192,6 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         about: String, address: String = "", continuing former: [UInt64]? = nil, walPosition: UInt64? = nil,
         remember: ([UInt64]) throws(CatalogError) -> Void = { _ in }
     ) throws(CatalogError) {
-        let about = about + JournalState.Node.formatMarker + "\(FormatLevel.current.rawValue)"
         let keepsLog = former != nil
         var number: UInt64 = 0
         var former = former ?? []
@@ -204,7 +203,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
             if keepsLog { former.append(number) }
             var entry = self.entry("begin: \(about)")
             entry.begin = JournalEntry.Begin(
-                node: number, about: about, address: address, keepsLog: keepsLog, continues: ours, log: walPosition)
+                node: number, about: about, address: address, keepsLog: keepsLog, continues: ours, log: walPosition, abilities: .current)
             return entry
         }
         ourNode.store(number, ordering: .relaxed)
@@ -285,15 +284,20 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         let node = node
         return commit { (state) throws(CatalogError) in
             for (key, expected) in change.expecting {
-                let isDocument = key.namespace.isEmpty
-                let stored = (isDocument ? state.memories[key] : state.groups[key]?.body) ?? ""
+                let stored = state.groups[key]?.body ?? ""
                 // After an unknown outcome, the change itself may be stored already.
-                let wanted = (isDocument ? change.remembering[key] : change.putting.first { $0.key == key }?.body) ?? ""
+                let wanted = change.putting.first { $0.key == key }?.body ?? ""
                 guard stored == expected || stored == wanted else { throw .changedConcurrently }
             }
-            var entry = self.entry(change.putting.isEmpty && change.removing.isEmpty ? "state of rules" : "rules", of: node, in: state)
+            for (key, expected) in change.expectingRecords {
+                let stored = state.records[key].flatMap { $0.understoodKind == nil ? nil : $0.body } ?? ""
+                let wanted = change.records.putting[key]?.body ?? ""
+                guard stored == expected || stored == wanted else { throw .changedConcurrently }
+            }
+            let subject = change.remembering.isEmpty ? "records" : "state of rules"
+            var entry = self.entry(change.putting.isEmpty && change.removing.isEmpty ? subject : "rules", of: node, in: state)
             entry.rules = change
-            entry.rules.expecting = [:]
+            (entry.rules.expecting, entry.rules.expectingRecords) = ([:], [:])
             for (key, text) in change.remembering where state.format >= .lifecycle && !change.removing.contains(key) {
                 guard let edit = state.memories[key].flatMap({ PrefixEdit(from: $0, to: text) }) else { continue }
                 (entry.stateEdits[key], entry.rules.remembering[key]) = (edit, nil)
@@ -339,7 +343,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
                 do throws(CatalogError) {
                     var entry = try decide(held.state)
                     (entry.format, entry.previous) = (max(entry.format, held.state.format), held.state.lastEntry)
-                    if let objection = held.state.objection(to: entry) {
+                    if let objection = held.state.objection(to: entry) ?? held.state.objection(toRecordsOf: entry) {
                         if isFresh { return .refused(CatalogError(.unavailable, objection)) }
                         try refresh(&held)
                         isFresh = true

@@ -4,6 +4,12 @@ import LogModel
 extension JournalEntry {
     /// The text that lies in the table or the bucket.
     var text: [UInt8] {
+        var stored = self
+        stored.rows = rows.encoded(at: format)
+        return ChecksummedJSON.encode(stored.json)
+    }
+
+    private var json: JSONValue {
         var json = JSONMembers()
         json.set("v", format.rawValue)
         json.set("id", .text(Self.hex(id)))
@@ -17,7 +23,7 @@ extension JournalEntry {
         if let begin {
             var members = JSONMembers()
             members.set("node", begin.node)
-            members.set("about", .text(begin.about))
+            members.set(about: begin.about, begin.abilities, at: format)
             if !begin.address.isEmpty { members.set("address", .text(begin.address)) }
             if begin.keepsLog { members.set("keeps_log", .boolean(true)) }
             if let former = begin.continues { members.set("continues", former) }
@@ -43,9 +49,11 @@ extension JournalEntry {
         json.set(
             "rules_state_edit",
             stateEdits.sorted { $0.key < $1.key }.map { .array([$0.key.json, .text($0.value.prefix), .number("\($0.value.kept)")]) })
+        json.set("records", rules.records.sorted.map(\.json))
+        json.set("records_gone", rules.records.removing.sorted().map(\.members.value))
         if isClosing { json.set("close", .boolean(true)) }
         if !lifecycle.isEmpty { json.set("lifecycle", lifecycle.json) }
-        return ChecksummedJSON.encode(json.value)
+        return json.value
     }
 
     /// - Throws: ``CatalogError`` for an entry that is corrupt or of a later format.
@@ -62,6 +70,8 @@ extension JournalEntry {
         guard let entry = JournalEntry(json) else { throw corrupt }
         self = entry
         self.format = format
+        for key in rules.removing.compactMap(LegacyForms.recordKey) { rules.records.remove(key) }
+        rows = try rows.decoded(from: format)
     }
 
     /// The members of entries by releases without checksums; any other name in such an entry is damage.
@@ -80,6 +90,7 @@ extension JournalEntry {
             let seeking = json.list("seek", \.unsigned), let deletes = json.list("delete", DeleteRecord.init),
             let forget = json.list("forget", \.string), let rules = json.list("rules", RuleGroupRecord.init),
             let gone = json.list("rules_gone", RuleGroupRecord.Key.init),
+            let records = json.list("records", CatalogRecord.init), let goneRecords = json.list("records_gone", CatalogRecord.Key.init),
             let memories = json.list(
                 "rules_state", { entry in RuleGroupRecord.Key(entry).flatMap { key in entry["body"]?.string.map { (key, $0) } } })
         else { return nil }
@@ -87,9 +98,11 @@ extension JournalEntry {
         sequence = json["seq"]?.unsigned ?? 0
         if let begin = json["begin"] {
             guard let node = begin["node"]?.unsigned else { return nil }
+            let (about, abilities) = begin.nodeDescription
             self.begin = Begin(
-                node: node, about: begin["about"]?.string ?? "", address: begin["address"]?.string ?? "",
-                keepsLog: begin["keeps_log"] == .boolean(true), continues: begin["continues"]?.unsigned, log: begin["log"]?.unsigned)
+                node: node, about: about, address: begin["address"]?.string ?? "",
+                keepsLog: begin["keeps_log"] == .boolean(true), continues: begin["continues"]?.unsigned, log: begin["log"]?.unsigned,
+                abilities: abilities)
         }
         end = json["end"]?.unsigned
         if let log = json["log"] {
@@ -100,6 +113,8 @@ extension JournalEntry {
         self.rules.putting = rules
         self.rules.removing = gone
         self.rules.remembering = Dictionary(memories, uniquingKeysWith: { $1 })
+        self.rules.records = RecordChange(putting: records)
+        for key in goneRecords { self.rules.records.remove(key) }
         for edit in json["rules_state_edit"]?.array ?? [] {
             guard let key = edit[0].flatMap(RuleGroupRecord.Key.init), let prefix = edit[1]?.string, let kept = edit[2]?.unsigned else {
                 return nil

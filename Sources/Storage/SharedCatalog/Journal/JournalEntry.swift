@@ -16,6 +16,7 @@ public struct JournalEntry: Equatable, Sendable {
         var continues: UInt64?
         /// The flushed position of a local WAL that a rebuilt catalog does not know.
         var log: UInt64?
+        var abilities = NodeAbilities()
     }
 
     /// Files of a node's write-ahead log up to `to` are in segments now.
@@ -57,6 +58,16 @@ public struct JournalEntry: Equatable, Sendable {
         self.id = id
         self.at = at
         self.what = what
+    }
+
+    var rows: CatalogRows {
+        get {
+            CatalogRows(requests: puttingDeletes, retention: lifecycle.retention, ruleStates: rules.remembering, records: rules.records)
+        }
+        set {
+            (puttingDeletes, lifecycle.retention) = (newValue.requests, newValue.retention)
+            (rules.remembering, rules.records) = (newValue.ruleStates, newValue.records)
+        }
     }
 
     /// `flush: 1 segment, 812345 lines`, for whoever looks into the table.

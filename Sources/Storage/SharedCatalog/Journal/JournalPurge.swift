@@ -28,12 +28,6 @@ struct JournalPurge {
 }
 
 extension JournalState {
-    /// The nodes that would list the text of a redaction request, and store it again on a retry.
-    public var nodesWithoutRedactions: [UInt64] {
-        nodes.filter { $0.key >= epoch && !$0.value.about.contains(Node.rewritesMarker) }.keys
-            .sorted()
-    }
-
     /// Returns whether the entry cancels or completes a redaction request (docs/format/rewrites.md).
     func endsRedaction(_ entry: JournalEntry) -> Bool {
         let processed = entry.puttingDeletes.filter { $0.state == .processed }

@@ -14,18 +14,7 @@ public struct JournalState: Equatable, Sendable {
         public var about: String
         /// When it began.
         public var since: String
-
-        /// Precedes the level at the end of `about`, the only free text that older releases preserve in their checkpoints.
-        static let formatMarker = " format="
-
-        /// Part of `about` in the releases that know redaction requests.
-        public static let rewritesMarker = " rewrites=1"
-
-        /// The newest format level that the node reads.
-        var readableFormat: Int {
-            guard let sign = about.lastIndex(of: "="), about[...sign].hasSuffix(Self.formatMarker) else { return 1 }
-            return Int(about[sign...].dropFirst()) ?? 1
-        }
+        public var abilities = NodeAbilities()
     }
 
     public internal(set) var number: UInt64 = 0
@@ -46,6 +35,7 @@ public struct JournalState: Equatable, Sendable {
     var sought: Set<UInt64> = []
     var groups: [RuleGroupRecord.Key: RuleGroupRecord] = [:]
     var memories: [RuleGroupRecord.Key: String] = [:]
+    var records: [CatalogRecord.Key: CatalogRecord] = [:]
     public internal(set) var isClosed = false
 
     public var segmentCount: Int { segments.count }
@@ -61,6 +51,7 @@ public struct JournalState: Equatable, Sendable {
         log = catalog.flushedLog
         groups = Dictionary(rules.groups.map { ($0.key, $0) }) { $1 }
         memories = rules.memories
+        records = rules.records
         // Behind all ids that there were.
         nextNode = OtherServer.node(ofSegment: catalog.nextSegment) + 1
     }
@@ -87,7 +78,25 @@ public struct JournalState: Equatable, Sendable {
         return nil
     }
 
-    func allNodesRead(_ level: FormatLevel) -> Bool { nodes.values.allSatisfy { $0.readableFormat >= level.rawValue } }
+    func allNodesRead(_ level: FormatLevel) -> Bool { nodes.values.allSatisfy { $0.abilities.format >= level.rawValue } }
+
+    /// Returns a running node that cannot read a kind of record that must be understood.
+    public func node(unableToRead kind: String, version: Int) -> UInt64? {
+        nodes.filter { $0.key >= epoch && $0.value.abilities.records[kind, default: 0] < version }.keys.min()
+    }
+
+    /// Returns why a record of the entry cannot be written yet: another node would lose it, or stop.
+    func objection(toRecordsOf entry: JournalEntry) -> String? {
+        guard entry.format >= .records else {
+            let record = entry.rules.records.sorted.first { !LegacyForms.canEncode($0) }
+            return record.map { "cannot store \($0.summary), until all nodes are upgraded" }
+        }
+        for record in entry.rows.encoded(at: entry.format).records.sorted where record.mustUnderstand {
+            guard let node = node(unableToRead: record.key.kind, version: record.version) else { continue }
+            return "cannot store \(record.summary), until node \(node) is upgraded"
+        }
+        return nil
+    }
 
     /// Applies the next entry; nil is an empty one, which only takes its number.
     ///
@@ -108,6 +117,7 @@ public struct JournalState: Equatable, Sendable {
         if entry.node > 0 { nodes[entry.node]?.sequence = entry.sequence }
         if let begin = entry.begin {
             var node = Node(log: begin.log ?? log, address: begin.address, keepsLog: begin.keepsLog, about: begin.about, since: entry.at)
+            node.abilities = begin.abilities
             if let former = begin.continues.flatMap({ nodes.removeValue(forKey: $0) }) { node.log = max(former.log, begin.log ?? 0) }
             nodes[begin.node] = node
             nextNode = max(nextNode, begin.node &+ 1)
@@ -127,7 +137,12 @@ public struct JournalState: Equatable, Sendable {
         for record in entry.rules.putting { groups[record.key] = record }
         for key in entry.rules.removing { (groups[key], memories[key]) = (nil, nil) }
         for (key, text) in entry.rules.remembering { memories[key] = text.isEmpty ? nil : text }
-        for (key, edit) in entry.stateEdits { memories[key] = memories[key].flatMap(edit.applied) }
+        entry.rules.records.apply(to: &records)
+        for (key, edit) in entry.stateEdits {
+            memories[key] = memories[key].flatMap(edit.applied)
+            guard let record = LegacyForms.recordKey(of: key).flatMap({ records[$0] }) else { continue }
+            if let body = edit.applied(to: record.body) { records[record.key]?.body = body } else { records[record.key] = nil }
+        }
         if entry.isClosing { isClosed = true }
     }
 
@@ -148,7 +163,7 @@ public struct JournalState: Equatable, Sendable {
         state.others = nodes.lazy.filter { $0.key != node }.sorted { $0.key < $1.key }.map { number, other in
             OtherServer(
                 node: number, address: other.address, flushedLog: other.log, keepsLog: other.keepsLog, isFenced: number < epoch,
-                format: FormatLevel(rawValue: other.readableFormat) ?? .current)
+                format: FormatLevel(rawValue: other.abilities.format) ?? .current)
         }
         return state
     }
@@ -157,6 +172,7 @@ public struct JournalState: Equatable, Sendable {
         var state = RuleState()
         state.groups = groups.values.sorted { $0.key < $1.key }
         state.memories = memories
+        state.records = records
         return state
     }
 }

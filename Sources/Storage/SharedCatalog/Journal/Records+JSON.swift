@@ -59,6 +59,58 @@ extension DeleteRecord {
     }
 }
 
+extension CatalogRecord.Key {
+    var members: JSONMembers {
+        var json = JSONMembers()
+        json.set("kind", .text(kind))
+        json.set("tenant", .text(tenant))
+        json.set("id", .text(id))
+        return json
+    }
+
+    init?(_ json: JSONValue) {
+        guard let kind = json["kind"]?.string, let tenant = json["tenant"]?.string, let id = json["id"]?.string else { return nil }
+        self.init(kind: kind, tenant: tenant, id: id)
+    }
+}
+
+extension CatalogRecord {
+    var json: JSONValue {
+        var json = key.members
+        json.set("version", version)
+        json.set("must_understand", .boolean(mustUnderstand))
+        json.set("body", .text(body))
+        return json.value
+    }
+
+    init?(_ json: JSONValue) {
+        guard let key = Key(json), let version = json["version"]?.integer, case .boolean(let flag)? = json["must_understand"],
+            let body = json["body"]?.string
+        else { return nil }
+        self.init(key: key, version: Int(version), mustUnderstand: flag, body: body)
+    }
+}
+
+extension JSONMembers {
+    mutating func set(about: String, _ abilities: NodeAbilities, at level: FormatLevel) {
+        guard level >= .records else { return set("about", .text(LegacyForms.encode(about: about, abilities))) }
+        set("about", .text(about))
+        set("format", abilities.format)
+        set("records", .members(abilities.records.sorted { $0.key < $1.key }.map { ($0.key, .number("\($0.value)")) }))
+    }
+}
+
+extension JSONValue {
+    /// The description and abilities of a node, at any format level.
+    var nodeDescription: (about: String, abilities: NodeAbilities) {
+        let about = self["about"]?.string ?? ""
+        guard let format = self["format"]?.integer else { return LegacyForms.decode(about: about) }
+        var abilities = NodeAbilities(format: Int(format))
+        for (kind, version) in self["records"]?.object ?? [] { abilities.records[kind] = version.integer.map { Int($0) } }
+        return (about, abilities)
+    }
+}
+
 extension RuleGroupRecord {
     var json: JSONValue {
         guard case .members(let members) = key.json(with: "body", body) else { return .null }

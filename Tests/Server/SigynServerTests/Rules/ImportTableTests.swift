@@ -14,9 +14,10 @@ import Testing
         let store = DocumentStore(directory: folder.path, shared: nil)
         let table = ImportTable(store: store, log: log)
         var change = RuleChange()
-        change.remembering[ImportRecord.key(tenant: "t", author: "1", selector: "")] = "{"
-        change.remembering[ImportRecord.key(tenant: "t", author: "2", selector: "")] =
-            ImportRecord.body(first: 1, last: 2, until: 3)
+        change.records.set(ImportRecord.key(tenant: "t", author: "1", selector: ""), to: "{")
+        change.records.set(
+            ImportRecord.key(tenant: "t", author: "2", selector: ""),
+            to: ImportRecord.body(first: 1, last: 2, until: 3))
         try store.commit(change)
         for _ in 0..<3 { try store.reload() }
         let (validCount, lines) = (table.all(of: "t").count, kept.lines.withLock { $0 })

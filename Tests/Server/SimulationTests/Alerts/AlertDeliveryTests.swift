@@ -31,7 +31,8 @@ private final class AlertWorld: @unchecked Sendable {
     private let start: Timestamp
     /// By step, group and host.
     private var truth: [[[Bool]]] = []
-    private var memories: [RuleGroupRecord.Key: String] = [:]
+    private var records: [CatalogRecord.Key: CatalogRecord] = [:]
+    var memories: [RuleGroupRecord.Key: String] = [:]
     private var isCatalogDown = false
     private var moods: [String: Int] = [:]
     private var throttledUntil: [String: Timestamp] = [:]
@@ -105,6 +106,7 @@ private final class AlertWorld: @unchecked Sendable {
             self.simulation.sleep(20_000_000)
             if node.isDead || self.isCatalogDown { throw CatalogError(.unavailable, "down") }
             self.memories.merge(change.remembering) { $1 }
+            change.records.apply(to: &self.records)
         }
         notifier.start()
         node.notifier = notifier
@@ -125,7 +127,7 @@ private final class AlertWorld: @unchecked Sendable {
                 notifier: notifier, writer: writer,
                 work: { node.isOwner ? SharedWork(node: number, living: [number]) : nil }, refreshWork: {}, file: nil, authEnabled: true,
                 clock: simulation.clock, log: log))
-        monitor.follow(memories)
+        monitor.follow(records.mapValues(\.body))
         monitor.start { SelfAlertSources(groups: node.groups, channels: notifier.channels) }
         node.stop = {
             monitor.stop()

@@ -32,6 +32,7 @@ private final class SelfAlertWorld: @unchecked Sendable {
     var isOtherReceiverDown = false
     var isFileInvalid = false
     var serverProblem: String?
+    var records: [CatalogRecord.Key: CatalogRecord] = [:]
     var memories: [RuleGroupRecord.Key: String] = [:]
     /// Such as `+SigynRuleFailing 3`: the state, the name and the number of alerts that have changed.
     private(set) var messages: [String] = []
@@ -83,6 +84,7 @@ private final class SelfAlertWorld: @unchecked Sendable {
         let writer = RuleStateWriter([], interval: 5 * Self.second, log: log) { change throws(CatalogError) in
             if node.isDead || self.isCatalogDown { throw CatalogError(.unavailable, "down") }
             for (key, text) in change.remembering { self.memories[key] = text.isEmpty ? nil : text }
+            change.records.apply(to: &self.records)
         }
         let monitor = SelfAlertMonitor(
             SelfAlertMonitor.Dependencies(
@@ -100,7 +102,7 @@ private final class SelfAlertWorld: @unchecked Sendable {
                 #expect(throws: Never.self) { try self.memories[group.key].map(group.restore) }
                 if group.isOurs() { group.acquire() }
             }
-            monitor.follow(self.memories)
+            monitor.follow(self.records.mapValues(\.body))
         }
         node.stop = {
             monitor.stop()
@@ -295,7 +297,7 @@ private final class SelfAlertWorld: @unchecked Sendable {
             world.errors = [:]
             let third = world.advance(seconds: 10)
             world.intervalSeconds = 300
-            return [first, second, third, world.advance(seconds: 920), world.memories.keys.filter(\.namespace.isEmpty).map(\.name)]
+            return [first, second, third, world.advance(seconds: 920), world.records.keys.map(\.id)]
         }
         #expect(seen == [["+SigynRuleFailing 8"], [], ["-SigynRuleFailing 8"], [], []])
     }

@@ -60,11 +60,10 @@ struct SimulatedRewrites {
     {
         let documents = DocumentStore(directory: "", shared: catalog)
         let ledger = RewriteLedger(store: documents, log: log)
-        let name = RuleGroupRecord.Key(
-            tenant: SimulatedServer.tenant, namespace: "", name: "rewrite-key/tags")
+        let name = CatalogRecord.Key(.rewriteKey, tenant: SimulatedServer.tenant, id: "tags")
         let row = JSONValue.members([("v", .number("1")), ("values", .array([.text(key)]))])
         var change = RuleChange()
-        change.remembering[name] = String(decoding: ChecksummedJSON.encode(row), as: UTF8.self)
+        change.records.set(name, to: String(decoding: ChecksummedJSON.encode(row), as: UTF8.self))
         try documents.commit(change)
         try documents.reload()
         let parsed = try OverridesFile.parse(overrides, name: "test", over: Config())
@@ -77,6 +76,7 @@ struct SimulatedRewrites {
         let redaction = try Redaction(
             ["selector": #"{stream=~".+"}"#, "text": "secret"], time: .all)
         try server.request(
-            StoredRedaction.query(of: redaction, id: requestID, key: key), id: requestID)
+            StoredRedaction.query(of: redaction, id: requestID, key: key), id: requestID,
+            kind: .redaction)
     }
 }

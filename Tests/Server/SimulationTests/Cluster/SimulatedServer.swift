@@ -219,11 +219,11 @@ final class SimulatedServer: @unchecked Sendable {
     /// Returns when lines with this word are in no answer of this server any more.
     func delete(word: String, id: String) throws { try request("{stream=~\".+\"} |= \"\(word)\"", id: id) }
 
-    func request(_ query: String, id: String) throws {
+    func request(_ query: String, id: String, kind: DeleteRecord.Kind = .delete) throws {
         try wire.simulation.within(group) {
             let now = wire.simulation.now
             try store.erasure.put(
-                DeleteRecord(id: id, tenant: Self.tenant, query: query, start: .min, end: .max, created: now))
+                DeleteRecord(id: id, tenant: Self.tenant, query: query, start: .min, end: .max, created: now, kind: kind))
             try store.cluster.readCatalog()
         }
     }

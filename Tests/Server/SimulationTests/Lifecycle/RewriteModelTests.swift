@@ -30,7 +30,7 @@ import Testing
         func rules() -> RuleState { state.withLock { $0 } }
 
         func commit(_ change: RuleChange) -> CommitOutcome {
-            state.withLock { $0.memories.merge(change.remembering) { $1 } }
+            state.withLock { change.records.apply(to: &$0.records) }
             return .done
         }
     }

@@ -1,0 +1,30 @@
+/// The kinds of ``CatalogRecord`` that this release understands (docs/format/records.md).
+///
+/// To store a new kind of state, add a case and create a `DocumentTable` for it.
+public enum RecordKind: String, CaseIterable, Sendable {
+    case dashboard
+    case importedRange = "imported_range"
+    case ingestedUsage = "ingested_usage"
+    case queriedUsage = "queried_usage"
+    case redaction
+    case resolvedError = "resolved_error"
+    case retentionHistory = "retention_history"
+    case rewriteKey = "rewrite_key"
+    case rewriteProgress = "rewrite_progress"
+    case savedSearch = "saved_search"
+    case selfAlerts = "self_alerts"
+    case silence
+
+    /// The version that is written. It and all earlier ones are read.
+    public var version: Int { 1 }
+
+    /// Whether a release that ignored such a record could lose, duplicate or reveal lines.
+    public var mustUnderstand: Bool {
+        switch self {
+        case .redaction, .retentionHistory, .rewriteKey: true
+        case .dashboard, .importedRange, .ingestedUsage, .queriedUsage, .resolvedError,
+            .rewriteProgress, .savedSearch, .selfAlerts, .silence:
+            false
+        }
+    }
+}

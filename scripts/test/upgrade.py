@@ -21,6 +21,7 @@ from accidents.member import Member, Program
 from accidents.objects import Directory
 from accidents.round import AGES, Round
 from accidents.runner import load_program
+from erasure.search import holders
 from node import work_directory
 from upgrade_streams import Caller
 
@@ -109,6 +110,14 @@ def check_pending_redactions(round: Round) -> None:
         upgrade_redactions.check_processed(caller, has_late=True)
 
 
+def remaining_secret(round: Round) -> str | None:
+    with round.deployment.aws.lock:
+        state = stored_state(round)
+    contents = {name: value if isinstance(value, bytes) else repr(value).encode() for name, value in state.items()}
+    places = holders(upgrade_redactions.CARRIED_OUT_TEXT, contents)
+    return f"the text of a processed redaction is still in {places}" if places else None
+
+
 def finish_redactions(round: Round) -> None:
     check_pending_redactions(round)
     round.note("cancel some redactions, and carry out the others")
@@ -118,6 +127,7 @@ def finish_redactions(round: Round) -> None:
         caller = Caller(round.workload, node)
         upgrade_redactions.check_carried_out(caller, has_late=node is not round.nodes[0])
         upgrade_redactions.check_processed(caller, has_late=True)
+    round.workload.wait(lambda: remaining_secret(round), DataFailure)
     print("    redactions that were pending during the upgrade are cancelled or carried out")
 
 

@@ -62,7 +62,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         program(
             "sigyn", .cold,
             uses: [
-                "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "LogEngine", "LogModel", "LogQL", "LogSegments",
+                "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "LogEngine", "LogModel", "LogQL", "LogRetention",
+                "LogSegments",
                 "LokiAPI", "LokiImport", "ServerConfig", "ServerSupport", "SigynServer", "StoreAdmin", "StoreTools",
             ]),
         program(
@@ -105,7 +106,8 @@ let folders: KeyValuePairs<String, [Target]> = [
             "TenantData", .warm,
             uses: [
                 "APIParameters", "BuildInfo", "Documents", "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel",
-                "LogQL", "LogScan", "LogSnapshots", "LogStorage", "Logging", "LokiAPI", "ServerConfig", "ServerSupport", "WorkScheduling",
+                "LogQL", "LogRetention", "LogScan", "LogSnapshots", "LogStorage", "Logging", "LokiAPI", "ServerConfig", "ServerSupport",
+                "WorkScheduling",
             ]),
         module(
             "Ruler", .cold,

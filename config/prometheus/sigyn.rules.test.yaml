@@ -169,7 +169,25 @@ tests:
         eval_time: 25m
         exp_alerts:
           - exp_labels: {severity: warning, job: sigyn}
-            exp_annotations: {summary: "A shorter retention will delete lines when its grace period ends."}
+            exp_annotations: {summary: "A shorter retention or an age rule will delete lines when its grace period ends."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'sigyn_retention_held_bytes{job="sigyn", instance="a"}', values: 0x40}
+      - {series: 'sigyn_retention_pending_changes{job="sigyn", instance="a"}', values: 0x4 1x35}
+      - {series: 'sigyn_destruction_pending{job="sigyn", instance="a"}', values: 0x4 1x35}
+    alert_rule_test:
+      - {alertname: SigynDestructionPending, eval_time: 4m, exp_alerts: []}
+      - alertname: SigynDestructionPending
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn}
+            exp_annotations: {summary: "A request, or a rule that has lost its age, will destroy lines; see the Admin page."}
+      - alertname: SigynRetentionWillDelete
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn}
+            exp_annotations: {summary: "A shorter retention or an age rule will delete lines when its grace period ends."}
 
   - interval: 1m
     input_series:

@@ -138,6 +138,7 @@ def requests() -> list[Request]:
         Request("/sigyn/api/v1/redact", method="POST", statuses=(400,)),
         Request("/sigyn/api/v1/redact/preview", method="POST", statuses=(400,)),
         Request("/sigyn/api/v1/ingest_rules/by_age"),
+        Request("/sigyn/api/v1/pending_destruction"),
         Request("/sigyn/api/v1/delete", method="POST", statuses=(400,)),
         Request("/flush", method="POST"),
         Request("/ui/*", names=("app.js",)),

@@ -1,5 +1,6 @@
 import ArgumentParser
 import LogModel
+import LogRetention
 import ServerConfig
 import ServerSupport
 import StoreAdmin
@@ -13,19 +14,16 @@ struct RetentionCommand: ParsableCommand {
         subcommands: [Status.self, Confirm.self])
 
     struct Status: ParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Show what the grace period keeps, and the use of the size limit.")
+        static let configuration = CommandConfiguration(abstract: "List pending destruction, and show the use of the size limit.")
         @OptionGroup var store: StoreOptions
 
         func run() throws {
             let loaded = try store.load()
             let status = try CommandFailure.wrapping { try StoreAdmin(loaded.config).retentionStatus(loaded.retentionPolicy()) }
-            for line in status.heldByTenant { print(line) }
-            if let rules = status.waitingRules {
-                print("\(rules) are waiting; `logq usage age-rules` shows what they will change")
-                if let summary = status.summary { print(summary) }
-            } else {
-                print(status.summary ?? "no deletion is waiting for the grace period")
-            }
+            let pending = try CommandFailure.wrapping { try loaded.pendingDestruction(in: status) }
+            for item in pending { print(item) }
+            if pending.contains(where: { $0.kind == .ageRule }) { print("for rules, `logq usage age-rules` shows what they will change") }
+            if status.pending.isEmpty { print("no deletion is waiting for the grace period") }
             for line in status.sizeLimitLines { print(line) }
             if status.nodesDisagree {
                 print("retention settings differ between nodes, or from this configuration: the longest period applies")
@@ -41,23 +39,15 @@ struct RetentionCommand: ParsableCommand {
         func run() throws {
             let loaded = try store.load()
             let status = try CommandFailure.wrapping { try StoreAdmin(loaded.config).confirmRetention(loaded.retentionPolicy()) }
-            for line in status.heldByTenant { print(line) }
-            if let rules = status.waitingRules { print("confirmed: \(rules) apply once all nodes have them") }
-            if !status.held.isEmpty {
-                print("confirmed: the grace period no longer keeps \(plural(status.held.count, "segment"))")
-            } else if status.waitingRules == nil {
-                print("confirmed; no deletion was waiting for the grace period")
+            let pending = try CommandFailure.wrapping { try loaded.pendingDestruction(in: status) }
+            for var item in pending where item.kind.waitsForGracePeriod {
+                if item.takesEffect != nil { item.takesEffect = status.now }
+                print("confirmed: \(item.effect)")
             }
+            if status.pending.isEmpty { print("confirmed; no deletion was waiting for the grace period") }
             if status.nodesDisagree {
                 print("retention settings differ between nodes, or from this configuration: the longest period applies")
             }
         }
-    }
-}
-
-extension RetentionStatus {
-    fileprivate var waitingRules: String? {
-        let owners = tenantsWithWaitingRules.map { $0.isEmpty ? "`defaults`" : "tenant \($0)" }
-        return owners.isEmpty ? nil : "the ingest rules with `after` of \(owners.joined(separator: ", "))"
     }
 }

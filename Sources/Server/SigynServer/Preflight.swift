@@ -16,6 +16,7 @@ enum Preflight {
         receivers.warnOfMistakes(context.log)
         // These are only warnings, because earlier releases start with them.
         for warning in Ruler.ruleFiles(config).warnings { context.log.warning("\(warning)") }
+        for warning in config.monthMistakes { context.log.warning("\(warning)") }
         for warning in Ruler.queueWarnings(config, receivers: receivers) {
             context.log.warning("\(warning)")
         }

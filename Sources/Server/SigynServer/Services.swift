@@ -28,6 +28,7 @@ final class Services: Sendable {
     private let tenants: TenantTable
     let deletes: DeleteRequests
     let ageRules: AgeRules
+    let destruction: DestructionWatch
     let source: QueryDataSource
     let deleteWorker: DeleteWorker
     let documents: DocumentStore
@@ -52,8 +53,10 @@ final class Services: Sendable {
         audit = context.audit
         audit.attach(store)
         tenants = context.tenants
-        tenants.follow { [store, config, log = context.log] overrides in
+        destruction = DestructionWatch(config, store: store, pool: context.scheduler.pools.reads, clock: clock, log: log)
+        tenants.follow { [store, config, destruction, log = context.log] overrides in
             if !overrides.isBlank { LoadMarkers(config).set(LoadMarkers.overrides, to: true, log: log) }
+            destruction.follow(overrides)
             store.retention.setPolicy(overrides.retention)
             // The invalid file may be an attempt to correct one of them.
             if overrides.isOutdated { store.retention.suspendWaitingAgeRules() }
@@ -173,6 +176,7 @@ final class Services: Sendable {
         deleteWorker.start(interval: config.storage.maintenanceInterval)
         audit.start()
         usage.start()
+        destruction.start(deletes)
         cluster?.start(store) { [documents] in await documents.follow() }
     }
 
@@ -201,7 +205,8 @@ final class Services: Sendable {
         await deleteWorker.stop()
         await audit.stop()
         await cluster?.stop()
-        let result = await Blocking.runDedicated { [store, cluster, usage] () throws(StorageError) in
+        let result = await Blocking.runDedicated { [store, cluster, usage, destruction] () throws(StorageError) in
+            destruction.stop()
             usage.stop()
             try store.close()
             store.tails.serveLastPolls()

@@ -90,7 +90,7 @@ public struct StoreAdmin {
     public func retentionStatus(_ policy: RetentionPolicy) throws -> RetentionStatus {
         let (known, grace) = (try catalog(), config.retention.gracePeriod)
         let configured = RetentionStatus(known, objects: objects, policy: policy, grace: grace, clock: clock)
-        guard configured.held.isEmpty else { return configured }
+        if configured.pending.contains(where: \.needsAttention) { return configured }
         return RetentionStatus.ofServer(known, objects: objects, unless: policy, grace: grace, clock: clock) ?? configured
     }
 
@@ -117,14 +117,6 @@ public struct StoreAdmin {
 }
 
 extension RetentionStatus {
-    /// One line for each tenant with entries that only the grace period keeps.
-    public var heldByTenant: [String] {
-        Dictionary(grouping: held, by: \.tenant).sorted { $0.key < $1.key }.map { tenant, segments in
-            let extent = Extent(tenant: tenant, first: segments.map(\.firstTime).min() ?? 0, last: segments.map(\.lastTime).max() ?? 0)
-            return "\(extent): \(segments.count) segments, \(segments.reduce(0) { $0 + $1.storedBytes }) bytes"
-        }
-    }
-
     /// Describes the use of the size limit; empty if there is none.
     public var sizeLimitLines: [String] {
         if bytesMax == 0 { return [] }
@@ -134,15 +126,5 @@ extension RetentionStatus {
             "\($0) is not evicted: it cannot be read, and may hold lines kept forever"
         }
         return lines
-    }
-
-    /// Describes what is held and why; nil if nothing is.
-    public var summary: String? {
-        if held.isEmpty { return nil }
-        let (cause, second) = (hasClockJumped ? "a clock jump or downtime" : "a changed retention setting", Timestamp.nanosecondsPerSecond)
-        return
-            "\(held.count) segments (\(held.reduce(0) { $0 + $1.storedBytes }) bytes) have entries that expire only because of \(cause); "
-            + "they are deleted in \(DurationText.prometheus(remaining / second * second)) at the earliest: "
-            + "correct the cause to keep them, or run `sigyn retention confirm`"
     }
 }

@@ -226,6 +226,9 @@ static const struct {
     {"shell/admin.js", (const unsigned char[]){
 #embed "page/shell/admin.js" suffix(, 0)
     }},
+    {"shell/destruction.js", (const unsigned char[]){
+#embed "page/shell/destruction.js" suffix(, 0)
+    }},
     {"shell/manage.js", (const unsigned char[]){
 #embed "page/shell/manage.js" suffix(, 0)
     }},

@@ -20,8 +20,6 @@ public enum LineEstimate: Equatable, Sendable, CustomStringConvertible {
         }
     }
 
-    public var isZero: Bool { self == .atMost(0) || self == .about(0) }
-
     public var description: String {
         let noun = count == 1 ? "line" : "lines"
         return switch self {
@@ -29,7 +27,7 @@ public enum LineEstimate: Equatable, Sendable, CustomStringConvertible {
         case .atMost(0): "only unflushed or future lines"
         case .atMost(let count): "at most \(count) flushed \(noun)"
         case .atLeast(let count): "at least \(count) \(noun)"
-        case .about(0): "no current lines"
+        case .about(0): "only future lines"
         case .about(let count): "about \(count) \(noun)"
         }
     }

@@ -21,7 +21,7 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
     }
 
     public let kind: Kind
-    /// Empty for a default that no tenant uses yet.
+    /// Empty for the defaults, which apply to tenants without overrides.
     public let tenant: String
     /// A request's ID, the fingerprint of age rules, or the name of a setting or rule.
     public let id: String
@@ -36,6 +36,8 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
     public var ruleNames: [String] = []
     /// Whether it changes lines, but removes none.
     public var onlyMasks: Bool
+    /// Whether a request's cancel period has ended.
+    public var isDue = false
 
     public init(_ kind: Kind, tenant: String, id: String, takesEffect: Timestamp?) {
         self.kind = kind
@@ -52,18 +54,23 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// Whether it deserves a warning. A mistaken unit does so before the first line arrives.
-    public var needsAttention: Bool { !lines.isZero || unitWarning != nil }
+    public var needsAttention: Bool {
+        if unitWarning != nil { return true }
+        // Requests and rules often concern the newest lines, which the catalog does not know.
+        if lines == .atMost(0) { return kind.isRequest || kind == .ageRule }
+        return lines != .about(0)
+    }
 
     public var unitWarning: String? { age.flatMap(MonthMistake.warning) }
 
     public var subject: String {
         let duration = age.map(DurationText.prometheus)
-        let names = ruleNames.map { "`\($0)`" }.joined(separator: ", ")
-        let rules = (ruleNames.count == 1 ? "ingest rule " : "ingest rules ") + names
+        let names = ruleNames.map { " `\($0)`" }.joined(separator: ",")
+        let rules = (ruleNames.count == 1 ? "ingest rule" : "ingest rules") + names
         return switch kind {
         case .delete: "delete request \(id)"
         case .redaction: "redaction request \(id)"
-        case .ageRule: duration.map { "\(rules) (after: \($0))" } ?? "ingest rules with `after`"
+        case .ageRule: rules + (duration.map { " (after: \($0))" } ?? " with `after`")
         case .ingestRule: "\(rules) (`after` was removed)"
         case .retention: "retention period" + (duration.map { " \($0)" } ?? "")
         case .sizeLimit: "size limit \(id)"
@@ -80,7 +87,8 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
     /// How to stop it.
     public var remedy: String {
         switch kind {
-        case .delete, .redaction: "run `logq delete cancel \(id) --org-id \(tenant)`"
+        case .delete, .redaction:
+            "run `logq delete cancel \(id) --org-id \(tenant)\(isDue ? " --force" : "")`"
         case .ageRule: "correct or remove the rule in the overrides file"
         case .ingestRule: "put `after` back in the overrides file"
         case .retention: "set the previous retention period again"
@@ -90,13 +98,21 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// The description without the remedy.
-    public var effect: String {
-        let owner = tenant.isEmpty ? "new tenants" : "tenant \(tenant)"
-        let amount = kind == .ingestRule ? "new lines" : lines.description
-        let text =
-            "\(subject) of \(owner) will \(onlyMasks ? "mask" : "delete") \(amount) \(schedule)"
-        return unitWarning.map { "\(text) (\($0))" } ?? text
-    }
+    public var effect: String { effect(on: tenant.isEmpty ? "`defaults`" : "tenant \(tenant)") }
 
     public var description: String { "\(effect); to stop it, \(remedy)" }
+
+    /// The description of a changed setting, without the names of its tenant and rules.
+    public var anonymousDescription: String {
+        var item = self
+        item.ruleNames = []
+        return "\(item.effect(on: "a tenant")); to stop it, \(remedy)"
+    }
+
+    private func effect(on owner: String) -> String {
+        let verb = onlyMasks ? "mask" : "delete"
+        let change = kind == .ingestRule ? "\(verb)s new lines" : "will \(verb) \(lines)"
+        let text = "\(subject) of \(owner) \(change) \(schedule)"
+        return unitWarning.map { "\(text) (\($0))" } ?? text
+    }
 }

@@ -24,6 +24,17 @@ extension RetentionState {
             evicted: Set(evicted.map(\.id)))
         return changes.list(including: tenants)
     }
+
+    /// Returns what all policies of the grace period keep after a delay, and what this node's does.
+    public func horizons(of tenant: String, after delay: Int64, clock: WallClock) -> (
+        old: RetentionHorizon, new: RetentionHorizon
+    ) {
+        var old = promised(clock: clock)
+        old.now = old.now.saturatingAdd(delay)
+        let new = RetentionView(
+            policies: policy.map { [$0] } ?? [], now: clock.now().saturatingAdd(delay))
+        return (old.horizon(of: tenant), new.horizon(of: tenant))
+    }
 }
 
 /// Compares a policy with the others of the grace period, tenant by tenant.

@@ -30,7 +30,7 @@ EXEMPT = {
     "Run `logq receivers unrouted`": "a Prometheus rule; monitoring.test_receivers runs the command",
     "was NOT copied; repeat it with `logq redact`": "only the user has the text; manual.test_deletion runs the command",
     "the response has no request ID": "no Sigyn server responds so; the command changes nothing",
-    "see `logq usage age-rules`; correct them": "erasure.test_rewrites runs both commands after this warning",
+    "run `logq delete cancel ": "erasure.test_pending runs the command of a notification",
     "`logq usage age-rules` shows what they will change": "erasure.test_rewrites runs the command on waiting rules",
     "put the secret in its place": "names the origin of a mistake",
     "only works with `logship lambda`": "names the command that a setting belongs to",

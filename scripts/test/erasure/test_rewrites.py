@@ -385,7 +385,7 @@ class AgeRulesTest(RewriteTest):
         self.push_lines(node)
         node.flush()
         self.overrides("rules", DROP_DEBUG, MASK_USERS)
-        self.until(lambda: "removed_lines=1" in node.log.read_text())
+        self.until(lambda: "ingest rules will destroy lines" in node.log.read_text())
         self.check_rules_wait(node)
 
         def retention(command: str) -> str:
@@ -394,7 +394,7 @@ class AgeRulesTest(RewriteTest):
                 "sigyn", "retention", command, "--config", node.config_file, **variables
             ).stdout
 
-        self.assertIn("of tenant fake are waiting", retention("status"))
+        self.assertIn("(after: 3d) of tenant fake will delete", retention("status"))
         self.until(lambda: "confirmed" in retention("confirm"))
         self.check_rules_apply(node)
         self.until(lambda: "lines_after=2" in node.log.read_text())

@@ -76,6 +76,7 @@ SEARCHED = [
     SIGYN + "receivers",
     SIGYN + "queries",
     SIGYN + "rejections",
+    SIGYN + "pending_destruction",
     SIGYN + "session",
     SIGYN + "sign-on",
     LOKI + "format_query",

@@ -147,6 +147,26 @@ def running_queries(web):
 
 
 @test
+def pending_destruction(web):
+    """Admin lists a mistaken age rule and a delete request, which can be cancelled"""
+    rule = {"name": "quarter", "action": "drop", "after": "3m", "selector": '{service="test"}'}
+    overrides = web.write("pending-overrides.yaml", {"defaults": {"ingest_rules": [rule]}})
+    server = web.server("pending", limits={"per_tenant_override_config": overrides})
+    push(server, ["a line", "a <b> line"])
+    end = int(time.time()) + 60
+    server.send("POST", "/sigyn/api/v1/delete", query='{service="test"} |= "<b>"', start=1000000000, end=end).checked("delete")
+    view = web.view(server.url + "/#page=admin")
+    section = view.page.get_by_role("region", name="Pending destruction")
+    section.get_by_text("3m means minutes").wait_for()
+    row = section.locator("tr", has_text='|= "<b>"')
+    row.wait_for()
+    web.picture(view, "pending-destruction")
+    row.get_by_role("button", name="Cancel request").click()
+    row.wait_for(state="detached")
+    assert len(server.lines('{service="test"}')) == 2
+
+
+@test
 def audit_log(web):
     """an administrator opens the audit log from the Admin page, and leaves it"""
     credential = {"token": "auditor", "token_sha256": hashlib.sha256(b"secret").hexdigest(), "rights": ["admin"]}

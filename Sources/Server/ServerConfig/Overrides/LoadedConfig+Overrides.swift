@@ -11,8 +11,11 @@ extension LoadedConfig {
 
     /// Returns the policy that a server would start with.
     public func retentionPolicy() throws(ConfigError) -> RetentionPolicy {
-        try (overrides() ?? Overrides(config)).retention
+        try startingOverrides().retention
     }
+
+    /// Returns the limits that a server would start with.
+    public func startingOverrides() throws(ConfigError) -> Overrides { try overrides() ?? Overrides(config) }
 
     private func overrides() throws(ConfigError) -> Overrides? {
         let path = config.limits.perTenantOverrideConfig

@@ -13,7 +13,21 @@ extension TenantLimits {
         }
         let removing = ageRules.flatMap(\.rules).filter { $0.action.kind != .redact }
         return atIngestion + removing.flatMap(mistakes)
-            + ageRules.flatMap(\.rules).compactMap(lateAge) + levelMistakes
+            + ageRules.flatMap(\.rules).compactMap(lateAge) + levelMistakes + monthMistakes
+            + missingAges
+    }
+
+    /// An earlier sample rule may keep some lines.
+    private var missingAges: [String] {
+        ingestRules.rules.prefix { $0.action.kind != .sample }.compactMap { rule in
+            guard rule.action.kind == .drop, let query = rule.selector?.query, query.stages.isEmpty,
+                query.matchers.allSatisfy({
+                    $0.operation == .matches && [".+", ".*"].contains($0.value)
+                })
+            else { return nil }
+            return "the ingest rule `\(rule.name)` drops every new line of `\(query)`: "
+                + "to remove only old lines, add `after`"
+        }
     }
 
     public var rulesSparingErrorsByLevel: [IngestRule] {

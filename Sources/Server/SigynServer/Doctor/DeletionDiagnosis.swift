@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import LogRetention
 import LogStorage
 import ServerConfig
 import SharedCatalog
@@ -21,6 +22,16 @@ enum DeletionDiagnosis {
             findings.append(Doctor.Finding(grade: .wrong, text: text))
         }
         return findings
+    }
+
+    /// Changed settings come first, so that many requests do not hide them.
+    static func pending(_ items: [PendingDestruction], limit: Int) -> [Doctor.Finding] {
+        let shown = items.filter(\.needsAttention).sorted { !$0.kind.isRequest && $1.kind.isRequest }
+        var texts = shown.prefix(limit).map { item in
+            item.kind.isRequest ? "\(item)" : "\(item); if it is intended, wait or run `sigyn retention confirm`"
+        }
+        if shown.count > limit { texts.append("\(shown.count - limit) more are pending: `sigyn retention status` has the details") }
+        return texts.map { Doctor.Finding(grade: .warning, text: $0) }
     }
 
     static func progress(_ catalog: CatalogState, _ config: Config, now: Timestamp) -> [Doctor.Finding] {

@@ -61,7 +61,7 @@ public struct Doctor {
         add(.fine, "the configuration")
         let (loaded, config) = (loaded, config)
         let log = Logger(label: "doctor") { _ in SwiftLogNoOpLogHandler() }
-        var warnings: [String] = []
+        var warnings = config.monthMistakes
         defer { for warning in warnings { add(.warning, warning) } }
         if !config.limits.perTenantOverrideConfig.isEmpty {
             check("tenant overrides, \(config.limits.perTenantOverrideConfig)") { () throws(ConfigError) in

@@ -118,7 +118,7 @@ struct StoreDiagnosis {
         }
         findings += DeletionDiagnosis.progress(known, loaded.config, now: clock.now()).prefix(Self.findingsMax)
         let status = try admin.retentionStatus(loaded.retentionPolicy())
-        if let summary = status.summary { add(.warning, "retention: " + summary) }
+        findings += DeletionDiagnosis.pending(try loaded.pendingDestruction(in: status), limit: Self.findingsMax)
         if let excess = status.excess { add(.wrong, "pushes are rejected: \(excess)") }
         if status.nodesDisagree {
             add(.warning, "retention settings differ between nodes, or from this configuration: the longest period applies")

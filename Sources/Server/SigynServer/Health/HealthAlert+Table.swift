@@ -96,8 +96,12 @@ extension HealthAlert {
             "Stored data is corrupt or missing; see docs/how-to/recovery.md."),
         HealthAlert(
             "SigynRetentionWillDelete", .warning, .check(\.heldByGracePeriod),
-            "max by (job) (sigyn_retention_held_bytes) > 0",
-            "A shorter retention will delete lines when its grace period ends."),
+            "max by (job) (sigyn_retention_held_bytes > 0 or sigyn_retention_pending_changes > 0)",
+            "A shorter retention or an age rule will delete lines when its grace period ends."),
+        HealthAlert(
+            "SigynDestructionPending", .warning, .destruction,
+            "max by (job) (sigyn_destruction_pending) > 0",
+            "A request, or a rule that has lost its age, will destroy lines; see the Admin page."),
         HealthAlert(
             "SigynRetentionSizeLimitExceeded", .page,
             .released(\.sizeLimit, as: "SigynSizeLimitExceeded"),

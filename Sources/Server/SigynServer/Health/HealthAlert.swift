@@ -23,6 +23,8 @@ public struct HealthAlert: Sendable {
         /// incidents, and decide silences and routes.
         case released(Check, as: String? = nil)
         case ofTenants(TenantCheck, releasedAs: String? = nil)
+        /// One for each pending destruction that does not wait for the grace period.
+        case destruction
         /// The ruler raises it, with this name.
         case ruler(String)
 
@@ -61,7 +63,7 @@ public struct HealthAlert: Sendable {
     /// The `alertname` of its self-alert.
     var selfAlertName: String? {
         switch selfAlert {
-        case .check, .storage: name
+        case .check, .storage, .destruction: name
         case .released(_, let released), .ofTenants(_, let released): released ?? name
         case .ruler(let released): released
         case .heartbeat, .covered, .alertsPage, .noLoss: nil
@@ -101,6 +103,7 @@ public struct HealthAlert: Sendable {
                     ServerCondition($0, tenant: tenant)
                 }
             }
+        case .destruction: return reading.pendingDestruction(labels)
         case .ruler, .heartbeat, .covered, .alertsPage, .noLoss: return []
         }
     }

@@ -98,14 +98,6 @@ struct HealthReading {
 
     var sizeLimit: HealthStatus { HealthStatus(store.retention.sizeLimitExcess?.description) }
 
-    var heldByGracePeriod: HealthStatus {
-        guard storage.metrics.maintenance[.compaction] != nil else { return .unknown }
-        guard storage.metrics.retentionHeldBytes > 0 else { return .passing }
-        return .failing(
-            "A shorter retention will delete \(MemoryPlan.text(storage.metrics.retentionHeldBytes)) when its grace period ends. "
-                + "`sigyn retention status` has the details")
-    }
-
     var earlyEviction: HealthStatus {
         guard let eviction = store.retention.lastEarlyEviction(within: Self.evictionAlertPeriod)
         else { return .passing }

@@ -23,7 +23,8 @@ struct RouteTable: Sendable {
         + (RuleRoutes.all + AlertingRoutes.all + ExploreRoutes.all + UsageRoutes.all + RunningQueryRoutes.all).needing(.read)
         + (PlainSearchRoutes.all + StatsRoutes.all + ErrorRoutes.all + SavedSearchRoutes.all).needing(.read)
         + (RejectionRoutes.all + AlertPageRoutes.all).needing(.read)
-        + (DeleteRoutes.all + RewriteRoutes.all).needing(.admin) + (PageRoutes.all + SignOnRoutes.all).needing(.nothing)
+        + (DeleteRoutes.all + RewriteRoutes.all + DestructionRoutes.all).needing(.admin)
+        + (PageRoutes.all + SignOnRoutes.all).needing(.nothing)
 
     init(_ server: ServerContext) {
         self.server = server

@@ -75,6 +75,7 @@ enum StatusRoutes {
         call.services?.ruler.write(to: &page)
         call.services?.store.metrics.write(to: &page)
         call.services?.deletes.write(to: &page)
+        call.services?.destruction.write(to: &page)
         if let services = call.services { Cluster.write(services.cluster, services.store, to: &page) }
         page.gauge("sigyn_heads_waiting_max", "storage.heads_waiting_max, at which backpressure begins.", Double(storage.headsWaitingMax))
         disk?.write(to: &page, reserveBytes: storage.diskReserve)

@@ -132,6 +132,8 @@ public final class DeleteRequests: Sendable {
         all(tenant).compactMap { $0.tombstone ?? $0.redaction?.pending?.hiding }
     }
 
+    var records: [DeleteRecord] { known.withLock { $0 }.values.joined().map(\.record) }
+
     func all(_ tenant: String) -> [Known] { known.withLock { $0[tenant] ?? [] } }
 
     func pending(_ tenant: String) -> PendingRequests {

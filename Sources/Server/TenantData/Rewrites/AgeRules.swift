@@ -9,7 +9,6 @@ public final class AgeRules: Sendable {
     /// What this process knows of the rules of one age.
     struct Progress {
         let examined = ExaminedSegments()
-        var isAnnounced = false
         /// The monotonic time of the next attempt after a failure.
         var retryAt = Int64.min
         /// The duplicates of entries before this time are all in segments.

@@ -1,14 +1,12 @@
 import IngestRules
 import LogCatalog
 import LogModel
-import LogSnapshots
 import LogStorage
 import Logging
 
 extension DeletePass {
     /// After this time the pass ends, so that requests do not wait for a new rule's first run.
     private static let turn: Int64 = 30 * .nanosecondsPerSecond
-    private static let countTimeout = Duration.seconds(5)
 
     func applyAgeRules(_ rules: AgeRules) {
         let end = requests.clock.monotonic() + Self.turn
@@ -16,7 +14,6 @@ extension DeletePass {
         let tenants = rules.tenants.filter(store.cluster.work.isOurs)
         logging(nil) { try flushIfNeeded(rules, tenants) }
         for tenant in tenants.shuffled() where store.cluster.work.isOurs(tenant) && hasTime() {
-            logging(tenant) { try announce(rules, tenant) }
             logging(tenant) { try apply(rules, tenant, while: hasTime) }
         }
         if !hasTime() { requests.wake() }
@@ -80,30 +77,5 @@ extension DeletePass {
         let linesLeft = id == nil ? 0 : id.flatMap { store.cluster.segments[id: $0]?.rows }
         metadata["lines_after"] = linesLeft.map { "\($0)" }
         log.info("ingest rules have rewritten a segment", metadata: metadata)
-    }
-
-    /// Logs once what waiting rules will change. The server's log has no lines, so no examples either.
-    private func announce(_ rules: AgeRules, _ tenant: String) throws {
-        for (rewrite, isInForce) in rules.status(of: tenant) {
-            let wasAnnounced = rules.withProgress(of: rewrite.fingerprint, tenant) {
-                exchange(&$0.isAnnounced, with: true)
-            }
-            if wasAnnounced || isInForce { continue }
-            let snapshot = store.snapshot(tenant: tenant)
-            let effect = try RewriteEffect(
-                of: rewrite, on: snapshot, deadline: .now + Self.countTimeout)
-            let bound = effect.isComplete ? "" : "at least "
-            log.warning(
-                "ingest rules will change stored lines once all nodes have had them for retention.grace_period",
-                metadata: [
-                    "tenant": "\(tenant)",
-                    "rules": "\(rewrite.rules.map(\.name).joined(separator: ","))",
-                    "removed_lines": "\(bound)\(effect.removedLines)",
-                    "masked_lines": "\(bound)\(effect.maskedLines)",
-                    "saved_bytes": "\(effect.savedBytes)",
-                    "remedy":
-                        "see `logq usage age-rules`; correct them, or run `sigyn retention confirm`",
-                ])
-        }
     }
 }

@@ -6,14 +6,11 @@ import ObjectStores
 
 /// What the retention grace period keeps and the size limit does, for `sigyn retention` and `sigyn doctor`.
 public struct RetentionStatus {
+    public let catalog: CatalogState
+    public let now: Timestamp
+    /// The changes that wait for the grace period.
     public let pending: [PendingDestruction]
-    public let held: [SegmentRecord]
-    /// Nanoseconds until the grace period of the last change ends.
-    public let remaining: Int64
-    public let hasClockJumped: Bool
     public let nodesDisagree: Bool
-    /// The tenants whose ingest rules with `after` are not in force yet; "" is the default.
-    public let tenantsWithWaitingRules: [String]
     public let storedBytes: Int
     /// The size limit; 0 if there is none.
     public let bytesMax: Int
@@ -38,23 +35,20 @@ public struct RetentionStatus {
         cluster.follow(catalog)
         (state.policy, state.grace, state.isNewStore) = (policy, grace, catalog.segments.isEmpty)
         state.follow(catalog.lifecycle.retention, clock: clock)
-        let (wall, trusted) = state.times(clock)
+        let wall = clock.now()
+        self.catalog = catalog
+        now = wall
         var history = state.updatedHistory(cluster, clock: clock) ?? RetentionHistory(time: wall)
         state.follow(history.text, clock: clock)
         let shares = KeptShares { [stored = SegmentObjects(objects)] record in
             do { return try LiveSegment(record, in: stored).open(Scratch()).directory.streams.labelsAndRawBytes } catch { return nil }
         }
         pending = state.pending(catalog.segments, shares, cluster, clock: clock)
-        held = state.held(catalog.segments, shares, cluster, clock: clock)
         let current = state.visible(cluster, now: wall)
         let removals = current.removals(catalog.segments, shares, keeping: current)
         (storedBytes, bytesMax, excess) = (catalog.segments.totals.storedBytes, current.bytesMax, removals.excess)
         unreadable = removals.evicted.filter { shares.share(of: $0, in: current) == .unknown }
-        hasClockJumped = wall != trusted
         nodesDisagree = history.entries.count { $0.ended == nil } > 1
-        tenantsWithWaitingRules = policy.tenantsWithAgeRules(missingFrom: history.entries.map(\.policy))
-        let ends = history.entries.map { $0.ended?.saturatingAdd(max(grace, $0.grace)) } + [history.jump?.since.saturatingAdd(grace)]
-        remaining = max(0, ends.compactMap { $0?.saturatingSubtract(trusted) }.max() ?? 0)
         history.confirm(at: wall)
         var change = CatalogChange()
         (change.lifecycle.retention, change.basedOn, change.isExternal) = (history.text, catalog.number, true)

@@ -65,6 +65,7 @@ import Testing
         "/sigyn/api/v1/export": .read, "/sigyn/api/v1/patterns": .read, "/sigyn/api/v1/backtest": .read,
         "/sigyn/api/v1/stats": .read, "/sigyn/api/v1/dashboards": .read, "/sigyn/api/v1/dashboards/*": .read,
         "/sigyn/api/v1/session": .credential, "/sigyn/api/v1/delete": .admin, "/sigyn/api/v1/delete/count": .admin,
+        "/sigyn/api/v1/pending_destruction": .admin,
         "/sigyn/api/v1/redact": .admin, "/sigyn/api/v1/redact/preview": .admin, "/sigyn/api/v1/ingest_rules/by_age": .admin,
         "/sigyn/api/v1/usage": .read, "/sigyn/api/v1/usage/patterns": .read, "/sigyn/api/v1/usage/unqueried": .read,
         "/sigyn/api/v1/queries": .read, "/sigyn/api/v1/queries/*": .read, "/sigyn/api/v1/sign-on": .nothing,

@@ -89,7 +89,7 @@ import Testing
     /// Routes that cover the tenants that a credential has. UsageTests, RunningQueryTests and RejectionTests show that they cover no others.
     private static let ofAnyTenants: Set<String> = [
         "/sigyn/api/v1/usage", "/sigyn/api/v1/usage/patterns", "/sigyn/api/v1/usage/unqueried", "/sigyn/api/v1/queries",
-        "/sigyn/api/v1/queries/*", "/sigyn/api/v1/rejections",
+        "/sigyn/api/v1/queries/*", "/sigyn/api/v1/rejections", "/sigyn/api/v1/pending_destruction",
     ]
 
     private static let bulk = "{\"index\":{\"_index\":\"planted\"}}\n{\"message\":\"planted\"}\n"

@@ -79,7 +79,9 @@ import Testing
         try run(simulation, hours: 23)
         #expect(try (simulation.rows() != all) == mistake.hidesLines && simulation.warnings().isEmpty != mistake.hidesLines)
         #expect(simulation.store.metrics.retentionHeldBytes > 0 && postponements(simulation) == 1)
-        #expect(try !status(simulation, wrong).held.isEmpty && status(simulation, wrong).remaining.isWithin(hour))
+        let listed = try status(simulation, wrong)
+        let time = try #require(listed.pending.first { $0.lines.count ?? 0 > 0 }?.takesEffect)
+        #expect((time - listed.now).isWithin(hour))
         if mistake == .clockAhead { simulation.time.jump(-26 * day) }
         apply(Self.usual, to: simulation)
         try run(simulation, hours: 30)
@@ -141,6 +143,17 @@ import Testing
         #expect(try simulation.rows() == all && simulation.warnings() == [])
         try run(simulation, hours: 21 * 24 - hours - 30)
         #expect(simulation.store.metrics.segments == 9, "routine expiry resumes")
+    }
+
+    @Test func `two reductions are listed with the time of the first loss`() async throws {
+        let simulation = try await filled()
+        let first = simulation.time.now
+        apply(Self.keeping(days: 5), to: simulation)
+        try run(simulation, hours: 10)
+        apply(Self.keeping(days: 3), to: simulation)
+        let pending = simulation.store.retention.pending(including: [])
+        #expect(pending.map(\.kind) == [.retention] && pending.map(\.lines) == [.atMost(16)])
+        #expect(pending.map(\.takesEffect) == [first + day])
     }
 
     @Test func `a second jump gets a grace period of its own`() async throws {

@@ -135,7 +135,7 @@ import Testing
         apply(policy, to: [node])
         if isDiskFull { node.disk.setFree(100_000) }
         try maintain([node])
-        #expect(try node.store.metrics.segmentRows == 3 && !status(node, policy).held.isEmpty)
+        #expect(try node.store.metrics.segmentRows == 3 && status(node, policy).pending.contains { $0.needsAttention })
         try node.catalog.commit(status(node, policy).confirmation).get()
         try maintain([node])
         #expect(node.store.metrics.segmentRows == (isDiskFull ? 0 : 2))

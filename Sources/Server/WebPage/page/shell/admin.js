@@ -1,6 +1,7 @@
-// The Admin page: the server's status, running queries and rejected pushes.
+// The Admin page: the server's status, pending destruction, running queries and rejected pushes.
 import { button, styles } from "../alerts/api.js";
 import { byId, el } from "../common/dom.js";
+import { showDestruction } from "./destruction.js";
 import { showQueries } from "./queries.js";
 import { showRejections } from "./rejections.js";
 import { showServer } from "./server.js";
@@ -14,8 +15,9 @@ import { auditTenant, view } from "../common/state.js";
 export async function showPage({ box, signal, session, go, selectTenant }) {
     await styles;
     if (signal.aborted) return;
-    const [server, queries, rejections] = [
+    const [server, destruction, queries, rejections] = [
         "Server status",
+        "Pending destruction",
         "Running queries",
         "Rejected pushes",
     ].map((title) => el("section", { "aria-label": title }, el("h3", {}, title)));
@@ -30,6 +32,10 @@ export async function showPage({ box, signal, session, go, selectTenant }) {
     byId("result").classList.remove("stale");
     showServer(server);
     const isAdmin = !session.name || Boolean(session.permissions?.includes("admin"));
+    if (isAdmin) {
+        server.after(destruction);
+        showDestruction(destruction, view.zone);
+    }
     showQueries(queries, isAdmin);
     await showRejections(rejections, view.zone);
 }

@@ -1,0 +1,31 @@
+import LogCatalog
+import LogModel
+import LogRetention
+import ObjectStores
+import ServerConfig
+import StoreTools
+
+extension LoadedConfig {
+    /// Returns the list of a server that starts now with this configuration and catalog. Blocks.
+    ///
+    /// - Parameter objects: read only if a size limit meets a rule that keeps streams forever.
+    public func pendingDestruction(
+        in catalog: CatalogState, objects: any ObjectStore, clock: WallClock
+    ) throws -> [PendingDestruction] {
+        let status = RetentionStatus(
+            catalog, objects: objects, policy: try retentionPolicy(),
+            grace: config.retention.gracePeriod, clock: clock)
+        return try pendingDestruction(in: status)
+    }
+
+    /// Returns the pending requests and changed settings, with upper bounds of their lines.
+    public func pendingDestruction(in status: RetentionStatus) throws -> [PendingDestruction] {
+        let overrides = try startingOverrides()
+        let segments = status.catalog.segments
+        let requests = PendingDestruction.requests(
+            status.catalog.deletes, in: segments, cancelPeriod: config.deletes.cancelPeriod)
+        return (requests + status.pending).map {
+            overrides.completing($0, in: segments, now: status.now)
+        }
+    }
+}

@@ -1,3 +1,4 @@
+import LineRules
 import LogModel
 import LokiAPI
 
@@ -16,12 +17,27 @@ extension PushedEntries {
             metadata: columns.metadata[columns.metadataRange(row)])
     }
 
-    public func rows(missingFrom other: PushedEntries) -> Set<UInt32> {
-        var present = Set<Identity>()
-        for stream in other.streams {
-            for row in stream.rows { present.insert(other.identity(ofRow: row, in: stream)) }
+    /// - Parameter replacement: returns nil for a row that stays as it is.
+    mutating func replaceRows(
+        _ replacement: (_ row: Int, Labels) -> (line: [UInt8], metadata: Labels)?
+    ) throws(BudgetError) {
+        var result = EntryColumns()
+        for stream in streams {
+            for row in stream.rows {
+                guard let (line, metadata) = replacement(row, stream.labels) else { continue }
+                let totalBytes =
+                    result.byteCount + columns.byteCount + line.count + metadata.encoded.count
+                guard totalBytes < Int(Int32.max) else { throw .columnOverflow }
+                if result.count < row { result.append(columns, rows: result.count..<row) }
+                line.withUnsafeBytes { line in
+                    metadata.encoded.withUnsafeBytes {
+                        result.append(time: columns.timestamps[row], line: line, metadata: $0)
+                    }
+                }
+            }
         }
-        return rows { !present.contains(identity(ofRow: $0, in: $1)) }
+        if result.count < count { result.append(columns, rows: result.count..<count) }
+        self = PushedEntries(streams: streams, columns: result)
     }
 
     public func rows(where isIncluded: (_ row: Int, Stream) -> Bool) -> Set<UInt32> {

@@ -6,8 +6,6 @@ struct Thinning {
     private enum Decision: Equatable {
         case open
         case dropped
-        /// Kept as it is.
-        case spared
         /// Kept by the sampler with this index.
         case sampled(Int)
     }
@@ -15,11 +13,8 @@ struct Thinning {
     /// By row; empty as long as no rule has selected one.
     private var decisions: [Decision] = []
     private var samplers: [Sampler] = []
-    private let isRepeatable: Bool
-
-    /// - Parameter isRepeatable: spares the entries that were sampled at a rule's rate or below. A mask
-    ///   may have changed their hash since.
-    init(isRepeatable: Bool = false) { self.isRepeatable = isRepeatable }
+    /// False for stored entries, which a rule that keeps all of them should not rewrite.
+    var marksFullRate = true
 
     var droppedRows: [Int] { decisions.indices.filter { decisions[$0] == .dropped } }
 
@@ -33,9 +28,7 @@ struct Thinning {
             for row in stream.rows where selection.hasRow(row) {
                 if decisions.isEmpty { decisions = [Decision](repeating: .open, count: columns.count) }
                 guard decisions[row] == .open else { continue }
-                if isRepeatable, let sampler, Self.rate(ofRow: row, in: columns) <= sampler.rate {
-                    decisions[row] = .spared
-                } else if let sampler, keeps(row, of: columns, in: stream.labels, sampler) {
+                if let sampler, keeps(row, of: columns, in: stream.labels, sampler) {
                     decisions[row] = .sampled(samplers.count)
                 } else {
                     decisions[row] = .dropped
@@ -61,8 +54,9 @@ struct Thinning {
             let start = columns.count
             for row in stream.rows {
                 switch decisions[row] {
-                case .open, .spared: columns.append(source, rows: row..<row + 1)
+                case .open: columns.append(source, rows: row..<row + 1)
                 case .dropped: break
+                case .sampled(let index) where samplers[index].rate == 1 && !marksFullRate: columns.append(source, rows: row..<row + 1)
                 case .sampled(let index):
                     var metadata = source.metadata(ofRow: row)
                     metadata[Sampler.rateName] = metadata[Sampler.rateName].map(samplers[index].rateText) ?? rates[index]
@@ -80,22 +74,12 @@ struct Thinning {
         entries = PushedEntries(streams: streams, columns: columns)
     }
 
-    private static func rate(ofRow row: Int, in columns: EntryColumns) -> Double {
-        let rate = columns.metadata(ofRow: row)[Sampler.rateName].flatMap { Double($0) } ?? 1
-        return rate > 0 ? min(rate, 1) : 1
-    }
-
     private func keeps(_ row: Int, of columns: EntryColumns, in labels: Labels, _ sampler: Sampler) -> Bool {
         func value(_ name: String) -> [UInt8]? {
             columns.metadata(ofRow: row).withValue(of: name) { Array($0) } ?? labels.withValue(of: name) { Array($0) }
         }
-        let time = columns.timestamps[row]
-        let earlierRate = isRepeatable ? Self.rate(ofRow: row, in: columns) : 1
-        let needsNewDraw = earlierRate < 1 && !RedactionTag.parts(ofRow: row, in: columns).isEmpty
-        return columns.withLine(ofRow: row) { line in
-            guard needsNewDraw else { return sampler.keeps(time: time, line: line, value: value) }
-            return sampler.keepsMasked(time: time, line: line, earlierRate: earlierRate, value: value)
-        }
+        let earlier = columns.metadata(ofRow: row)[Sampler.rateName]
+        return columns.withLine(ofRow: row) { sampler.keeps(time: columns.timestamps[row], line: $0, after: earlier, value: value) }
     }
 }
 

@@ -34,40 +34,35 @@ public struct Sampler: Sendable {
 
     /// An entry without the field is decided by its timestamp and line.
     ///
-    /// - Parameter value: returns the metadata or label of that name.
-    public func keeps(time: Timestamp, line: UnsafeRawBufferPointer, value: (String) -> [UInt8]?) -> Bool {
+    /// - Parameters:
+    ///   - earlier: the rate at which the entry has been sampled, by whichever field. Both samples together keep the lower rate.
+    ///   - value: returns the metadata or label of that name.
+    public func keeps(time: Timestamp, line: UnsafeRawBufferPointer, after earlier: String? = nil, value: (String) -> [UInt8]?) -> Bool {
+        let earlierRate = Self.rate(earlier) ?? 1
         for field in fields {
             let named = value(field.labelName)?.withUnsafeBytes(Self.hash)
-            if let hash = named ?? Self.value(of: field, in: line).flatMap(Self.hash) { return keeps(hash) }
+            if let hash = named ?? Self.value(of: field, in: line).flatMap(Self.hash) { return keeps(hash, after: earlierRate) }
         }
-        return keeps(KeyedHash.stable(line, seed: Self.seed ^ UInt64(bitPattern: time)))
+        return keeps(KeyedHash.stable(line, seed: Self.seed ^ UInt64(bitPattern: time)), after: earlierRate)
     }
 
-    /// Decides an entry that was sampled at `earlierRate`, and has been masked. A mask changes the hash,
-    /// so the samples are not nested, and a new draw keeps the right share of what is left.
-    public func keepsMasked(
-        time: Timestamp, line: UnsafeRawBufferPointer, earlierRate: Double, value: (String) -> [UInt8]?
-    ) -> Bool {
-        let rest = Sampler(rate: rate / earlierRate, fields: [])
-        let seed = Self.seed ^ earlierRate.bitPattern
-        func decide(_ text: UnsafeRawBufferPointer) -> Bool? {
-            guard let hash = Self.hash(text) else { return nil }
-            return Mask().isReplacement(text) ? rest.keeps(KeyedHash.stable(text, seed: seed)) : keeps(hash)
-        }
-        for field in fields {
-            let named = value(field.labelName)?.withUnsafeBytes(decide)
-            if let isKept = named ?? Self.value(of: field, in: line).flatMap(decide) { return isKept }
-        }
-        return rest.keeps(KeyedHash.stable(line, seed: seed ^ UInt64(bitPattern: time)))
-    }
-
-    /// Returns the rate to store with a kept entry. Samples by one field are nested, so the lowest rate holds.
+    /// Returns the rate to store with a kept entry.
     public func rateText(after earlier: String?) -> String {
-        if let earlier, let number = Double(earlier), number > 0, number < rate { return earlier }
+        if let earlier, let number = Self.rate(earlier), number <= rate { return earlier }
         return "\(rate)"
     }
 
-    private func keeps(_ hash: UInt64) -> Bool { Double(hash >> 11) * 0x1p-53 < rate }
+    /// Returns nil unless the text is a valid rate.
+    public static func rate(_ text: String?) -> Double? { text.flatMap { Double($0) }.flatMap { $0 > 0 && $0 <= 1 ? $0 : nil } }
+
+    /// Samples by one field are nested. A hash that the earlier sample would not have kept shows that it was by another
+    /// field, or of text that has been masked since, and gets a new draw. Either way, `rate / earlierRate` of them pass.
+    private func keeps(_ hash: UInt64, after earlierRate: Double) -> Bool {
+        func fraction(_ hash: UInt64) -> Double { Double(hash >> 11) * 0x1p-53 }
+        if fraction(hash) < earlierRate { return fraction(hash) < rate }
+        let draw = withUnsafeBytes(of: hash.littleEndian) { KeyedHash.stable($0, seed: earlierRate.bitPattern) }
+        return fraction(draw) < rate / earlierRate
+    }
 
     /// Returns nil for the values with which libraries say that there is no trace, and for a redacted value.
     private static func hash(_ value: UnsafeRawBufferPointer) -> UInt64? {

@@ -63,20 +63,24 @@ final class Services: Sendable {
         }
         // Peers delete nothing until they know this node's policy.
         store.retention.publish(isCatalogCurrent: true)
-        ageRules = AgeRules(store: store, ledger: RewriteLedger(store: documents, log: log)) { [tenants] in
-            tenants.limits(of: $0).ageRules
-        }
+        let rewrites = RewriteLedger(store: documents, log: log)
+        ageRules = AgeRules(store: store, ledger: rewrites) { [tenants] in tenants.limits(of: $0).ageRules }
         deletes = try DeleteRequests(
             config.deletes, store: store, clock: clock, log: log, pool: context.scheduler.pools.state, ageRules: ageRules,
             mayErase: { [tenants] in tenants.limits(of: $0).limits.deletionMode == "filter-and-delete" },
             removeQuotations: { [rejections = context.rejections] in rejections.removeMessages(of: $0) })
         store.erasure.followDeletes { [deletes] in deletes.follow($0) }
         usage = try UsageKeeper(store: store, documents: documents, tenants: tenants, clock: clock, log: log)
+        // Only a single node's catalog is restored beside newer segments.
+        do { if cluster == nil { try rewrites.createSeed() } } catch {
+            log.warning("cannot store the key for masked lines, the next start tries again", metadata: ["error": "\(error)"])
+        }
         context.tenantMetrics.admit(usage.storedBytes)
         let history = usage.history
         source = QueryDataSource(store: store, deletes: deletes, history: history, clock: clock, acceptsGaps: config.cluster.partialAnswers)
         let internalStreams = InternalStreamWriter(config.series, deletes: deletes)
-        intake = PushIntake(context, store: store, deletes: deletes, internalStreams: internalStreams, ledger: usage.ledger, clock: clock)
+        intake = PushIntake(
+            context, store: store, writer: EntryWriter(deletes), internalStreams: internalStreams, ledger: usage.ledger, clock: clock)
         let scheduler = context.scheduler
         tails = TailService(config, source: source, scheduler: scheduler, clock: clock, metrics: context.metrics)
         queryService = QueryService(

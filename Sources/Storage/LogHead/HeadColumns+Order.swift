@@ -1,5 +1,7 @@
 import Glibc
 import LogModel
+import LogScan
+import LogSegments
 
 /// Entries in the order in which they count, told without copying one.
 extension HeadColumns {
@@ -36,7 +38,7 @@ extension HeadColumns {
         while at < places.count {
             var end = at + 1
             while end < places.count && places[end].time == places[at].time { end += 1 }
-            if end == at + 1 { take(places[at]) } else { distinct(places[at..<end]).forEach(take) }
+            if end == at + 1 { take(places[at]) } else { distinct(places[at..<end], of: stream).forEach(take) }
             at = end
         }
         if let open { body(open) }
@@ -68,7 +70,11 @@ extension HeadColumns {
     }
 
     /// Rows of one time without later copies of earlier ones.
-    private func distinct(_ places: ArraySlice<Place>) -> [Place] {
+    private func distinct(_ places: ArraySlice<Place>, of stream: Int) -> [Place] {
+        if let rewritten = places.first(where: { withContent($0) { EntryTag.mayBeRewritten($1) } }) {
+            var seen = DistinctEntries(at: rewritten.time, in: streams[stream].labels, key: tagKey)
+            return places.filter { seen.insert(Int($0.row), of: chunks[Int($0.chunk)]) }
+        }
         var kept: [Place] = []
         if places.count <= 8 {
             for place in places where !kept.contains(where: { isSame($0, place) }) { kept.append(place) }

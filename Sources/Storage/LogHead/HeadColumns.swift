@@ -1,4 +1,5 @@
 import LogModel
+import LogSegments
 import LogWAL
 
 /// Entries of one tenant that are in the log but in no segment yet: the rows of all its streams in shared columns, as they arrived.
@@ -8,6 +9,9 @@ import LogWAL
 public struct HeadColumns: Sendable {
     /// A chunk that pushes share takes no more rows once it holds so many bytes.
     public static let chunkBytesMax = 64 << 10
+
+    /// Readers set it, so that an entry and its masked form count once.
+    public var tagKey: TagKey = { nil }
 
     public struct Stream: Sendable {
         public let labels: Labels

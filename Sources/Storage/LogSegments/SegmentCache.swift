@@ -27,6 +27,11 @@ public final class SegmentCache: Sendable {
     private let indexes: BlockIndexCache?
     private let pools: Mutex<(caching: ScratchPool, plain: ScratchPool)>
 
+    /// Returns the key of a tenant's tags, which deduplication needs.
+    public let tagKeys = Mutex<@Sendable (_ tenant: String) -> [UInt8]?>({ _ in nil })
+
+    public func tagKey(of tenant: String) -> TagKey { { self.tagKeys.withLock { $0 }(tenant) } }
+
     public var scratch: ScratchPool { pools.withLock { $0.caching } }
     /// For readers that are to see what is stored, and not what is kept of it.
     public var plainScratch: ScratchPool { pools.withLock { $0.plain } }

@@ -1,13 +1,15 @@
 import LogModel
 
-/// Merges the rows of several segments by stream and time, with exact duplicates once.
+/// Merges the rows of several segments by stream and time, with duplicates once.
 public enum SegmentMerge {
     /// - Parameter keptSince: the time before which the rows of a stream have expired; nil leaves out the stream.
-    public static func write(_ cursors: [SegmentCursor], to writer: SegmentWriter, keptSince: (Labels) -> Timestamp?) throws {
+    public static func write(
+        _ cursors: [SegmentCursor], to writer: SegmentWriter, key: @escaping TagKey, keptSince: (Labels) -> Timestamp?
+    ) throws {
         while let labels = cursors.filter({ !$0.atEnd }).map(\.labels).min() {
             let ofStream = cursors.filter { !$0.atEnd && $0.labels == labels }
             if let start = keptSince(labels) {
-                try mergeStream(ofStream, labels, from: start, into: writer)
+                try mergeStream(ofStream, labels, key, from: start, into: writer)
             } else {
                 for cursor in ofStream { try cursor.pass(cursor.rows) }
             }
@@ -16,8 +18,9 @@ public enum SegmentMerge {
 
     /// Rows of one stream ascending by time; at one time in the order of the segments, which is the order of arrival.
     /// Rows before `start` have expired and stay behind.
-    private static func mergeStream(_ cursors: [SegmentCursor], _ labels: Labels, from start: Timestamp, into writer: SegmentWriter) throws
-    {
+    private static func mergeStream(
+        _ cursors: [SegmentCursor], _ labels: Labels, _ key: @escaping TagKey, from start: Timestamp, into writer: SegmentWriter
+    ) throws {
         var open = cursors
         var hasBegun = false
         while !open.isEmpty {
@@ -33,7 +36,7 @@ public enum SegmentMerge {
                 if !hasBegun { writer.begin(labels) }
                 hasBegun = true
                 if next == cursor.time {
-                    try Self.appendRows(of: cursor.time, open, labels, to: writer)
+                    try Self.appendRows(of: cursor.time, open, labels, key, to: writer)
                 } else {
                     let rows = cursor.rows(through: next.map { $0 - 1 } ?? .max)
                     try writer.append(cursor.entries, rows: rows, from: cursor.columns)
@@ -44,21 +47,17 @@ public enum SegmentMerge {
         }
     }
 
-    /// What several segments have of one time, exact copies once; the cursors stand behind it.
-    private static func appendRows(of time: Timestamp, _ cursors: [SegmentCursor], _ labels: Labels, to writer: SegmentWriter) throws {
-        var (seen, entry) = (NumberedTexts(), [UInt8]())
+    /// What several segments have of one time, duplicates once; the cursors stand behind it.
+    private static func appendRows(
+        of time: Timestamp, _ cursors: [SegmentCursor], _ labels: Labels, _ key: @escaping TagKey, to writer: SegmentWriter
+    ) throws {
+        var seen = DistinctEntries(at: time, in: labels, key: key)
         for cursor in cursors {
+            seen.beginSource()
             while !cursor.atEnd && cursor.labels == labels && cursor.time == time {
                 let rows = cursor.rows(through: time)
-                for row in rows {
-                    let line = try cursor.line(row)
-                    entry.removeAll(keepingCapacity: true)
-                    entry.append(varint: line.count)
-                    entry += line
-                    entry += cursor.entries.metadata[cursor.entries.metadataRange(row)]
-                    if entry.withUnsafeBytes({ seen.number(of: $0).isNew }) {
-                        try writer.append(cursor.entries, rows: row..<row + 1, from: cursor.columns)
-                    }
+                for row in rows where seen.insert(row, of: cursor.entries, line: try cursor.line(row)) {
+                    try writer.append(cursor.entries, rows: row..<row + 1, from: cursor.columns)
                 }
                 try cursor.pass(rows)
             }

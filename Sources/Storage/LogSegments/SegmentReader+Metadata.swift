@@ -12,7 +12,7 @@ extension SegmentReader {
         let stored = directory.blocks[number][.metadata]
         batch.metadataSets = [[]]
         batch.metadataCodes.removeAll(keepingCapacity: true)
-        let unbound = request.unboundNames(hints)
+        let unbound = request.unboundNames(hints).subtracting([EntryTag.name])
         let read = hints.readsMetadata ? hints.metadataNames : []
         let isUsed = read?.union(unbound).contains { request.isPlain || mayHaveMetadata($0, in: number) } ?? true
         var present: Set<String> = []
@@ -31,7 +31,7 @@ extension SegmentReader {
                 try readMetadata(number, into: &batch, scratch)
                 present = unbound.intersection(batch.metadataSets.lazy.joined().map(\.name))
                 if !present.isEmpty && !request.isPlain { sets = (batch.metadataSets, batch.metadataCodes) }
-                if let names = hints.metadataNames, !request.isPlain { MetadataDictionary.narrow(&batch, to: names) }
+                if let names = hints.metadataNames, !request.isPlain { MetadataDictionary.narrow(&batch, to: names.contains) }
             }
         }
         var metadata = BlockMetadata(scope: NameScope(streamLabels: request.streamLabels, metadataNames: present), columns: columns)
@@ -59,6 +59,8 @@ extension SegmentReader {
     func mayHaveMetadata(_ name: String, in number: Int) -> Bool {
         directory.blocks[number][.metadata].rawBytes > 0 && directory.summary?.mayHaveMetadata(name, in: number) != false
     }
+
+    public var mayHaveTags: Bool { directory.blocks.indices.contains { mayHaveMetadata(EntryTag.name, in: $0) } }
 
     private func rowsOfMetadata(
         _ number: Int, holding factors: LineFactors, of rows: RowBits, times: [Timestamp], _ scratch: Scratch
@@ -92,6 +94,9 @@ extension SegmentReader {
             let (sets, codes) = try metadata(number, times: batch.timestamps, scratch)
             batch.metadataSets = try sets.map { try $0.withBytes { (bytes) throws(FormatError) in try MetadataCodec.decode(bytes) } }
             batch.metadataCodes = codes
+        }
+        if batch.metadataSets.joined().contains(where: { $0.name == EntryTag.name }) {
+            MetadataDictionary.narrow(&batch) { $0 != EntryTag.name }
         }
     }
 

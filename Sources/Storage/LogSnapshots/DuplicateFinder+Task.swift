@@ -1,6 +1,7 @@
 import LogColumns
 import LogHead
 import LogModel
+import LogScan
 import LogSegments
 
 /// One task: the rows of some streams, of all sources that have them.
@@ -15,6 +16,9 @@ extension DuplicateFinder {
         var shared: [Int] = []
         /// Of their lines and metadata. Keyed anew in each process: nobody can make two that are alike.
         var hashes: [Int] = []
+        /// By place in `shared`: the hashes of a row's tag, or the one that a mask would give it.
+        var tags: [Int: [Int]] = [:]
+        var wouldBeTags: [Int: Int] = [:]
 
         func hasShared(in rows: Range<Int>) -> Bool {
             let at = shared.partition { $0 + first < rows.lowerBound }
@@ -24,23 +28,36 @@ extension DuplicateFinder {
         /// - Parameters:
         ///   - shift: what makes a number in the source of one in the columns.
         ///   - digests: lines are compared as their ``LineDigest``, which another source has in their place.
-        mutating func hash(_ columns: EntryColumns, _ rows: Range<Int>, shift: Int, digests: Bool) {
+        ///   - tagging: set if the stream has masked rows.
+        mutating func hash(_ columns: EntryColumns, _ rows: Range<Int>, shift: Int, digests: Bool, tagging: (Labels, key: [UInt8])?) {
+            var content: [UInt8] = []
             while hashes.count < shared.count {
                 let row = shared[hashes.count] + first - shift
                 guard rows.contains(row) else { return }
+                let tag = EntryTag.content(ofRow: row, in: columns, into: &content)
+                if !tag.isEmpty {
+                    tags[hashes.count] = tag.map(\.hashValue)
+                } else if let (labels, key) = tagging {
+                    wouldBeTags[hashes.count] = EntryTag.hash(of: content, at: columns.timestamps[row], in: labels, key: key).hashValue
+                }
+                if digests {
+                    content.removeLast(columns.lineRange(row).count)
+                    columns.lines[columns.lineRange(row)].withUnsafeBytes { LineDigest.with($0) { content += $0 } }
+                }
                 var hasher = Hasher()
-                let line = columns.lineRange(row)
-                func combine(_ text: UnsafeRawBufferPointer) {
-                    hasher.combine(text.count)
-                    hasher.combine(bytes: text)
-                }
-                columns.lines.withUnsafeBytes { lines in
-                    let text = UnsafeRawBufferPointer(rebasing: lines[line])
-                    if digests { LineDigest.with(text, combine) } else { combine(text) }
-                }
-                columns.metadata.withUnsafeBytes { hasher.combine(bytes: UnsafeRawBufferPointer(rebasing: $0[columns.metadataRange(row)])) }
+                content.withUnsafeBytes { hasher.combine(bytes: $0) }
                 hashes.append(hasher.finalize())
             }
+        }
+
+        func isAmong(_ known: Set<Int>, _ row: Int) -> Bool {
+            if let tag = tags[row] { return tag.contains(where: known.contains) }
+            return known.contains(hashes[row]) || wouldBeTags[row].map(known.contains) == true
+        }
+
+        func identities(of rows: Range<Int>) -> Set<Int> {
+            if tags.isEmpty && wouldBeTags.isEmpty { return Set(hashes[rows]) }
+            return Set(hashes[rows] + rows.flatMap { tags[$0] ?? [] } + rows.compactMap { wouldBeTags[$0] })
         }
     }
 
@@ -70,6 +87,18 @@ extension DuplicateFinder {
                 streams[stream]?.first { $0.source == source }?.hasShared(in: rows) == true
             }
         }
+        let unhashed = streams
+        try hash(&streams, task, runs, key: nil)
+        // Keyed hashes are costly, and few streams need them.
+        var masked = unhashed.filter { streams[$0.key]!.contains { !$0.tags.isEmpty } }
+        if !masked.isEmpty { try hash(&masked, task, runs, key: tagKey()) }
+        var found = Found()
+        for (stream, sources) in streams { Self.compare(masked[stream] ?? sources, of: stream, readers.count, into: &found) }
+        return found
+    }
+
+    private func hash(_ all: inout [Int: [Rows]], _ task: Int, _ runs: [[Int: [HeadColumns.Run]]], key: [UInt8]?) throws(StorageError) {
+        var streams = all
         let hasDigests = heads.contains(where: \.isDigested)
         for source in numbers.indices where streams.values.contains(where: { $0.contains { $0.source == source } }) {
             let digests = hasDigests && (source < readers.count || !heads[source - readers.count].isDigested)
@@ -78,13 +107,13 @@ extension DuplicateFinder {
                 if let place = place[stream] ?? nil { streams[stream]![place].hasShared(in: rows) } else { false }
             }
             let take = { (stream: Int, shift: Int, columns: EntryColumns, rows: Range<Int>) in
-                if let place = place[stream] ?? nil { streams[stream]![place].hash(columns, rows, shift: shift, digests: digests) }
+                guard let place = place[stream] ?? nil else { return }
+                let tagging = key.map { (self.places.labels(stream), key: $0) }
+                streams[stream]![place].hash(columns, rows, shift: shift, digests: digests, tagging: tagging)
             }
             try forEachRun(of: source, task, columns: .all, runs, where: isWanted, take)
         }
-        var found = Found()
-        for (stream, sources) in streams { Self.compare(sources, of: stream, readers.count, into: &found) }
-        return found
+        all = streams
     }
 
     /// - Parameter segments: so many of the sources are.
@@ -96,7 +125,7 @@ extension DuplicateFinder {
                 let place = Place(source: rows.source, stream: stream)
                 for (number, row) in part.rows.enumerated() {
                     var isCopy = false
-                    for earlier in seen where earlier.hashes.contains(rows.hashes[row]) {
+                    for earlier in seen where rows.isAmong(earlier.hashes, row) {
                         isCopy = true
                         if rows.source >= segments { break }
                         found.shared[place, default: [:]][earlier.source, default: []].append(UInt32(rows.first + rows.shared[row]))
@@ -108,7 +137,7 @@ extension DuplicateFinder {
                         found.copies[place, default: []].append(Copy(time: rows.times[rows.shared[row]], ofTime: number))
                     }
                 }
-                seen.append((rows.source, Set(rows.hashes[part.rows])))
+                seen.append((rows.source, rows.identities(of: part.rows)))
             }
         }
     }

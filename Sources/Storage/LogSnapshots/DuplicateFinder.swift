@@ -4,7 +4,7 @@ import LogModel
 import LogSegments
 import ObjectStores
 
-/// Finds rows that an earlier source holds too: exact duplicates (stream, time, line, metadata) count once, also across segments.
+/// Finds rows that an earlier source holds too: duplicates, as ``DistinctEntries`` defines them, count once, also across segments.
 ///
 /// Sources whose times of a stream do not overlap cannot share rows, which is the rule: then nothing is read. What two segments share is looked for
 /// once and then known (``KnownCopies``). For the rest, all sources are gone through once, a range of streams at a time: times tell which rows may
@@ -44,6 +44,8 @@ final class DuplicateFinder: Sendable {
     let heads: [HeadColumns]
     let numbers: [[Int32]]
     let scratch: ScratchPool
+    let places: StreamPlaces
+    let tagKey: TagKey
     private let segments: [UInt64]
     private let known: KnownCopies?
     private let contests: Contests
@@ -60,9 +62,11 @@ final class DuplicateFinder: Sendable {
     ///   - isPlain: everything is looked for anew.
     init(
         readers: [SegmentReader], segments: [UInt64], numbers: [[Int32]], places: StreamPlaces, time: TimeRange, cache: SegmentCache,
-        isPlain: Bool, meter: inout Meter
+        tenant: String, isPlain: Bool, meter: inout Meter
     ) throws(BudgetError) {
         (self.readers, self.segments, heads, self.numbers, scratch) = (readers, segments, places.heads, numbers, cache.scratch)
+        self.places = places
+        tagKey = cache.tagKey(of: tenant)
         known = isPlain ? nil : cache.copies
         contests = try Contests(places, segments: segments, time: time, copies: known, meter: &meter)
         var tasks: [TimeRange] = []

@@ -103,8 +103,7 @@ final class ScanPlan: Sendable {
             index = HashIndex()
             return try DuplicateFinder(
                 readers: readers, segments: segments.map(\.record.id), numbers: numbers, places: places, time: time,
-                cache: snapshot.view.cache,
-                isPlain: isPlain, meter: &meter)
+                cache: snapshot.view.cache, tenant: snapshot.view.tenant, isPlain: isPlain, meter: &meter)
         }
         streams =
             held.count == places.count ? StreamList(held) : StreamList(count: places.count, held: held) { [places] in places.labels($0) }

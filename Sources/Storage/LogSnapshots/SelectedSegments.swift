@@ -80,7 +80,8 @@ struct SelectedSegments {
             let candidates = try view.cache.scratch.with { (scratch) throws(StorageError) in
                 try segment.reader.candidates(for: bound, in: time, scratch: scratch)
             }
-            if candidates?.isEmpty == true {
+            // A masked entry hides its later original, even from a search that only the original matches.
+            if candidates?.isEmpty == true && !segment.reader.mayHaveTags {
                 countPruned(segment, time, view.horizon)
                 share(-segment.sharedBytes)
             } else {

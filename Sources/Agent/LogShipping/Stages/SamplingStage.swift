@@ -25,10 +25,16 @@ struct SamplingStage: Stage {
     }
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
-        guard let sampler else { return context.random() < rate ? .keep : .drop(reason: "sampling") }
-        let isKept = record.line.withUnsafeBytes { line in sampler.keeps(time: record.time, line: line) { StageText.value($0, record) } }
+        let earlier = record.metadata[Sampler.rateName]
+        guard let sampler else {
+            if let earlierRate = Sampler.rate(earlier) { record.metadata.set(Sampler.rateName, "\(earlierRate * rate)") }
+            return context.random() < rate ? .keep : .drop(reason: "sampling")
+        }
+        let isKept = record.line.withUnsafeBytes { line in
+            sampler.keeps(time: record.time, line: line, after: earlier) { StageText.value($0, record) }
+        }
         guard isKept else { return .drop(reason: "sampling") }
-        record.metadata.set(Sampler.rateName, sampler.rateText(after: record.metadata[Sampler.rateName]))
+        record.metadata.set(Sampler.rateName, sampler.rateText(after: earlier))
         return .keep
     }
 }

@@ -1,5 +1,6 @@
 import LineRules
 import LogModel
+import LogScan
 
 /// One `redact` rule, and the rows that it selects.
 struct Masking {
@@ -11,7 +12,7 @@ struct Masking {
     }
 
     /// The server's own metadata, which no mask changes.
-    private static let protectedNames = [RedactionTag.name, Sampler.rateName]
+    private static let protectedNames = [EntryTag.name, Sampler.rateName]
     private static let levelName = "detected_level"
     /// Any other level is a copy of the user's text.
     private static let protectedLevels: Set = [
@@ -19,12 +20,13 @@ struct Masking {
     ]
 
     let redactor: Redactor
-    /// Added to the tag of an entry whose masked text matches again, to exempt it from the rule.
-    let mark: String
+    /// The first is added to the tag of an entry whose remaining text matches again, as `\d{4}\b`
+    /// does in `1234[REDACTED]`. Each of them exempts an entry from the rule.
+    let marks: [String]
     let rows: [Bool]
 
     func limited(to others: [Bool]) -> Masking {
-        Masking(redactor: redactor, mark: mark, rows: zip(rows, others).map { $0 && $1 })
+        Masking(redactor: redactor, marks: marks, rows: zip(rows, others).map { $0 && $1 })
     }
 
     func apply(to source: EntryColumns) throws(BudgetError) -> Outcome {
@@ -36,7 +38,7 @@ struct Masking {
             guard counts.lines > 0, rows[row], Self.differs(row, in: result, from: source) else {
                 return false
             }
-            return !RedactionTag.parts(ofRow: row, in: source).contains(mark)
+            return !RedactionTag.parts(ofRow: row, in: source).contains(where: marks.contains)
         }
         return Outcome(redactor: redactor, columns: result, isChanged: isChanged)
     }

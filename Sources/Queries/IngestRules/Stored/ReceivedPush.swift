@@ -1,5 +1,6 @@
 import LineRules
 import LogModel
+import LogScan
 import LokiAPI
 
 /// A push before its ingest rules. If it is a retry, its first attempt may have met fewer rules.
@@ -20,30 +21,36 @@ public struct ReceivedPush: Sendable {
         rules = all.rules.filter { names.contains($0.name) }
     }
 
-    /// Returns the hashes that entries have under today's rules, if they are stored under earlier ones:
+    /// Tags the entries in these ranges with the hashes that they would have had under earlier rules:
     /// today's without one run of neighbours.
-    ///
-    /// - Parameter storedRows: returns the rows that are stored.
-    public func hashesOfRetries(_ tag: RedactionTag, storedRows: (PushedEntries) -> Set<UInt32>)
-        throws
-        -> [(time: Timestamp, hash: String)]
-    {
-        var retries = Set<UInt32>()
-        for start in rules.indices {
-            for end in start + 1...rules.count {
-                retries.formUnion(
-                    storedRows(try entries(after: Array(rules[..<start] + rules[end...]))))
+    public func tag(
+        _ validated: inout PushedEntries, in ranges: [TimeRange], with tag: RedactionTag
+    ) throws {
+        func hashes(_ entries: PushedEntries) -> [String] {
+            entries.streams.flatMap { stream in
+                stream.rows.map { tag.hash(ofRow: $0, in: entries.columns, labels: stream.labels) }
             }
         }
-        if retries.isEmpty { return [] }
-        let current = try entries(after: rules)
-        return current.streams.flatMap { stream in
-            stream.rows.filter { retries.contains(UInt32($0)) }.map { row in
-                (
-                    current.columns.timestamps[row],
-                    tag.hash(ofRow: row, in: current.columns, labels: stream.labels)
-                )
+        let current = hashes(try entries(after: rules))
+        var aliases: [String: Set<String>] = [:]
+        for start in rules.indices {
+            for end in start + 1...rules.count {
+                let earlier = hashes(try entries(after: Array(rules[..<start] + rules[end...])))
+                for (hash, alias) in zip(current, earlier) where hash != alias {
+                    aliases[hash, default: []].insert(alias)
+                }
             }
+        }
+        let source = validated.columns
+        try validated.replaceRows { row, labels in
+            guard ranges.contains(where: { $0.contains(source.timestamps[row]) }) else {
+                return nil
+            }
+            let hash = tag.hash(ofRow: row, in: source, labels: labels)
+            guard let others = aliases[hash] else { return nil }
+            var metadata = source.metadata(ofRow: row)
+            metadata[EntryTag.name] = ([hash] + others.sorted()).joined(separator: ".")
+            return (Array(source.lines[source.lineRange(row)]), metadata)
         }
     }
 

@@ -52,7 +52,6 @@ public struct Rewrite: Sendable {
 
     public var age: Int64 { rules.first?.age ?? 0 }
     public var masks: Bool { rules.contains { $0.action.kind == .redact } }
-    public var removes: Bool { rules.contains { $0.action.kind != .redact } }
     /// Whether it removes exactly what ``filters`` cover.
     public var onlyDrops: Bool { rules.allSatisfy { $0.action.kind == .drop } }
 
@@ -90,7 +89,8 @@ public struct Rewrite: Sendable {
         if !changes.masked.isEmpty, try entries.rows(of: pending) != original.rows(of: pending) {
             throw Conflict()
         }
-        var thinning = Thinning(isRepeatable: true)
+        var thinning = Thinning()
+        thinning.marksFullRate = false
         for rewrite in [self] + others {
             guard let isForbidden = rewrite.isForbidden else { continue }
             let streams = entries.streams.map { $0.labels.pairs.contains(where: isForbidden) }
@@ -117,8 +117,11 @@ public struct Rewrite: Sendable {
     private func maskings(of entries: PushedEntries) throws -> [Masking] {
         try rules.compactMap { rule in
             guard case .redact(let redactor) = rule.action else { return nil }
-            let mark = String(rule.fingerprint.prefix(Self.markLength))
-            return Masking(redactor: redactor, mark: mark, rows: try select(entries, for: rule))
+            // The pattern survives an edit of a rule, but that of a request may be a secret.
+            let pattern = redactor.expression?.pattern ?? rule.fingerprint
+            let marks = [CryptoHash.sha256.hexDigest(Array(pattern.utf8)), rule.fingerprint]
+                .suffix(rule.age == nil ? 1 : 2).map { String($0.prefix(Self.markLength)) }
+            return Masking(redactor: redactor, marks: marks, rows: try select(entries, for: rule))
         }
     }
 

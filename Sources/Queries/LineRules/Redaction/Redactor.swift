@@ -22,7 +22,7 @@ public struct Redactor: Sendable {
     private static let copyBytesMin = 3
 
     var presets: PresetSearch
-    let expression: Regex2?
+    public let expression: Regex2?
     public let mask: Mask
     /// Whether labels and metadata are left as they are.
     public let isLineOnly: Bool
@@ -159,9 +159,10 @@ public struct Redactor: Sendable {
             merged[merged.count - 1] = Match(range: range, preset: preset)
         }
         var edits: [MaskedText.Edit] = []
-        for match in merged where !mask.isReplacement(text.part(match.range)) {
-            let secret = text.part(match.range)
-            edits.append(MaskedText.Edit(range: match.range, replacement: mask.replacement(of: secret, match.preset)))
+        for match in merged {
+            guard let range = mask.unmaskedPart(match.range, of: text) else { continue }
+            let secret = text.part(range)
+            edits.append(MaskedText.Edit(range: range, replacement: mask.replacement(of: secret, match.preset)))
             let matchesAnywhere = match.preset == .email || match.preset == .cardNumber || match.preset == .jwt
             if !matchesAnywhere && found.count < Self.foundMax { found.append(Found(bytes: Array(secret), preset: match.preset)) }
         }

@@ -225,7 +225,12 @@ extension MessagePattern {
         func isIdeograph(_ byte: UInt8) -> Bool { (0xE3...0xEF).contains(byte) }
         guard let first = text.first, first != UInt8(ascii: "'") else { return text.prefix(0) }
         if isIdeograph(first) { return text.prefix { $0 >= 0x80 } }
-        let word = text.prefix { $0 > 0x20 && !isIdeograph($0) && !$0.isOne(of: "\"`=,;:()[]{}<>|") }
+        func isInWord(_ byte: UInt8) -> Bool { byte > 0x20 && !isIdeograph(byte) && !byte.isOne(of: "\"`=,;:()[]{}<>|") }
+        var word = text.prefix(while: isInWord)
+        // A mask stands for a value, or for a part of one.
+        while case let rest = text[word.endIndex...], rest.begins("[REDACTED]") || rest.begins("[hash:"), let mask = bracketed(rest) {
+            word = text[..<text[mask.endIndex...].prefix(while: isInWord).endIndex]
+        }
         if first == UInt8(ascii: "/") || text[word.endIndex...].begins("://") { return text.prefix { $0 > 0x20 && !$0.isOne(of: "\"'`") } }
         // A backslash that escapes a quote, and full stops, are not part of it.
         if word.ends("\\") { return word.dropLast() }
@@ -274,10 +279,10 @@ extension MessagePattern {
 
     private static func hasLetters(_ word: LineText) -> Bool { word.contains { $0.isLowercase || $0.isUppercase || $0 >= 0x80 } }
 
-    /// Numbers, IDs, dates, paths, URLs, and names of hosts, files and mailboxes.
+    /// Numbers, IDs, dates, paths, URLs, and names of hosts, files and mailboxes, and masks.
     private static func isVariable(_ word: LineText) -> Bool {
         if word.hasExceptionSuffix { return false }
-        if word.contains(where: { Bytes.isDigit($0) || $0.isOne(of: "@\\") }) { return true }
+        if word.contains(where: { Bytes.isDigit($0) || $0.isOne(of: "@\\[") }) { return true }
         if word.first?.isUppercase == true && calendar.contains(word) { return true }
         if word.contains(UInt8(ascii: "/")) { return word.count > 3 || word.begins("/") }
         if word.dropFirst().dropLast(2).contains(UInt8(ascii: ".")) && !word.contains(where: \.isUppercase) { return true }

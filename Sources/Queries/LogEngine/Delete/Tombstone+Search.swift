@@ -17,16 +17,14 @@ extension Tombstone {
     }
 
     /// Passes the covered entries of each unit as they are stored, until `body` returns false.
-    ///
-    /// - Parameter times: ascending; entries with other timestamps may be left out.
     public func forEachEntries(
-        in snapshot: any LogSnapshot, within range: TimeRange, at times: [Timestamp]? = nil,
+        in snapshot: any LogSnapshot, within range: TimeRange,
         _ body: (PushedEntries) throws -> Bool
     ) throws {
         let range = time.intersection(range)
         if range.isEmpty { return }
         var pipeline = RowPipeline(plan)
-        try snapshot.forEachBatch(plan.request(range), .wholeRows(at: times)) { batch, streams in
+        try snapshot.forEachBatch(plan.request(range), .none) { batch, streams in
             let rows = try covered(batch, streams, &pipeline)
             return try body(rows.isEmpty ? PushedEntries() : batch.entries(rows, streams))
         }

@@ -1,11 +1,6 @@
 import LogModel
 import LogQL
 
-/// Metadata that only keeps entries apart. It has a value for each entry, so no series has it.
-public enum IdentityMetadata {
-    public static let name = "sigyn_redaction_id"
-}
-
 /// Which labels of a row name its series.
 enum SeriesGrouping: Sendable {
     case all
@@ -83,8 +78,6 @@ struct SeriesKey {
     private let form: Form
     /// The unwrapped label, where series do not have it.
     private let hidden: Int32?
-    /// The number of ``IdentityMetadata``; nil with `by`.
-    private let identity: Int32?
     /// Whether the error of a row may be among the labels of its group.
     private let showsErrors: Bool
     private var sorted: [RowLabels.Item] = []
@@ -93,13 +86,10 @@ struct SeriesKey {
     init(_ grouping: SeriesGrouping, hiding hidden: Int32?, names: inout RowNames) {
         self.grouping = grouping
         self.hidden = hidden
-        identity = grouping.names.members == nil ? names.number(IdentityMetadata.name) : nil
         showsErrors = grouping.names.withError.overlaps(.error)
         switch grouping {
         case .all: form = .all
-        case .by(let labels):
-            let shown = Set(labels).subtracting([IdentityMetadata.name])
-            form = .by(shown.sorted(by: Labels.bytesLess).map { names.number($0) })
+        case .by(let labels): form = .by(Set(labels).sorted(by: Labels.bytesLess).map { names.number($0) })
         case .without(let labels): form = .without(labels.map { names.number($0) })
         }
     }
@@ -109,7 +99,6 @@ struct SeriesKey {
         if showsErrors && labels.error != nil {
             var all = labels.labels(names, [.stream, .metadata, .parsed])
             if let hidden { all[names.text(hidden)] = nil }
-            all[IdentityMetadata.name] = nil
             encoded = grouping.labels(all).encoded
             return
         }
@@ -127,7 +116,7 @@ struct SeriesKey {
     private mutating func writeAll(_ labels: borrowing RowLabels, without unwanted: [Int32], keepsEmpty: Bool, _ names: inout RowNames) {
         sorted.removeAll(keepingCapacity: true)
         for item in labels.items where item.name != hidden && (keepsEmpty || item.count > 0) && !unwanted.contains(item.name) {
-            if item.name != identity { sorted.append(item) }
+            sorted.append(item)
         }
         sorted.sort { names.table.isBefore(Int($0.name), Int($1.name)) }
         for item in sorted { labels.withValue(item) { Self.append(names.table.bytes(Int(item.name)), $0, to: &encoded) } }

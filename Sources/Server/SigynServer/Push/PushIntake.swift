@@ -62,7 +62,7 @@ final class PushIntake: Sendable {
     }
 
     private let store: LogStore
-    private let deletes: DeleteRequests
+    private let writer: EntryWriter
     private let internalStreams: InternalStreamWriter
     private let clock: WallClock
     private let tenants: TenantTable
@@ -81,12 +81,12 @@ final class PushIntake: Sendable {
     private let ledger: IngestionLedger
 
     init(
-        _ context: ServerContext, store: LogStore, deletes: DeleteRequests, internalStreams: InternalStreamWriter, ledger: IngestionLedger,
+        _ context: ServerContext, store: LogStore, writer: EntryWriter, internalStreams: InternalStreamWriter, ledger: IngestionLedger,
         clock: WallClock
     ) {
         let config = context.loaded.config
         self.store = store
-        self.deletes = deletes
+        self.writer = writer
         self.internalStreams = internalStreams
         self.clock = clock
         self.ledger = ledger
@@ -119,7 +119,7 @@ final class PushIntake: Sendable {
             push = try decode(body, format, attempt)
             // Redaction gives equal entries one timestamp, which would lose their order.
             if hook.redacts(attempt.tenantLimits) { attempt.tenantLimits.validator.separateDuplicates(in: &push) }
-            let original = hook.redacts(attempt.tenantLimits) && deletes.editsStoredEntries(tenant) ? push.entries : nil
+            let original = hook.redacts(attempt.tenantLimits) && writer.masksStoredEntries(tenant) ? push.entries : nil
             // The ingest rules come first: validation quotes labels, truncates values and derives fields from them.
             receipt = try hook.apply(to: &push.entries, tenant: tenant, limits: attempt.tenantLimits)
             attempt.received = original.flatMap { receipt.received($0, limits: attempt.tenantLimits) }
@@ -236,7 +236,7 @@ final class PushIntake: Sendable {
             }
             metrics.refusedEntries(refused, reason: "stream_limited")
             let start = clock.monotonic()
-            try await deletes.append(push.entries, received: attempt.received, tenant: attempt.tenant)
+            try await writer.append(push.entries, received: attempt.received, tenant: attempt.tenant)
             recordWait(of: push.entries, since: start, attempt)
             return refusal
         }

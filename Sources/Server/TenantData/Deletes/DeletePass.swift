@@ -45,7 +45,7 @@ struct DeletePass: Sendable {
         logging(nil) {
             try rules.ledger.removeProgress { tenant, job in
                 let current = rules.configured(tenant).map(\.fingerprint) + requests.all(tenant).filter(\.hasWork).map(\.job.name)
-                let keepsTags = job == RewriteLedger.erasedID && !requests.redactions(tenant).isEmpty
+                let keepsTags = job == RewriteLedger.maskedID && !requests.redactions(tenant).isEmpty
                 return store.cluster.work.isOurs(tenant) && !current.contains(job) && !keepsTags
             }
         }

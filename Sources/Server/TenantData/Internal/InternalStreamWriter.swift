@@ -66,7 +66,8 @@ public final class InternalStreamWriter: Sendable {
         }
         // The copies come first. A backfill skips the samples that exist, so none may exist without its copy.
         for part in [InternalTenant.sixHourEnds, .hourEnds, .series, .alertHistory] {
-            if let entries = parts[part] { try await deletes.append(entries, tenant: part.name(of: tenant), isRecord: origin == .ruler) }
+            guard let entries = parts[part] else { continue }
+            try await EntryWriter(deletes).append(entries, tenant: part.name(of: tenant), isRecord: origin == .ruler)
         }
         return excess
     }

@@ -11,8 +11,6 @@ public final class AgeRules: Sendable {
         let examined = ExaminedSegments()
         /// The monotonic time of the next attempt after a failure.
         var retryAt = Int64.min
-        /// The duplicates of entries before this time are all in segments.
-        var flushedUntil = Timestamp.min
     }
 
     let ledger: RewriteLedger
@@ -27,6 +25,7 @@ public final class AgeRules: Sendable {
         self.store = store
         self.ledger = ledger
         configured = rules
+        store.erasure.useTagKeys { ledger.knownKey(of: $0).map { Array($0.utf8) } }
     }
 
     /// Returns a tenant's rules, each limited to the entries that have its age.
@@ -48,12 +47,12 @@ public final class AgeRules: Sendable {
     /// The tenants that have segments and rules.
     var tenants: [String] { store.cluster.segments.tenants.keys.filter { !configured($0).isEmpty } }
 
-    /// Returns the rules that edit entries, limited to those that must get no more duplicates: from
-    /// half of their age on.
-    func approaching(_ tenant: String) -> [Rewrite] {
-        configured(tenant).filter { !$0.onlyDrops }.map { rewrite in
+    /// Returns all rules, each limited to the entries that may have its age. Unlike ``due(_:)``, it
+    /// is cheap enough for every push.
+    func reached(_ tenant: String) -> [Rewrite] {
+        configured(tenant).map { rewrite in
             var limited = rewrite
-            limited.time.end = store.retention.latestTime.saturatingSubtract(rewrite.age / 2)
+            limited.time.end = store.retention.latestTime.saturatingSubtract(rewrite.age)
             return limited
         }
     }

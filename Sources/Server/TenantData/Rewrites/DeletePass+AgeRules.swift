@@ -12,32 +12,10 @@ extension DeletePass {
         let end = requests.clock.monotonic() + Self.turn
         let hasTime = { requests.clock.monotonic() < end && !isStopping() }
         let tenants = rules.tenants.filter(store.cluster.work.isOurs)
-        logging(nil) { try flushIfNeeded(rules, tenants) }
         for tenant in tenants.shuffled() where store.cluster.work.isOurs(tenant) && hasTime() {
             logging(tenant) { try apply(rules, tenant, while: hasTime) }
         }
         if !hasTime() { requests.wake() }
-    }
-
-    /// A rewrite sees only the duplicates in segments. Entries get no new ones from half of a rule's
-    /// age on, so a flush serves for a quarter of it, and another quarter allows for clock skew.
-    private func flushIfNeeded(_ rules: AgeRules, _ tenants: [String]) throws {
-        let editing = tenants.flatMap { tenant in
-            rules.due(tenant).filter { !$0.onlyDrops }.map { (tenant, $0) }
-        }
-        let isNeeded = editing.contains { tenant, rewrite in
-            let start = rules.withProgress(of: rewrite.fingerprint, tenant) { $0.flushedUntil }
-            if start >= rewrite.time.end { return false }
-            let days = store.cluster.segments.tenants[tenant] ?? []
-            let segments = days.records(from: start, through: rewrite.time.end)
-            return segments.contains { rewrite.time.contains($0.lastTime) }
-        }
-        guard isNeeded else { return }
-        try flushAllNodes()
-        for (tenant, rewrite) in editing {
-            let end = rewrite.time.end.saturatingAdd(rewrite.age / 4)
-            rules.withProgress(of: rewrite.fingerprint, tenant) { $0.flushedUntil = end }
-        }
     }
 
     private func apply(_ rules: AgeRules, _ tenant: String, while hasTime: () -> Bool) throws {
@@ -58,10 +36,8 @@ extension DeletePass {
         try rules.due(tenant).compactMap { rewrite in
             let progress = rules.withProgress(of: rewrite.fingerprint, tenant) { $0 }
             guard progress.retryAt <= requests.clock.monotonic() else { return nil }
-            var time = rewrite.time
-            if !rewrite.onlyDrops { time.end = min(time.end, progress.flushedUntil) }
             return RewriteJob(
-                name: rewrite.fingerprint, examined: progress.examined, time: time,
+                name: rewrite.fingerprint, examined: progress.examined, time: rewrite.time,
                 rewrite: try rules.keyed(rewrite, of: tenant), needsWholeSegments: true)
         }
     }

@@ -35,7 +35,7 @@ extension DeletePass {
         for job in first { requests.ledger?.resume(job, of: tenant, days) }
         while !isStopping() {
             let current = try jobs()
-            let segments = days.flatMap { current.first?.ordered($0.records) ?? [] }
+            let segments = days.flatMap(\.records)
             let left = segments.filter { segment in current.contains { $0.needs(segment) } }
             if left.allSatisfy({ failed.contains($0.id) }) {
                 return Set(current.filter { !left.contains(where: $0.needs) }.map(\.name))
@@ -67,13 +67,12 @@ extension DeletePass {
         let rewrites = needing.compactMap(\.rewrite)
         let pending = { requests.pending(segment.tenant) }
         let tombstones = needing.compactMap(\.tombstone)
-        let thinning = rewrites.map(\.rewrite).filter(\.removes).flatMap(\.filters)
-        try requests.keepTags(
-            coveredBy: tombstones + thinning, in: rewriting.snapshot, of: segment.tenant)
         let outcome =
             rewrites.isEmpty
             ? try rewriting.erase(tombstones, isStopping: isStopping)
-            : try rewriting.apply(rewrites, pending: pending, isStopping: isStopping)
+            : try rewriting.apply(rewrites, pending: pending, isStopping: isStopping) {
+                try requests.ledger?.addMasked(of: segment.tenant, $0)
+            }
         for job in jobs where job.concerns(segment) {
             if outcome == .unchanged { job.examined.insert(segment.id) }
             if case .rewritten(let new?) = outcome { job.examined.insert(new) }

@@ -13,8 +13,10 @@ extension DeleteRequests {
     /// An alert that quotes the text may resolve this long after the cancel period.
     private static let historyMargin = 30 * UTCDay.nanoseconds
 
-    public func editsStoredEntries(_ tenant: String) -> Bool {
-        !redactions(tenant).isEmpty || ageRules?.approaching(tenant).isEmpty == false
+    /// Returns the times in which stored entries are masked, or will be.
+    func maskedRanges(_ tenant: String) -> [TimeRange] {
+        redactions(tenant).map(\.time)
+            + (ageRules?.reached(tenant) ?? []).filter(\.masks).map(\.time)
     }
 
     /// Returns whether a pending redaction request hides entries of that time.

@@ -6,6 +6,8 @@ import LogModel
 struct KeyedRewrite: Sendable {
     var rewrite: Rewrite
     let tag: RedactionTag
+    /// Whether it cannot mask the retries of its entries, which must then be recognized.
+    var listsMasked = false
     /// The requests that apply together with it.
     var others: [Rewrite] = []
 

@@ -24,11 +24,6 @@ struct RewriteJob: Sendable {
         concerns(segment) && !examined.contains(segment.id)
     }
 
-    /// Masks take the newest segment first, so that of duplicates the one that queries show stays.
-    func ordered(_ segments: [SegmentRecord]) -> [SegmentRecord] {
-        rewrite == nil ? segments : segments.reversed()
-    }
-
     /// Returns a hash for each day, of its first segments that are examined. It fits no other segments,
     /// so after a merge or an adoption the day is examined again.
     func checkpoints(_ days: [SegmentIndex.Day]) -> [UInt64] {
@@ -46,7 +41,7 @@ struct RewriteJob: Sendable {
 
     private func runningHashes(_ day: SegmentIndex.Day) -> [(id: UInt64, hash: UInt64)] {
         var hash: UInt64 = 0
-        return ordered(day.records).filter(concerns).map { segment in
+        return day.records.filter(concerns).map { segment in
             var bytes: [UInt8] = []
             bytes.append(uint64: segment.id)
             bytes.append(int64: Int64(segment.storedBytes))

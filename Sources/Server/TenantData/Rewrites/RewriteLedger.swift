@@ -28,9 +28,10 @@ public struct RewriteLedger: Sendable {
 
     /// Ten years; the days beyond them are examined again after a restart.
     private static let checkpointsMax = 3660
+    private static let wholeStore = ""
     private static let keyID = "tags"
-    static let erasedID = "erased"
-    static let erasedMax = 4000
+    static let maskedID = "erased"
+    static let maskedMax = 4000
 
     private let store: DocumentStore
     private let keys: DocumentTable<Row>
@@ -42,34 +43,49 @@ public struct RewriteLedger: Sendable {
         progress = DocumentTable(kind: .rewriteProgress, store: store, log: log)
     }
 
-    func knownKey(of tenant: String) -> String? { keys.values(of: tenant).first?.values.first }
+    private func storedKey(of tenant: String) -> String? {
+        keys.values(of: tenant).first?.values.first
+    }
+
+    func knownKey(of tenant: String) -> String? {
+        if let stored = storedKey(of: tenant) { return stored }
+        return storedKey(of: Self.wholeStore).map { seed in
+            Hex.text(
+                Array(CryptoHash.hmacSHA256(Array(tenant.utf8), key: Array(seed.utf8)).prefix(16)))
+        }
+    }
+
+    /// Creates the key from which those of tenants derive, so that every backup has them. Blocks.
+    public func createSeed() throws(StorageError) { _ = try key(of: Self.wholeStore) }
 
     /// Creates the key if no node has. Blocks.
     func key(of tenant: String) throws(StorageError) -> String {
-        if let known = knownKey(of: tenant) { return known }
+        if let known = storedKey(of: tenant) { return known }
         do throws(CatalogError) {
             if store.isShared { try store.reload() }
             return try store.exclusively { () throws(CatalogError) in
-                if let known = knownKey(of: tenant) { return known }
-                let key = Hex.text((0..<16).map { _ in UInt8.random(in: 0...255) })
+                if let known = storedKey(of: tenant) { return known }
+                let key =
+                    knownKey(of: tenant)
+                    ?? Hex.text((0..<16).map { _ in UInt8.random(in: 0...255) })
                 try keys.commit([DocumentKey(tenant, Self.keyID): Row([key])], isConditional: true)
                 return key
             }
         } catch { throw StorageError(wrapping: error) }
     }
 
-    /// Returns the identities of the masked entries that requests or rules may have removed.
-    func erased(of tenant: String) -> [String] {
-        progress.rows(of: tenant)[Self.erasedID]??.values ?? []
+    /// Returns the identities of masked entries whose retries could not be masked.
+    func masked(of tenant: String) -> [String] {
+        progress.rows(of: tenant)[Self.maskedID]??.values ?? []
     }
 
     /// Keeps the latest ones. Blocks.
-    func addErased(of tenant: String, _ found: [String]) throws {
+    func addMasked(of tenant: String, _ found: [String]) throws {
         if found.isEmpty { return }
         if store.isShared { try store.reload() }
-        let known = erased(of: tenant)
-        let row = Row((known + Set(found).subtracting(known).sorted()).suffix(Self.erasedMax))
-        try store.exclusively { try progress.commit([DocumentKey(tenant, Self.erasedID): row]) }
+        let known = masked(of: tenant)
+        let row = Row((known + Set(found).subtracting(known).sorted()).suffix(Self.maskedMax))
+        try store.exclusively { try progress.commit([DocumentKey(tenant, Self.maskedID): row]) }
     }
 
     func resume(_ job: RewriteJob, of tenant: String, _ days: [SegmentIndex.Day]) {

@@ -23,39 +23,34 @@ extension SegmentRewriting {
         }
     }
 
-    /// An entry changes in the last segment that has it, and is removed from the others, because
-    /// queries deduplicate only equal entries.
-    ///
-    /// - Parameter pending: returns the tenant's requests that are not processed.
-    func apply(_ rewrites: [KeyedRewrite], pending: () -> PendingRequests, isStopping: () -> Bool)
-        throws
-        -> Outcome?
-    {
+    /// - Parameters:
+    ///   - pending: returns the tenant's requests that are not processed.
+    ///   - list: gets identities of masked entries before the commit; see ``KeyedRewrite/listsMasked``.
+    func apply(
+        _ rewrites: [KeyedRewrite], pending: () -> PendingRequests, isStopping: () -> Bool,
+        list: ([String]) throws -> Void
+    ) throws -> Outcome? {
         let filters = rewrites.flatMap(\.rewrite.filters)
         if rewrites.allSatisfy(\.rewrite.onlyDrops) {
             movesColumns = true
             return try erase(filters, isStopping: isStopping)
         }
-        func rewritten(_ stored: PushedEntries) throws -> PushedEntries {
-            var entries = stored
-            for step in KeyedRewrite.steps(rewrites) {
-                try Budget.forOneBlock { try step.apply(to: &entries, pending: pending()) }
-            }
-            return entries
-        }
-        var duplicates: [Int: [UInt32: UInt64]]?
         return try run(on: filters, extraBytes: Self.editingBytes, isStopping: isStopping) {
-            try edit { entries, block in
+            var masked: [String] = []
+            try edit { entries in
                 if isStopping() { throw BudgetError.cancelled }
-                let stored = entries
-                entries = try rewritten(stored)
-                if entries == stored { return }
-                duplicates = try duplicates ?? findDuplicates()
-                guard let holders = duplicates?[block] else { return }
-                let leaving = stored.rows(missingFrom: entries).intersection(holders.keys)
-                duplicateHolders.formUnion(leaving.compactMap { holders[$0] })
-                if !leaving.isEmpty { entries = try rewritten(stored.removing(leaving)) }
+                for step in KeyedRewrite.steps(rewrites) {
+                    try Budget.forOneBlock { try step.apply(to: &entries, pending: pending()) }
+                }
+                guard let tag = rewrites.first(where: \.listsMasked)?.tag else { return }
+                for stream in entries.streams where masked.count < RewriteLedger.maskedMax {
+                    let rows = stream.rows.filter {
+                        !RedactionTag.parts(ofRow: $0, in: entries.columns).isEmpty
+                    }
+                    masked += rows.map { entries.identity(ofRow: $0, in: stream, tag) }
+                }
             }
+            try list(masked)
         }
     }
 

@@ -59,7 +59,9 @@ struct StoredRedaction: Sendable {
 
     var tag: RedactionTag { RedactionTag(key: key) }
 
-    var rewrite: KeyedRewrite? { pending.map { KeyedRewrite(rewrite: $0.rewrite, tag: tag) } }
+    var rewrite: KeyedRewrite? {
+        pending.map { KeyedRewrite(rewrite: $0.rewrite, tag: tag, listsMasked: !masksLateEntries) }
+    }
 
     /// Whether it goes on masking once it is processed.
     var masksLateEntries: Bool { ["digest", "presets", "sealed"].contains { lasting[$0] != nil } }
@@ -67,10 +69,9 @@ struct StoredRedaction: Sendable {
     var processedQuery: String { Self.encoded(lasting) }
 
     /// Returns what a processed request does to late entries.
-    func rewrite(ofLate entries: PushedEntries) throws -> KeyedRewrite? {
-        guard pending == nil, masksLateEntries else { return nil }
-        guard entries.streams.contains(where: { streams.matches($0.labels) }) else { return nil }
-        let opened = try Redaction.opening(lasting, key: key, time: time, for: entries)
+    func rewrite(ofLateText text: [UInt8]) throws -> KeyedRewrite? {
+        guard masksLateEntries else { return nil }
+        let opened = try Redaction.opening(lasting, key: key, time: time, for: text)
         return opened.map { KeyedRewrite(rewrite: $0.rewrite, tag: tag) }
     }
 }

@@ -1,4 +1,5 @@
 import LogModel
+import LogScan
 
 /// Structured metadata as text that templates can be made of: for each pair the name, a byte 1, the value, a byte 2.
 public enum MetadataText {
@@ -45,15 +46,20 @@ public enum MetadataText {
         return nil
     }
 
-    /// Distinct sets, 0 being the empty one, and for each row the number of its set.
+    /// Distinct sets, 0 being the empty one, and for each row the number of its set. They have no ``EntryTag``.
     static func sets(_ bytes: [UInt8], ends: [UInt32]) throws(FormatError) -> (sets: [[UInt8]], codes: [UInt32]) {
         var sets: [[UInt8]] = [[]]
         var codes: [UInt32] = []
         codes.reserveCapacity(ends.count)
         var numbers = NumberedTexts()
         var start = 0
+        let hasTags = bytes.withUnsafeBytes { Bytes.find(EntryTag.nameBytes, in: $0) != nil }
         for end in ends {
-            let text = bytes[start..<Int(end)]
+            var text = bytes[start..<Int(end)]
+            if hasTags, let tag = value(of: EntryTag.nameBytes, in: text) {
+                let before = text[..<(tag.startIndex - 1 - EntryTag.nameBytes.count)]
+                text = tag.endIndex + 1 == text.endIndex ? before : before + text[(tag.endIndex + 1)...]
+            }
             start = Int(end)
             // Rows that are not looked at have no text.
             if text.isEmpty {

@@ -13,7 +13,7 @@ public struct MetadataDictionary {
 
     /// - Parameter names: the names that the query reads; nil: all.
     public init(names: Set<String>?) {
-        self.names = names?.reduce(into: ByteTexts()) { $0.append($1.utf8) }
+        self.names = names?.subtracting([EntryTag.name]).reduce(into: ByteTexts()) { $0.append($1.utf8) }
         nameLengths = (names ?? []).reduce(0) { $0 | 1 &<< UInt64($1.utf8.count) }
         _ = encodedSets.number(of: UnsafeRawBufferPointer(start: nil, count: 0))
     }
@@ -21,7 +21,11 @@ public struct MetadataDictionary {
     /// The code of the set of one row.
     public mutating func code(of pairs: UnsafeRawBufferPointer) throws(StorageError) -> UInt32 {
         do throws(FormatError) {
-            guard let names else { return try add(pairs) }
+            guard let names else {
+                if Bytes.find(EntryTag.nameBytes, in: pairs) == nil { return try add(pairs) }
+                let visible = EntryTag.removing([EntryTag.nameBytes], from: pairs)
+                return try visible.withBytes { (visible) throws(FormatError) in try add(visible) }
+            }
             var kept = exchange(&keptPairs, with: [])
             defer { keptPairs = kept }
             kept.removeAll(keepingCapacity: true)
@@ -49,11 +53,11 @@ public struct MetadataDictionary {
         batch.metadataCodes = codes
     }
 
-    /// Keeps only these names, and merges the sets that then are equal.
-    public static func narrow(_ batch: inout LogBatch, to names: Set<String>) {
+    /// Keeps only some names, and merges the sets that then are equal.
+    public static func narrow(_ batch: inout LogBatch, to isKept: (String) -> Bool) {
         var (sets, numbers) = ([[Label]()], [Labels(): UInt32(0)])
         let codes = batch.metadataSets.map { set in
-            let kept = set.filter { names.contains($0.name) }
+            let kept = set.filter { isKept($0.name) }
             let key = Labels(sortedUnchecked: kept)
             if let known = numbers[key] { return known }
             numbers[key] = UInt32(sets.count)

@@ -85,7 +85,9 @@ struct Flusher: Sendable {
                     _ = try batch.write(
                         tenant: part.tenant, bytes: part.bytes, options: options.writing, version: part.version, origin: origin
                     ) {
-                        try head.tenants[part.tenant]!.write(time: part.time, to: $0)
+                        var entries = head.tenants[part.tenant]!
+                        entries.tagKey = catalog.cache.tagKey(of: part.tenant)
+                        try entries.write(time: part.time, to: $0)
                     }
                 }
                 return try batch.finish()

@@ -68,6 +68,8 @@ final class HeadIndexer: Sendable {
     private func encode(_ entries: HeadColumns, _ tenant: String) throws -> LiveSegment {
         let (store, id) = (MemoryStore(), Self.ids.wrappingAdd(1, ordering: .relaxed).newValue)
         let writer = try SegmentWriter(store, name: SegmentRecord.objectName(id), tenant: tenant, options: options.writing)
+        var entries = entries
+        entries.tagKey = cache.tagKey(of: tenant)
         var checked = 0
         try entries.write(time: .all, to: writer) { [state] in
             if writer.rawBytes - checked < 1 << 20 { return }

@@ -197,10 +197,9 @@ struct Merger: Sendable {
     ///   - merges: how many groups of several segments there were; the others were written anew.
     func commit(
         _ merged: [SegmentRecord], replacing sources: [LiveSegment], _ reason: Retirement.Reason,
-        merges: Int = 0, basedOn base: UInt64? = nil
+        merges: Int = 0
     ) throws(StorageError) {
         var change = CatalogChange(adding: merged, removing: sources.map(\.record.id))
-        change.basedOn = base
         let now = catalog.now
         change.lifecycle.retiring = sources.map(\.record).map { source in
             var retirement = Retirement(source, reason, at: now)
@@ -267,7 +266,8 @@ struct Merger: Sendable {
                 let cursors = try zip(readers, readAhead).map { try SegmentCursor($0, readAhead: $1) }
                 let parts = zip(group.sources, cursors).map { ($0.record.id, $0.record.order, $1.reader.directory.origin) }
                 let origin = SegmentOrigin(replacing: parts, level: group.level, log: log)
-                let fill = { (writer: SegmentWriter) in try SegmentMerge.write(cursors, to: writer, keptSince: keptSince) }
+                let key = catalog.cache.tagKey(of: tenant)
+                let fill = { (writer: SegmentWriter) in try SegmentMerge.write(cursors, to: writer, key: key, keptSince: keptSince) }
                 _ = try batch.write(
                     tenant: tenant, bytes: bytes, options: options.writing, version: version, origin: { _ in origin }, fill: fill)
             }

@@ -153,6 +153,9 @@ public struct Erasure: Sendable {
     /// Tells of the requests to delete lines whenever the catalog has changed.
     public func followDeletes(_ body: @escaping @Sendable ([DeleteRecord]) -> Void) { following.onDeletes.withLock { $0 = body } }
 
+    /// Lets deduplication compare entries with the tags of masked ones.
+    public func useTagKeys(_ keys: @escaping @Sendable (_ tenant: String) -> [UInt8]?) { catalog.cache.tagKeys.withLock { $0 = keys } }
+
     /// Numbers of a tenant's segments that have entries in `time`, in the order they arrived. Not in it: what is in memory, so a flush
     /// comes first.
     public func segments(tenant: String, in time: TimeRange) -> [UInt64] {

@@ -9,9 +9,8 @@ final class RewriteOutput {
     let log: UInt64
     let writer: SegmentWriter
     private var openStream: Labels?
-    /// The distinct entries that the open stream has at `seenTime`.
-    private var seen = NumberedTexts()
-    private var seenTime: Timestamp?
+    /// The entries that the open stream has at its latest time.
+    private var seen: DistinctEntries?
 
     init(id: UInt64, log: UInt64, writer: SegmentWriter) {
         self.id = id
@@ -28,8 +27,8 @@ final class RewriteOutput {
         try writer.append(entries, rows: rows, from: columns)
     }
 
-    /// Leaves out exact duplicates, which a segment must not have. A changed entry becomes one if a
-    /// merge has put it next to a copy that was changed earlier.
+    /// Leaves out duplicates, which a segment must not have. Earlier releases have merged entries
+    /// with their masked forms.
     func appendDistinct(_ entries: PushedEntries) throws(ObjectStoreError) {
         let columns = entries.columns
         for stream in entries.streams where !stream.rows.isEmpty {
@@ -38,8 +37,12 @@ final class RewriteOutput {
             for row in stream.rows {
                 let time = columns.timestamps[row]
                 let isLast = row + 1 == stream.rows.upperBound
-                let mayRepeat = time == seenTime || isLast || time == columns.timestamps[row + 1]
-                guard mayRepeat, !insert(row, of: columns) else { continue }
+                let mayRepeat = time == seen?.time || isLast || time == columns.timestamps[row + 1]
+                guard mayRepeat else { continue }
+                if time != seen?.time {
+                    seen = DistinctEntries(at: time, in: stream.labels) { nil }
+                }
+                if seen?.insert(row, of: columns) == true { continue }
                 try append(stream.labels, columns, rows: start..<row)
                 start = row + 1
             }
@@ -51,17 +54,6 @@ final class RewriteOutput {
         if labels == openStream { return }
         writer.begin(labels)
         openStream = labels
-        seenTime = nil
-    }
-
-    /// Returns whether the entry is new.
-    private func insert(_ row: Int, of columns: EntryColumns) -> Bool {
-        if seenTime != columns.timestamps[row] { seen = NumberedTexts() }
-        seenTime = columns.timestamps[row]
-        var entry: [UInt8] = []
-        entry.append(varint: columns.lineRange(row).count)
-        entry += columns.lines[columns.lineRange(row)]
-        entry += columns.metadata[columns.metadataRange(row)]
-        return entry.withUnsafeBytes { seen.number(of: $0).isNew }
+        seen = nil
     }
 }

@@ -33,8 +33,6 @@ public final class SegmentRewriting {
     /// Whether the kept rows of a block that loses others are moved column by column, as retention
     /// does. Otherwise they are encoded again, so that no template has text of the dropped ones.
     public var movesColumns = false
-    /// The segments that keep the duplicates which it leaves out. The commit requires them.
-    public var duplicateHolders = Set<UInt64>()
     private let erasure: Erasure
     private let live: LiveSegment
     private let prefetch: SharedObjectPrefetch
@@ -73,23 +71,8 @@ public final class SegmentRewriting {
     }
 
     /// The old segment alone. It names no tenant, so that a scan hides no replaced sample of a series.
-    public var view: TenantView { view(of: [live.record]) }
-
-    /// Passes each segment that overlaps the old one, and a view in which the old one follows it.
-    public func forEachOverlap(_ body: (_ other: UInt64, TenantView) throws -> Void) rethrows {
-        let objects = erasure.catalog.segmentObjects
-        let all = erasure.state.withLock { $0.segments.pinned(live.record.tenant, in: objects) }
-        defer { withExtendedLifetime(all) {} }
-        var old = live.record
-        old.order = .max
-        let overlapping = all.days.records(from: old.firstTime, through: old.lastTime)
-        for other in overlapping where other.id != old.id {
-            try body(other.id, view(of: [other, old]))
-        }
-    }
-
-    private func view(of records: [SegmentRecord]) -> TenantView {
-        let days = SegmentIndex(records).tenants[live.record.tenant] ?? []
+    public var view: TenantView {
+        let days = SegmentIndex([live.record]).tenants[live.record.tenant] ?? []
         let segments = TenantSegments(days: days, objects: erasure.catalog.segmentObjects)
         return TenantView(tenant: "", segments: segments, cache: erasure.catalog.cache)
     }
@@ -136,14 +119,14 @@ public final class SegmentRewriting {
     }
 
     /// Lets `body` remove entries of each wanted block, or change their lines and metadata.
-    public func edit(_ body: (inout PushedEntries, _ block: Int) throws -> Void) throws {
+    public func edit(_ body: (inout PushedEntries) throws -> Void) throws {
         isEditing = true
         while try advance() {
             let stored = try wholeEntries(of: nextBlock)
             nextBlock += 1
             isCopied = false
             var edited = stored
-            try body(&edited, nextBlock - 1)
+            try body(&edited)
             if edited == stored { continue }
             try beginIfNeeded()
             try appendDistinct(edited)
@@ -288,27 +271,18 @@ public final class SegmentRewriting {
         var isHandedOver = false
         defer { if !isHandedOver, let record { erasure.objects.abandon([record.objectID]) } }
         return try erasure.merger.maintain { () throws(StorageError) in
-            // Otherwise two nodes could each leave an entry to the segment that the other rewrites.
-            let base = duplicateHolders.isEmpty ? nil : try erasure.following.load().number
-            let index = erasure.state.withLock { $0.segments.index }
-            let needed = duplicateHolders.union([old.id])
-            guard needed.allSatisfy(index.contains(id:)) else { return .superseded }
+            guard erasure.state.withLock({ $0.segments.index.contains(id: old.id) }) else {
+                return .superseded
+            }
             isHandedOver = true
-            return try replace(with: record, basedOn: base)
+            do throws(StorageError) {
+                try erasure.merger.commit(record.map { [$0] } ?? [], replacing: [live], .erased)
+            } catch {
+                if error.message == CatalogError.changedConcurrently.message { return .superseded }
+                throw failure(error)
+            }
+            return .rewritten(record?.id)
         }
-    }
-
-    private func replace(with new: SegmentRecord?, basedOn base: UInt64?) throws(StorageError)
-        -> Outcome
-    {
-        do throws(StorageError) {
-            let added = new.map { [$0] } ?? []
-            try erasure.merger.commit(added, replacing: [live], .erased, basedOn: base)
-        } catch {
-            if error.message == CatalogError.changedConcurrently.message { return .superseded }
-            throw failure(error)
-        }
-        return .rewritten(new?.id)
     }
 
     private func failure(_ error: any Error) -> StorageError {

@@ -53,6 +53,7 @@ public struct TenantView: Sendable {
         let earlier = nodes.count { [own = store.cluster.node] in $0.node < own && peers.logs[$0.node] != nil }
         let (before, after) = (peerLogs[..<earlier].map(\.head).filter { !$0.streams.isEmpty }, peerLogs[earlier...].map(\.head))
         (heads, earlierHeads) = (before + heads + after.filter { !$0.streams.isEmpty }, before.count)
+        for index in heads.indices { heads[index].tagKey = cache.tagKey(of: tenant) }
         if gaps.isCacheable {
             history = SnapshotHistory(
                 tenant: tenant, arrivals: arrivals, mark: peers.mark ?? arrivals.mark, now: now,

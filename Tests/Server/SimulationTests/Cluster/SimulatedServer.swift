@@ -146,20 +146,16 @@ final class SimulatedServer: @unchecked Sendable {
         entries.append(time: time, line: line)
         let labels = Labels([Label("stream", "\(stream)")])
         var pushed = PushedEntries([StreamBatch(labels: labels, entries: entries)])
-        // The steps of `DeleteRequests.append`, which a simulated thread cannot await.
+        // The steps of `EntryWriter.append`, which a simulated thread cannot await.
         let ticket = deletes.pushes.begin()
         defer { deletes.pushes.end(ticket) }
         do {
-            pushed = try afterRedactions(pushed)
-            if try deletes.withoutErased(pushed, tenant: Self.tenant) != nil {
+            var outcome = try treatLate(pushed)
+            if outcome.isChangedByRequest {
                 try wire.simulation.within(group) { try store.cluster.readCatalog() }
-                pushed = try afterRedactions(pushed)
-                pushed = try deletes.withoutErased(pushed, tenant: Self.tenant) ?? pushed
+                outcome = try treatLate(pushed)
             }
-            if let rules = deletes.ageRules {
-                let due = try rules.due(Self.tenant).map { try rules.keyed($0, of: Self.tenant) }
-                pushed = try deletes.applying(due, to: pushed, tenant: Self.tenant) ?? pushed
-            }
+            pushed = outcome.entries
         } catch { return false }
         if pushed.isEmpty { return true }
         let answer = Monitor<StorageError??>(nil)
@@ -171,9 +167,9 @@ final class SimulatedServer: @unchecked Sendable {
         return failure == nil
     }
 
-    private func afterRedactions(_ entries: PushedEntries) throws -> PushedEntries {
+    private func treatLate(_ entries: PushedEntries) throws -> LateEntries.Outcome {
         try wire.simulation.within(group) {
-            try deletes.applyingRedactions(to: entries, tenant: Self.tenant) ?? entries
+            try LateEntries(entries, received: nil, tenant: Self.tenant, deletes)?.treated() ?? (entries, false)
         }
     }
 

@@ -12,7 +12,8 @@ import Testing
     private func push(_ rows: [(Int64, String)], through pass: DeletePass) async throws {
         var entries = EntryColumns()
         for (time, line) in rows { entries.append(time: time, line: line) }
-        try await pass.requests.append(PushedEntries([StreamBatch(labels: Labels([Label("s", "a")]), entries: entries)]), tenant: "t")
+        try await EntryWriter(pass.requests).append(
+            PushedEntries([StreamBatch(labels: Labels([Label("s", "a")]), entries: entries)]), tenant: "t")
     }
 
     @Test(arguments: [false, true]) func `one that was stored is erased from every object`(isMerged: Bool) async throws {

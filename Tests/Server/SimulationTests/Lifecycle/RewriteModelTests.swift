@@ -83,7 +83,7 @@ import Testing
                 columns.append(time: entry.time, line: entry.line)
                 return StreamBatch(labels: Labels([Label("s", entry.stream)]), entries: columns)
             }
-            try await pass.requests.append(PushedEntries(batches), tenant: "t")
+            try await EntryWriter(pass.requests).append(PushedEntries(batches), tenant: "t")
             try await simulation.flush()
         }
 
@@ -99,11 +99,7 @@ import Testing
             pass.run()
         }
 
-        /// Without the values of tags, whose key is random.
-        func rows() throws -> [String] {
-            try simulation.rows().map { $0.replacing(/sigyn_redaction_id=\S+/, with: "masked") }
-                .sorted()
-        }
+        func rows() throws -> [String] { try simulation.rows().sorted() }
     }
 
     @Test(arguments: SeededRandom.seeds(32))
@@ -155,7 +151,7 @@ import Testing
         let isMasked =
             entry.line.hasPrefix("user") || entry.line.hasPrefix("pin") && entry.stream == "a"
         return "\(entry.stream) \(entry.time) "
-            + (isMasked ? entry.line.dropLast() + "[REDACTED] masked" : entry.line)
+            + (isMasked ? entry.line.dropLast() + "[REDACTED]" : entry.line)
     }
 
     @Test(arguments: ["user=1", "pin=1", "trace"])
@@ -178,22 +174,23 @@ import Testing
             requests: server.pass.requests, store: store, flushOthers: { [] }, isStopping: check,
             log: server.pass.log
         ).run()
-        #expect(try server.rows().allSatisfy { $0.contains("masked") || $0.contains("rate=0.5") })
+        #expect(try server.rows().allSatisfy { $0.contains("REDACTED") || $0.contains("rate=0.5") })
     }
 
-    @Test func `two rewrites do not leave an entry to each other`() async throws {
-        let server = try Server()
-        for _ in 0..<2 { try await server.push([Entry(time: 1, line: "pin=1")]) }
-        let erasure = server.simulation.store.erasure
-        let rewritings = try erasure.segments(tenant: "t", in: .all).map { id in
-            let rewriting = try #require(try erasure.rewriting(segment: id, tenant: "t"))
-            let holder = try #require(try rewriting.findDuplicates()[0]?[0])
-            rewriting.duplicateHolders = [holder]
-            try rewriting.edit { entries, _ in entries = PushedEntries() }
-            return rewriting
-        }
-        #expect(try rewritings.map { try $0.commit() } == [.rewritten(nil), .superseded])
-        #expect(try server.rows() == ["a 1 pin=1"])
+    @Test(arguments: ["user=1", "trace"])
+    func `a rewritten retry counts once beside its original, also after a merge`(line: String)
+        async throws
+    {
+        let server = try Server(rules: Self.rules)
+        let entries = (1...20).map { Entry(time: $0, line: line) }
+        try await server.push(entries)
+        let stored = try server.rows()
+        server.simulation.turn(9 * Self.day)
+        server.simulation.store.retention.publish()
+        for _ in 0..<4 { try await server.push(entries) }
+        #expect(try server.rows() == stored)
+        #expect(try server.simulation.merge())
+        #expect(try server.rows() == stored)
     }
 
     @Test func `a clock jump ages nothing, and a new rule waits for the grace period`() async throws
@@ -268,7 +265,7 @@ import Testing
         for days: Int64 in [0, 0, 1, 1] { server.work(days: days) }
         let masked = ["X pin=X", "X:X", "X", "Xa and X", #"{"n":"X0X0"}"#]
         let expected =
-            masked.map { "a 1 \($0.replacing("X", with: "[REDACTED]")) masked" } + ["a 1 pin=2"]
+            masked.map { "a 1 \($0.replacing("X", with: "[REDACTED]"))" } + ["a 1 pin=2"]
         #expect(
             try server.rows() == expected.sorted() && server.simulation.processedRequests.count == 4
         )
@@ -280,7 +277,7 @@ import Testing
         server.simulation.turn(9 * Self.day)
         try await server.redact(#"pin=(\d)"#, filter: #" |= "user=1""#)
         for days: Int64 in [0, 2, 1] { server.work(days: days) }
-        #expect(try server.rows() == ["a 1 user=[REDACTED] pin=[REDACTED] masked"])
+        #expect(try server.rows() == ["a 1 user=[REDACTED] pin=[REDACTED]"])
     }
 
     @Test func `a mask does not take a line away from a later delete request`() async throws {
@@ -290,7 +287,7 @@ import Testing
         try server.simulation.requestDelete("user=1")
         try server.start(rules: Self.rules)
         for days: Int64 in [0, 2, 1] { server.work(days: days) }
-        #expect(try server.rows() == ["a 1 user=[REDACTED] masked"])
+        #expect(try server.rows() == ["a 1 user=[REDACTED]"])
     }
 
     @Test(arguments: [false, true])
@@ -305,7 +302,8 @@ import Testing
             let batches = ["erased", "other"].map {
                 StreamBatch(labels: Labels([Label("s", $0)]), entries: columns)
             }
-            try await requests.append(PushedEntries(batches), tenant: "t", isRecord: true)
+            try await EntryWriter(requests).append(
+                PushedEntries(batches), tenant: "t", isRecord: true)
             try await server.simulation.flush()
         }
         try await record(SampleLine.text(1))

@@ -38,11 +38,10 @@ extension Redaction {
         }
     }
 
-    /// Returns a request that does to these entries what the original would; nil if that is nothing.
+    /// Returns a request that does to this text what the original would; nil if that is nothing.
     static func opening(
-        _ sealed: [String: String], key: [UInt8], time: TimeRange, for entries: PushedEntries
+        _ sealed: [String: String], key: [UInt8], time: TimeRange, for bytes: [UInt8]
     ) throws -> Redaction? {
-        let bytes = try entries.searchableText()
         func opened(_ name: String) throws -> String? {
             try sealed[name].map { try SealedPattern(stored: $0, key: key).opened(by: bytes) }
         }
@@ -66,16 +65,17 @@ extension Redaction {
 
 extension PushedEntries {
     /// Returns the lines, labels and metadata in each form that a redactor searches.
-    fileprivate func searchableText() throws -> [UInt8] {
+    func searchableText() throws -> [UInt8] {
         var text: [UInt8] = []
         var meter = Meter(Budget.reservation())
         func add(_ stored: [UInt8]) throws {
             for form in Redactor.decodings(of: stored) {
-                try meter.reserve(2 * form.count)
+                try meter.reserve(3 * form.count)
                 text += form
                 // Forms encode spaces as `+`.
                 guard form.contains(UInt8(ascii: "+")) else { continue }
-                text += form.map { $0 == UInt8(ascii: "+") ? UInt8(ascii: " ") : $0 }
+                let spaced = form.map { $0 == UInt8(ascii: "+") ? UInt8(ascii: " ") : $0 }
+                text += Redactor.decodings(of: spaced).prefix(2).joined()
             }
         }
         var sets = Set(streams.map(\.labels))

@@ -1,0 +1,70 @@
+import LogModel
+
+/// The metadata that keeps the identity of a masked entry: a keyed hash of its original
+/// (docs/format/rewrites.md). Deduplication reads it, and no ``LogBatch`` has it.
+public enum EntryTag {
+    public static let name = "sigyn_redaction_id"
+    public static let nameBytes = Array(name.utf8)
+    /// A sampled entry is the same entry.
+    private static let rateName = Array("ingest_sample_rate".utf8)
+    private static let hashBytes = 6
+
+    public static func isHash(_ part: String) -> Bool {
+        part.utf8.count == 2 * hashBytes && part.utf8.allSatisfy { Hex.value($0) != nil }
+    }
+
+    /// Returns the hashes of an entry and the marks of rules; none if it has no valid tag.
+    public static func parts(in metadata: Labels) -> [String] {
+        let parts = metadata[name]?.split(separator: ".").map(String.init) ?? []
+        return parts.first.map(isHash) == true ? parts : []
+    }
+
+    /// Returns false if no rule has added to this metadata.
+    public static func mayBeRewritten(_ metadata: UnsafeRawBufferPointer) -> Bool {
+        Bytes.find(nameBytes, in: metadata) != nil || Bytes.find(rateName, in: metadata) != nil
+    }
+
+    /// Writes an entry without what rules have added, and returns the hashes of its tag.
+    ///
+    /// - Parameter line: in place of that in the columns.
+    public static func content(
+        ofRow row: Int, in columns: EntryColumns, line: ArraySlice<UInt8>? = nil,
+        into out: inout [UInt8]
+    ) -> [String] {
+        var hashes: [String] = []
+        out.removeAll(keepingCapacity: true)
+        columns.metadata[columns.metadataRange(row)].withUnsafeBytes { metadata in
+            if mayBeRewritten(metadata) {
+                hashes = parts(in: Labels(encodedUnchecked: metadata)).filter(isHash)
+                let added = hashes.isEmpty ? [rateName] : [rateName, nameBytes]
+                out.append(counted: removing(added, from: metadata))
+            } else {
+                out.append(varint: metadata.count)
+                out += metadata
+            }
+        }
+        out += line ?? columns.lines[columns.lineRange(row)]
+        return hashes
+    }
+
+    /// Returns the hash that an entry gets when it is first masked.
+    public static func hash(
+        of content: some Collection<UInt8>, at time: Timestamp, in labels: Labels, key: [UInt8]
+    ) -> String {
+        var bytes: [UInt8] = []
+        bytes.append(int64: time)
+        bytes.append(counted: labels.encoded)
+        bytes += content
+        return Hex.text(Array(CryptoHash.hmacSHA256(bytes, key: key).prefix(hashBytes)))
+    }
+
+    static func removing(_ names: [[UInt8]], from metadata: UnsafeRawBufferPointer) -> [UInt8] {
+        var kept: [UInt8] = []
+        // swift-format-ignore: ReplaceForEachWithForLoop
+        Labels(encodedUnchecked: metadata).forEach { name, value in
+            if names.contains(where: { Bytes.equal(name, $0) }) { return }
+            kept.append(counted: name, and: value)
+        }
+        return kept
+    }
+}

@@ -43,6 +43,8 @@ public struct ScanRequest: Sendable {
     public var isPlain = false
     /// If the segments need more memory than this while they are open, the scan throws ``StorageError/sliceTooLarge``.
     public var directoryBytesMax = Int.max
+    /// Units with their rows are read as they need it, whatever the hints, and are in no known total.
+    public var edits: [PendingEdit] = []
 
     public init(matching: LabelMatching, time: TimeRange, order: Order = .oldestFirst) {
         self.matching = matching
@@ -162,6 +164,9 @@ public protocol LogScan: Sendable {
     ///   - names: the stream labels and metadata that the query reads; nil: all.
     ///   - groups: the group number of each stream; nil: its rows must be read.
     func knownCounts(_ uses: MinuteUses, names: Set<String>?, groups: [Int?]) throws(StorageError) -> KnownCounts
+
+    /// Returns the highest need of the ``ScanRequest/edits`` that may have rows in a unit; nil if none has. Blocks on I/O.
+    func need(ofEditsIn unit: Int) throws(StorageError) -> PendingEdit.Need?
 
     /// Returns a prefetcher for the units; nil: they are all local.
     ///

@@ -28,6 +28,8 @@ extension UnindexedScan {
         KnownCounts(units: units.indices)
     }
 
+    public func need(ofEditsIn unit: Int) throws(StorageError) -> PendingEdit.Need? { .unfilteredRows }
+
     public func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { nil }
 
     public func time(ofRow rows: Int) throws(StorageError) -> Timestamp? { nil }

@@ -111,8 +111,20 @@ final class BlockReadAhead: UnitReadAhead {
         }
     }
 
-    /// Returns the units whose bytes are missing and whose filters do not rule them out.
+    /// A pending request may need all columns of a block.
     private func candidates(among units: [Int]) throws(StorageError) -> [Candidate] {
+        let whole = try scan.unitsToSearchForEdits(among: units)
+        var found = try candidatesOfQuery(among: units.filter { !whole.contains($0) })
+        for unit in whole {
+            guard case .block(let source, let block) = scan.parts[unit] else { continue }
+            let ranges = scan.readers[source].missingRanges(of: block, SegmentFormat.Column.allCases, cache: scan.cache.scratch.cache)
+            if !ranges.isEmpty { found.append(Candidate(unit: unit, source: source, ranges: ranges)) }
+        }
+        return found.sorted { $0.unit < $1.unit }
+    }
+
+    /// Returns the units whose bytes are missing and whose filters do not rule them out.
+    private func candidatesOfQuery(among units: [Int]) throws(StorageError) -> [Candidate] {
         var blocks: [Int: [Int]] = [:]
         var missing: [(candidate: Candidate, block: Int)] = []
         for unit in units {

@@ -66,6 +66,8 @@ struct LatestRowsScan: UnindexedScan {
     var units: [ScanUnit] { inner.units }
     var planning: QueryStatistics { inner.planning }
 
+    func need(ofEditsIn unit: Int) throws(StorageError) -> PendingEdit.Need? { try inner.need(ofEditsIn: unit) }
+
     func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { inner.readAhead(mayStopEarly: mayStopEarly) }
 
     func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {

@@ -130,6 +130,7 @@ final class LastPlan: Sendable {
         var time: TimeRange
         var isPlain: Bool
         var probe: SummaryProbe?
+        var edits: [PendingEdit]
         var plan: ScanPlan
     }
 
@@ -140,12 +141,13 @@ final class LastPlan: Sendable {
         let known = last.withLock { known in
             // Another plan's memory is released before the new one needs its own.
             let isSame = known?.time == time && known?.isPlain == isPlain && known?.matchers == matching.matchers && known?.probe == probe
-            if !isSame { known = nil }
+            if !isSame || known?.edits.elementsEqual(request.edits, by: ===) != true { known = nil }
             return known?.plan
         }
         if let known { return known }
         let plan = try ScanPlan(snapshot, request, probe: probe)
-        last.withLock { $0 = Made(matchers: matching.matchers, time: time, isPlain: isPlain, probe: probe, plan: plan) }
+        let made = Made(matchers: matching.matchers, time: time, isPlain: isPlain, probe: probe, edits: request.edits, plan: plan)
+        last.withLock { $0 = made }
         return plan
     }
 }

@@ -1,3 +1,4 @@
+import LogCatalog
 import LogColumns
 import LogModel
 import LogRetention
@@ -28,6 +29,7 @@ struct SelectedSegments {
     /// The blocks of the other segments, and the rows and bytes that count as processed although they were pruned.
     private(set) var skipped = QueryStatistics()
     let sourceCount: Int
+    private let masks: [PendingEdit]
 
     /// The memory of the selected readers, which is counted as shared in the current budget.
     private(set) var sharedBytes = 0
@@ -35,6 +37,7 @@ struct SelectedSegments {
     init(_ snapshot: StoreSnapshot, _ request: ScanRequest, probe: SummaryProbe?) throws(StorageError) {
         let sources = snapshot.sources(in: request.time)
         sourceCount = sources.count
+        masks = request.edits.filter { $0.need == .unfilteredRows }
         var unchecked: [Segment] = []
         try snapshot.view.cache.forEachReader(of: sources.map(\.segment)) { place, reader, prefetch throws(StorageError) in
             if sharedBytes > request.directoryBytesMax {
@@ -73,7 +76,13 @@ struct SelectedSegments {
         }
         var held: [Prefetch] = []
         defer { withExtendedLifetime(held) {} }
-        for segment in opened { held += try segment.reader.prefetchLookups(for: probe, in: time) }
+        func searches(in segment: Segment) -> [EditSearch] {
+            masks.map { EditSearch($0, in: segment.reader, segment: segment.source.segment.record.id, cache: view.cache) }
+        }
+        for segment in opened {
+            held += try segment.reader.prefetchLookups(for: probe, in: time)
+            for search in searches(in: segment) { held += try search.prefetchSummary() }
+        }
         for segment in opened {
             let names = segment.reader.directory.streams.names
             let bound = probe.given { names.position(of: $0) != nil }
@@ -81,7 +90,9 @@ struct SelectedSegments {
                 try segment.reader.candidates(for: bound, in: time, scratch: scratch)
             }
             // A masked entry hides its later original, even from a search that only the original matches.
-            if candidates?.isEmpty == true && !segment.reader.mayHaveTags {
+            var isPruned = candidates?.isEmpty == true && !segment.reader.mayHaveTags
+            for search in searches(in: segment) where isPruned { isPruned = try search.candidates().isEmpty }
+            if isPruned {
                 countPruned(segment, time, view.horizon)
                 share(-segment.sharedBytes)
             } else {

@@ -53,10 +53,11 @@ extension StoreScan {
     private func countableGroups(of source: Int, _ names: Set<String>?, _ groups: [Int?]) -> [Int?] {
         let directory = readers[source].directory
         let hasMetadata = directory.hasMetadata
+        let edited = editedStreams(of: source)
         return numbers[source].enumerated().map { local, number in
             let stream = Int(number)
             guard stream >= 0, !hasMetadata || has(names, stream), !duplicates.mayRepeat(stream, in: source),
-                starts[stream] <= directory.streams.firsts[local]
+                starts[stream] <= directory.streams.firsts[local], !edited.contains(local)
             else { return nil }
             return groups[stream]
         }

@@ -18,6 +18,7 @@ extension StoreScan {
             guard isNeeded(unit) else { break }
             let held = try readAhead?.prepare(unit, isNeeded: isNeeded)
             defer { withExtendedLifetime(held) {} }
+            if try need(ofEditsIn: unit) != nil { continue }
             let within =
                 last.map { isNewestFirst ? TimeRange(start: ~$0, end: .max) : TimeRange(start: .min, end: $0 == .max ? .max : $0 + 1) }
                 ?? .all

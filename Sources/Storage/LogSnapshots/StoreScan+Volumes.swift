@@ -14,11 +14,13 @@ extension StoreScan {
         // What cannot be read now cannot be read later either, and then somebody is told.
         try? duplicates.findAll()
         var isCut = numbers.map { [Bool](repeating: false, count: $0.count) }
+        let edited = numbers.indices.map(editedStreams)
         func take(_ source: Int, _ local: Int, first: Timestamp, last: Timestamp, bytes: Int) {
             let stream = Int(numbers[source][local])
             guard stream >= 0 else { return }
             let isInside = request.time.contains(first) && request.time.contains(last) && first >= starts[stream]
-            if isInside, !duplicates.mayRepeat(stream, in: source), buckets.index(of: first) == buckets.index(of: last) {
+            let isExact = !duplicates.mayRepeat(stream, in: source) && !edited[source].contains(local)
+            if isInside, isExact, buckets.index(of: first) == buckets.index(of: last) {
                 known.volumes.append(KnownVolumes.Volume(stream: stream, bucket: buckets.index(of: first), bytes: bytes))
             } else {
                 isCut[source][local] = true

@@ -22,6 +22,8 @@ struct StoreScan: LogScan {
 
     let request: ScanRequest
     var hints: ScanHints
+    var ignoresPredicate = false
+    private(set) var editCandidates: [Int: [Int: [EditSearch]]] = [:]
     private(set) var units: [ScanUnit] = []
     var planning = QueryStatistics()
     var indexedErrors: [ErrorIndex] = []
@@ -64,6 +66,7 @@ struct StoreScan: LogScan {
         if !hints.readsLines(for: request) { planning.bytesProcessed = 0 }
         planning.warnings = snapshot.view.gaps.warnings(in: request.time)
         if let acceptsIndex { try takeErrorIndexes(where: acceptsIndex) }
+        editCandidates = try findEditCandidates()
         try listUnits(probes: classes.requests.map { SummaryProbe($0) })
     }
 
@@ -85,7 +88,7 @@ struct StoreScan: LogScan {
                     isWanted = true
                     var reason = known.isEmpty ? nil : known[number]
                     if candidates[streamClass]?[number] == false { reason = .filter }
-                    if let reason {
+                    if let reason, editCandidates[source]?[number]?.contains(where: { $0.edit.need == .unfilteredRows }) != true {
                         planning.skips[reason] += 1
                         Self.count(unit, readsLines: readsLines, &planning)
                     } else {
@@ -193,10 +196,12 @@ struct StoreScan: LogScan {
     func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { BlockReadAhead(self, readsRows: true, mayStopEarly: mayStopEarly) }
 
     func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {
+        let scan = try adapted(toEditsIn: unit) ?? self
         switch parts[unit] {
-        case .block(let source, let block): try readBlock(source, block, streamClasses[unit], time, into: &batch, &statistics)
-        case .head(let source, let slices): try readHead(source, slices, time, into: &batch, &statistics)
+        case .block(let source, let block): try scan.readBlock(source, block, streamClasses[unit], time, into: &batch, &statistics)
+        case .head(let source, let slices): try scan.readHead(source, slices, time, into: &batch, &statistics)
         }
+        if scan.ignoresPredicate { batch.openRows = .untested }
         // A search that was interrupted has an arbitrary result.
         try StorageError.underBudget(Budget.check)
         batch.checkInvariants(streamCount: streams.count)
@@ -208,7 +213,7 @@ struct StoreScan: LogScan {
     ) throws(StorageError) {
         let reader = readers[source]
         var request = classes.requests[streamClass]
-        request.predicate = request.predicate.current
+        request.predicate = ignoresPredicate ? .all([]) : request.predicate.current
         try (bypassesCache(reader) ? cache.plainScratch : cache.scratch).with { [request] (scratch) throws(StorageError) in
             if let reason = try reader.ruledOut(number, by: request, scratch: scratch) {
                 statistics.skips[reason] += 1
@@ -311,7 +316,7 @@ struct StoreScan: LogScan {
         batch.openRows = .untested
         batch.forgetLineCodes()
         if let most = hints.rowsMax { batch.keepFirst(most, request.order) }
-        statistics.pruned.byLines += LineSearch.apply(request.conditions, to: &batch)
+        statistics.pruned.byLines += LineSearch.apply(ignoresPredicate ? [] : request.conditions, to: &batch)
         let metadataBytes = try head.fillMetadata(of: &batch, from: hints.readsMetadata ? copied : [], names: hints.metadataNames)
         statistics.headLines += batch.count
         statistics.headBytes += batch.lines.count

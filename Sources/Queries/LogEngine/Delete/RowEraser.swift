@@ -22,22 +22,19 @@ public struct RowEraser {
         }
     }
 
-    /// An estimate of what an eraser and its ``concerned`` streams take, without the label names that its pipelines reserve themselves.
+    /// An estimate of what an eraser takes, without the label names that its pipelines reserve themselves.
     public static func memoryBytes(tombstones: Int, streams: Int) -> Int { streams * (tombstones + 32) }
 
     /// No stream of the scan is concerned.
     var isIdle: Bool { parts.isEmpty }
 
-    var needsRows: Bool { parts.contains { $0.tombstone.needsRows } }
-
-    /// Numbers of the streams that may have covered rows.
-    var concerned: Set<Int> { Set(streams.indices.filter { stream in parts.contains { $0.matches[stream] } }) }
-
     /// Covered rows among those that count, ascending.
-    public mutating func rows(of batch: LogBatch) throws(QueryError) -> [UInt32] {
+    ///
+    /// - Parameter need: that which the batch meets; tombstones that need more have no rows in it.
+    public mutating func rows(of batch: LogBatch, upTo need: PendingEdit.Need = .unfilteredRows) throws(QueryError) -> [UInt32] {
         var found: [UInt32] = []
         var hasSeveral = false
-        for index in parts.indices {
+        for index in parts.indices where parts[index].tombstone.edit.need <= need {
             var part = batch
             part.runs = []
             // What storage has tested are the filters of the query, not those of the tombstone.

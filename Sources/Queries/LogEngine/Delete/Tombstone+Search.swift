@@ -43,8 +43,17 @@ extension Tombstone {
 }
 
 extension LogBatch {
+    /// - Parameter sets: its metadata sets, encoded.
+    func append(_ row: Int, to columns: inout EntryColumns, sets: [[UInt8]]) {
+        lines[lineRange(row)].withUnsafeBytes { line in
+            sets[metadataCode(row)].withUnsafeBytes {
+                columns.append(time: timestamps[row], line: line, metadata: $0)
+            }
+        }
+    }
+
     /// - Parameter rows: ascending.
-    fileprivate func entries(_ rows: [UInt32], _ streams: StreamList) -> PushedEntries {
+    func entries(_ rows: [UInt32], _ streams: StreamList) -> PushedEntries {
         let sets = metadataSets.map { MetadataCodec.encode($0) }
         var columns = EntryColumns()
         var result: [PushedEntries.Stream] = []
@@ -53,11 +62,7 @@ extension LogBatch {
             let start = columns.count
             while let row = rest.first.map({ Int($0) }), row < run.rows.upperBound {
                 rest.removeFirst()
-                lines[lineRange(row)].withUnsafeBytes { line in
-                    sets[metadataCode(row)].withUnsafeBytes {
-                        columns.append(time: timestamps[row], line: line, metadata: $0)
-                    }
-                }
+                append(row, to: &columns, sets: sets)
             }
             if columns.count == start { continue }
             result.append(.init(labels: streams[run.stream], rows: start..<columns.count))

@@ -1,5 +1,6 @@
 import LogModel
 import LogQL
+import LogScan
 import Synchronization
 
 /// What counts as deleted: the entries of a log query in a range of time.
@@ -13,14 +14,28 @@ public struct Tombstone: Sendable {
     public let time: TimeRange
     /// A line on which a stage fails is not what somebody meant to delete, unless the query speaks of errors.
     let takesFailedRows: Bool
+    /// Remembers which blocks have covered entries, so a tombstone is for one store.
+    let edit: PendingEdit
 
+    /// - Parameter isMask: it is one of ``PendingMasks/searches``.
     /// - Throws: ``QueryError`` when a stage does not compile.
-    public init(_ query: LogQuery, time: TimeRange) throws(QueryError) {
+    public init(_ query: LogQuery, time: TimeRange, isMask: Bool = false) throws(QueryError) {
         try query.rejectWholeRangeStages(in: "a delete request")
         plan = try PipelinePlan(query, for: PipelinePlan.Demand(labels: .error, readsLine: false), passes: PlanPass.passes(plain: false))
         (self.query, self.time) = (query, time)
         takesFailedRows = query.stages.contains { stage in
             if case .labelFilter(let filter) = stage { NameSet(filter.names).withError.overlaps(.error) } else { false }
+        }
+        let hasStages = plan.blockFilters.count + plan.steps.count > 0
+        let need: PendingEdit.Need = isMask ? .unfilteredRows : hasStages ? .wholeRows : .times
+        edit = PendingEdit(plan.request(time), plan.scanHints, need: need) { [plan, takesFailedRows] batch, streams throws(StorageError) in
+            if batch.runs.isEmpty { return false }
+            var pipeline = RowPipeline(plan)
+            var sink = CoveredRows(takesFailedRows: takesFailedRows)
+            do throws(QueryError) { try pipeline.run(batch, streams: streams, into: &sink) } catch {
+                throw StorageError(.unavailable, "cannot apply a delete request: \(error.message)")
+            }
+            return !sink.rows.isEmpty
         }
     }
 
@@ -32,5 +47,5 @@ public struct Tombstone: Sendable {
     }
 
     /// Whether deciding needs more of a row than its stream and its time.
-    var needsRows: Bool { !plan.blockFilters.isEmpty || !plan.steps.isEmpty }
+    var needsRows: Bool { edit.need > .times }
 }

@@ -2,15 +2,18 @@ import LogModel
 import LogScan
 import Synchronization
 
-/// One tenant's data without what tombstones cover: every answer made from it is as if those entries were gone.
+/// One tenant's data without what tombstones cover: every answer made from it is as if those entries were gone, and those of
+/// the masks were masked.
 ///
 /// Lists of streams and labels come from directories, which know no single rows: they lose the streams that are covered as a whole. One
 /// whose entries are covered by a line filter is listed until they are gone from the segments.
 public struct TombstonedSnapshot: LogSnapshot {
     let inner: any LogSnapshot
     let tombstones: [Tombstone]
+    private let masks: PendingMasks
 
-    public init(_ inner: any LogSnapshot, without tombstones: [Tombstone]) {
+    public init(_ inner: any LogSnapshot, without tombstones: [Tombstone], masks: PendingMasks = .none) {
+        self.masks = masks
         self.inner = inner
         self.tombstones = tombstones
     }
@@ -48,30 +51,26 @@ public struct TombstonedSnapshot: LogSnapshot {
     }
 
     /// A cached result holds for the same tombstones only.
-    public var history: SnapshotHistory? { inner.history?.variant(tombstones.map(\.id)) }
+    public var history: SnapshotHistory? { inner.history?.variant((tombstones + masks.searches).map(\.id)) }
 
     public func extents(in time: TimeRange) -> [StoredExtent] { inner.extents(in: time) }
 
     public func scan(_ request: ScanRequest, _ hints: ScanHints) throws(StorageError) -> any LogScan {
+        let isInTime = { (tombstone: Tombstone) in !tombstone.time.intersection(request.time).isEmpty }
+        let deletes = tombstones.filter(isInTime)
+        // A mask changes only lines and metadata.
+        let readsText = hints.readsLines(for: request) || hints.readsMetadata || !request.predicate.conjuncts.isEmpty
+        let searches = readsText || hints.readsLineLengths ? masks.searches.filter(isInTime) : []
+        let all = deletes + searches
+        if all.isEmpty { return try inner.scan(request, hints) }
         var hints = hints
         if let accepts = hints.usesErrorIndex {
-            let tests = try tombstones.map { (tombstone) throws(StorageError) in try tombstone.errorTest(for: request, in: inner) }
+            let tests = try all.map { (tombstone) throws(StorageError) in try tombstone.errorTest(for: request, in: inner) }
             hints.usesErrorIndex = { stream, time in accepts(stream, time) && !tests.contains { $0(stream, time) } }
         }
-        let plain = try inner.scan(request, hints)
-        guard let (concerning, eraser) = try covering(request.time, plain.streams) else { return plain }
-        // What filters cover is told from whole rows only.
-        var rowHints = eraser.needsRows ? .wholeRows(at: hints.times) : hints.ofColumnsOnly
-        rowHints.usesErrorIndex = hints.usesErrorIndex
-        return TombstonedScan(try inner.scan(request, rowHints), concerning, eraser)
-    }
-
-    /// Tombstones of that time, and what finds the rows they cover; nil where nothing that lies there is covered.
-    private func covering(_ time: TimeRange, _ streams: StreamList) throws(StorageError) -> ([Tombstone], RowEraser)? {
-        let concerning = tombstones.filter { !$0.time.intersection(time).isEmpty }
-        if concerning.isEmpty { return nil }
-        let eraser = try Self.eraser(concerning, streams)
-        return eraser.isIdle ? nil : (concerning, eraser)
+        var edited = request
+        edited.edits += all.map(\.edit)
+        return TombstonedScan(inner: try inner.scan(edited, hints), deletes: Erasers(deletes), searches: Erasers(searches), masks: masks)
     }
 
     static func both(_ a: LabelMatching, _ b: LabelMatching) throws(StorageError) -> LabelMatching {
@@ -87,70 +86,66 @@ public struct TombstonedSnapshot: LogSnapshot {
     }
 }
 
-/// A scan whose batches have covered rows taken out of their selection.
-struct TombstonedScan: LogScan {
-    private let inner: any LogScan
+/// The erasers of one scan that no thread uses at the moment.
+private final class Erasers: Sendable {
+    // Sendable: an eraser is either in `idle`, under the lock, or with exactly one reader.
+    private struct Unchecked: @unchecked Sendable { let eraser: RowEraser }
+
     private let tombstones: [Tombstone]
-    private let concerned: Set<Int>
-    /// Erasers that no thread uses at the moment.
-    private let idle: ErasersAtRest
+    private let idle = Mutex<[Unchecked]>([])
 
-    private final class ErasersAtRest: Sendable {
-        // Sendable: an eraser is either in `erasers`, under the lock, or with exactly one reader.
-        private struct Unchecked: @unchecked Sendable { let eraser: RowEraser }
+    init(_ tombstones: [Tombstone]) { self.tombstones = tombstones }
 
-        private let erasers = Mutex<[Unchecked]>([])
-
-        func take() -> RowEraser? { erasers.withLock { $0.popLast() }?.eraser }
-
-        func give(_ eraser: RowEraser) {
-            let one = Unchecked(eraser: eraser)
-            erasers.withLock { $0.append(one) }
+    func rows(of batch: LogBatch, _ streams: StreamList, upTo need: PendingEdit.Need) throws(StorageError) -> [UInt32] {
+        var eraser: RowEraser
+        if let rested = idle.withLock({ $0.popLast() }) {
+            eraser = rested.eraser
+        } else {
+            eraser = try TombstonedSnapshot.eraser(tombstones, streams)
         }
+        let rows = try TombstonedScan.covered(&eraser, batch, upTo: need)
+        let used = Unchecked(eraser: eraser)
+        idle.withLock { $0.append(used) }
+        return rows
     }
+}
 
-    init(_ inner: any LogScan, _ tombstones: [Tombstone], _ eraser: RowEraser) {
-        self.inner = inner
-        self.tombstones = tombstones
-        concerned = eraser.concerned
-        idle = ErasersAtRest()
-        idle.give(eraser)
-    }
+/// A scan whose batches have covered rows taken out of their selection, or masked.
+struct TombstonedScan: LogScan {
+    fileprivate let inner: any LogScan
+    fileprivate let deletes: Erasers
+    fileprivate let searches: Erasers
+    fileprivate let masks: PendingMasks
 
     var streams: StreamList { inner.streams }
     var units: [ScanUnit] { inner.units }
     var planning: QueryStatistics { inner.planning }
     var indexedErrors: [ErrorIndex] { inner.indexedErrors }
 
+    func need(ofEditsIn unit: Int) throws(StorageError) -> PendingEdit.Need? { try inner.need(ofEditsIn: unit) }
+
     func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { inner.readAhead(mayStopEarly: mayStopEarly) }
 
-    /// Covered rows would be counted.
-    func time(ofRow rows: Int) -> Timestamp? { nil }
+    func time(ofRow rows: Int) throws(StorageError) -> Timestamp? { try inner.time(ofRow: rows) }
 
     func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {
         try inner.read(unit, within: time, into: &batch, statistics: &statistics)
-        var eraser: RowEraser
-        if let rested = idle.take() { eraser = rested } else { eraser = try TombstonedSnapshot.eraser(tombstones, streams) }
-        let covered = try Self.covered(&eraser, batch)
-        idle.give(eraser)
+        guard let need = try inner.need(ofEditsIn: unit) else { return }
+        let covered = try deletes.rows(of: batch, streams, upTo: need)
         if !covered.isEmpty { batch.selection = RowLists.difference(batch.selection, covered, count: batch.count) }
+        try masks.apply(to: searches.rows(of: batch, streams, upTo: need), of: &batch, streams)
     }
 
-    /// What directories know of streams that lose rows is no longer true.
-    func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes {
-        var known = inner.knownVolumes(buckets)
-        known.volumes.removeAll { concerned.contains($0.stream) }
-        for unit in units.indices { known.unitsToRead[unit, default: []].formUnion(concerned) }
-        return known
-    }
+    func knownVolumes(_ buckets: TimeBuckets) -> KnownVolumes { inner.knownVolumes(buckets) }
 
-    /// Streams that lose rows are read.
     func knownCounts(_ uses: MinuteUses, names: Set<String>?, groups: [Int?]) throws(StorageError) -> KnownCounts {
-        try inner.knownCounts(uses, names: names, groups: groups.enumerated().map { concerned.contains($0) ? nil : $1 })
+        try inner.knownCounts(uses, names: names, groups: groups)
     }
 
-    static func covered(_ eraser: inout RowEraser, _ batch: LogBatch) throws(StorageError) -> [UInt32] {
-        do throws(QueryError) { return try eraser.rows(of: batch) } catch {
+    static func covered(_ eraser: inout RowEraser, _ batch: LogBatch, upTo need: PendingEdit.Need = .unfilteredRows) throws(StorageError)
+        -> [UInt32]
+    {
+        do throws(QueryError) { return try eraser.rows(of: batch, upTo: need) } catch {
             throw StorageError(.unavailable, "cannot apply a delete request: \(error.message)")
         }
     }

@@ -73,9 +73,10 @@ struct ClusterRoutes: Sendable {
         let names = request.tenants.map(\.name)
         let queries = services.queries(of: names)
         let work = queries.work(.peerShare, tenant: names.joined(separator: "|"))
-        return (
-            work, try await work.run { try await queries.runShare(request.task, over: request.data(in: services.store).snapshot, in: work) }
-        )
+        let result = try await work.run {
+            try await queries.runShare(request.task, over: request.data(in: services.store, requests: services.deletes).snapshot, in: work)
+        }
+        return (work, result)
     }
 
     private func answer(_ request: RouteRequest, _ form: FormValues, _ services: Services, node: UInt64) async -> Reply {

@@ -61,6 +61,8 @@ private struct RestrictedScan: LogScan {
         try inner.knownCounts(uses, names: names, groups: groups)
     }
 
+    func need(ofEditsIn unit: Int) throws(StorageError) -> PendingEdit.Need? { try inner.need(ofEditsIn: unit) }
+
     func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? { inner.readAhead(mayStopEarly: mayStopEarly) }
 
     func read(_ unit: Int, within time: TimeRange, into batch: inout LogBatch, statistics: inout QueryStatistics) throws(StorageError) {

@@ -1,3 +1,4 @@
+import IngestRules
 import LogEngine
 import LogModel
 import LogScan
@@ -16,6 +17,7 @@ public struct QueryData: Sendable {
         var stored: StoreSnapshot
         var restriction: Restriction
         var tombstones: [Tombstone]
+        var masks: [Redaction] = []
         /// Of the gaps that the store knows.
         public var warnings: [String] = []
         /// The internal streams that the request names, unless `stored` has them.
@@ -23,7 +25,8 @@ public struct QueryData: Sendable {
 
         var snapshot: any LogSnapshot {
             let visible = restriction.apply(to: stored)
-            let own = tombstones.isEmpty ? visible : TombstonedSnapshot(visible, without: tombstones)
+            let isAsStored = tombstones.isEmpty && masks.isEmpty
+            let own = isAsStored ? visible : TombstonedSnapshot(visible, without: tombstones, masks: PendingMasks(masks))
             return internalStreams.isEmpty ? own : SnapshotWithInternalStreams(tenant: name, logs: own, internalStreams: internalStreams)
         }
     }
@@ -97,17 +100,14 @@ public struct QueryDataSource: Sendable {
         for place in demand.selections.indices where names.count > 1 {
             demand.selections[place].matchers.removeAll { $0.name == TenantUnion.label }
         }
-        var hasTombstones = names.contains { !deletes.tombstones($0).isEmpty }
         while true {
-            let reduced = demand
-            // A tombstone reads lines, and may cover the first entries.
-            if hasTombstones { (demand.limit, demand.detail) = (nil, demand.detail == .streams ? .streams : .lines) }
+            demand = names.reduce(demand, widening)
             let demands = restrictions.map { $0.narrowing(demand) }
             let fetched = await fetch(names, demands)
             let tombstones = names.map(deletes.tombstones)
-            let isRepeated = !hasTombstones && tombstones.contains { !$0.isEmpty } && (reduced.limit != nil || reduced.detail == .lengths)
-            hasTombstones = hasTombstones || isRepeated
-            if isRepeated { continue }
+            let masks = names.map(deletes.masks)
+            // The catalog may have brought a new request.
+            if names.reduce(demand, widening) != demand { continue }
             var data = QueryData(tenants: [])
             for (place, name) in names.enumerated() {
                 let peers = fetched[place]
@@ -119,10 +119,25 @@ public struct QueryDataSource: Sendable {
                 data.tenants.append(
                     QueryData.Tenant(
                         name: owners[place], stored: stored, restriction: restrictions[place], tombstones: tombstones[place],
-                        warnings: warnings))
+                        masks: masks[place], warnings: warnings))
             }
             return data
         }
+    }
+
+    /// Returns what peers have to send, given the tenant's pending requests and its rules.
+    private func widening(_ demand: RowDemand, for tenant: String) -> RowDemand {
+        let isInTime = { (time: TimeRange) in !time.intersection(demand.time).isEmpty }
+        let hasMasks = deletes.masks(tenant).contains { isInTime($0.rewrite.time) }
+        let hasTombstones = deletes.tombstones(tenant).contains { isInTime($0.time) }
+        // An entry is compared with a tag by its line.
+        let mayHaveTags = deletes.ageRules?.reached(tenant).contains { $0.masks && isInTime($0.time) } == true
+        var wide = demand
+        if (hasMasks || hasTombstones || mayHaveTags) && demand.detail == .lengths { wide.detail = .lines }
+        if hasMasks || hasTombstones { wide.limit = nil }
+        // Filters see the masked text.
+        if hasMasks { wide.selections = demand.selections.map { RowDemand.Selection($0.matchers) } }
+        return wide
     }
 
     /// Returns the history of a tail, and a feed of later entries.
@@ -137,18 +152,20 @@ public struct QueryDataSource: Sendable {
         let matching: LabelMatching
         do throws(RegexError) { matching = try LabelMatching(live.selections[0].matchers) } catch { throw APIError(400, error.description) }
         let restriction = scope.restriction(of: tenant, at: clock.now())
-        var past = restriction.narrowing(past)
-        if !deletes.tombstones(tenant).isEmpty { past.limit = nil }
+        let past = restriction.narrowing(widening(past, for: tenant))
         let peers = await fetch([tenant], [past], isTail: true)[0]
         if let failure = peers.failure, !acceptsGaps { throw APIError(failure) }
         let tombstones = deletes.tombstones(tenant)
-        let batches = BatchFeed(tenant: tenant, demand: restriction.narrowing(live), bytesMax: bufferBytes, pool: pool)
+        let masks = deletes.masks(tenant)
+        let future = restriction.narrowing(widening(live, for: tenant))
+        let batches = BatchFeed(tenant: tenant, demand: future, bytesMax: bufferBytes, pool: pool)
         let stored = StoreSnapshot(TenantView(store, tenant: tenant, peers: peers, follower: batches))
         let feed = TailFeed(
-            batches, of: store, matching: matching, tombstones: { [deletes] in deletes.tombstones(tenant) },
+            batches, of: store, matching: matching, pending: { [deletes] in (deletes.tombstones(tenant), PendingMasks(deletes.masks(tenant))) },
             restriction: { [clock] in scope.restriction(of: tenant, at: clock.now()) })
         if !stored.isEmpty { history.note(past, of: tenant, at: clock.now()) }
-        return (QueryData.Tenant(name: tenant, stored: stored, restriction: restriction, tombstones: tombstones).snapshot, feed)
+        let visible = QueryData.Tenant(name: tenant, stored: stored, restriction: restriction, tombstones: tombstones, masks: masks)
+        return (visible.snapshot, feed)
     }
 
     /// A route that is declared with a lower permission, or without tenants, gets no data.

@@ -6,13 +6,15 @@ import LogStorage
 /// The entries that are committed while a tail runs, as far as its ``AccessScope`` reaches and no delete request covers them.
 /// The feed ends with this object.
 public final class TailFeed: Sendable {
+    typealias Pending = (tombstones: [Tombstone], masks: PendingMasks)
+
     /// The visible part of the pushes since the last one.
     public struct Delivery: Sendable {
         /// Its dropped entries are those of all streams.
         fileprivate var batch: TailBatch
         fileprivate let matching: LabelMatching
         fileprivate let restriction: Restriction
-        fileprivate let tombstones: [Tombstone]
+        fileprivate let pending: Pending
 
         /// Runs the tail's pipeline over it.
         public func lines(through live: inout LiveTail) throws(QueryError) -> [TailLine] {
@@ -21,7 +23,8 @@ public final class TailFeed: Sendable {
                 for index in batch.pushes.indices { batch.pushes[index].removeAll { !isWanted($0.labels) } }
             }
             for index in batch.pushes.indices {
-                if let visible = try batch.pushes[index].without(tombstones) { batch.pushes[index] = visible }
+                if let visible = try batch.pushes[index].without(pending.tombstones) { batch.pushes[index] = visible }
+                try pending.masks.apply(to: &batch.pushes[index])
             }
             let lines = try live.lines(of: batch)
             return restriction.oldest == .min ? lines : lines.filter { $0.entry.time >= restriction.oldest }
@@ -44,17 +47,17 @@ public final class TailFeed: Sendable {
     private let feed: BatchFeed
     private let store: LogStore
     private let matching: LabelMatching
-    private let tombstones: @Sendable () -> [Tombstone]
+    private let pending: @Sendable () -> Pending
     private let restriction: @Sendable () -> Restriction
 
     init(
-        _ feed: BatchFeed, of store: LogStore, matching: LabelMatching, tombstones: @escaping @Sendable () -> [Tombstone],
+        _ feed: BatchFeed, of store: LogStore, matching: LabelMatching, pending: @escaping @Sendable () -> Pending,
         restriction: @escaping @Sendable () -> Restriction
     ) {
         self.feed = feed
         self.store = store
         self.matching = matching
-        self.tombstones = tombstones
+        self.pending = pending
         self.restriction = restriction
     }
 
@@ -65,7 +68,7 @@ public final class TailFeed: Sendable {
 
     /// Waits for the next delivery; nil once the feed has ended or the task is cancelled.
     public func next() async -> Delivery? {
-        await feed.next().map { Delivery(batch: $0, matching: matching, restriction: restriction(), tombstones: tombstones()) }
+        await feed.next().map { Delivery(batch: $0, matching: matching, restriction: restriction(), pending: pending()) }
     }
 
     public func end() { store.tails.unfollow(feed) }

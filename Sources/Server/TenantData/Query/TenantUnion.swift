@@ -133,6 +133,10 @@ private struct TenantUnionScan: LogScan {
         for run in batch.runs.indices { batch.runs[run].stream += source.firstStream }
     }
 
+    func need(ofEditsIn unit: Int) throws(StorageError) -> PendingEdit.Need? {
+        try scans[sources[unit].scan].need(ofEditsIn: sources[unit].unit)
+    }
+
     func readAhead(mayStopEarly: Bool) -> (any UnitReadAhead)? {
         let parts = scans.map { $0.readAhead(mayStopEarly: mayStopEarly) }
         if parts.allSatisfy({ $0 == nil }) { return nil }

@@ -17,7 +17,8 @@ public struct Redaction: Sendable {
 
     var settings: [String: String]
     public private(set) var rewrite: Rewrite
-    /// Hides the entries with a literal text until they are masked.
+    /// Finds the entries with a literal text, which queries mask until it is processed. In the alert
+    /// history they hide them, because labels may have the text.
     let hiding: Tombstone?
     let query: LogQuery
     let redactor: Redactor
@@ -58,7 +59,7 @@ public struct Redaction: Sendable {
             rewrite = try Rewrite([rule], in: time, conditions: conditions)
             hiding = try search.map { (search) throws(QueryError) in
                 try Tombstone(
-                    LogQuery(matchers: query.matchers, stages: search + query.stages), time: time)
+                    LogQuery(matchers: query.matchers, stages: search + query.stages), time: time, isMask: !isHistory)
             }
         } catch { throw APIError(400, error.message) }
         self.settings = settings
@@ -155,6 +156,17 @@ public struct Redaction: Sendable {
                 without quoting the text, because a delete request keeps and lists its query
 
                 """)
+        }
+    }
+}
+
+extension PendingMasks {
+    init(_ redactions: [Redaction]) {
+        let rewrites = redactions.map(\.rewrite)
+        self.init(redactions.compactMap(\.hiding)) { entries in
+            _ = try Budget.forOneBlock {
+                try rewrites.first?.apply(to: &entries, tag: .omitted, with: Array(rewrites.dropFirst()))
+            }
         }
     }
 }

@@ -1,3 +1,4 @@
+import IngestRules
 import LogEngine
 import LogModel
 import LogQL
@@ -38,7 +39,7 @@ public final class ClusterDistributor: QueryDistributor {
         else {
             return nil
         }
-        let deletions = data.tenants.map { $0.tombstones.map { ShareRequest.Deletion(query: "\(Query.log($0.query))", time: $0.time) } }
+        let deletions = data.tenants.map { $0.tombstones.map { ShareRequest.Deletion($0) } }
         // With several tenants the selector may name the tenant label, which their streams lack.
         let byTenant = data.tenants.map {
             $0.stored.shares(
@@ -52,7 +53,9 @@ public final class ClusterDistributor: QueryDistributor {
                 part.tenants[place].stored = data.tenants[place].stored.restricted(to: share)
                 let tenant = data.tenants[place]
                 tenants.append(
-                    ShareRequest.Tenant(name: tenant.name, share: share, deletions: deletions[place], restriction: tenant.restriction))
+                    ShareRequest.Tenant(
+                        name: tenant.name, share: share, deletions: deletions[place], restriction: tenant.restriction,
+                        masks: tenant.masks.map(\.rewrite.fingerprint)))
             }
             let rawBytes = tenants.reduce(0) { $0 &+ $1.share.rawBytes(in: time) }
             if node == home { return DataShare(part.snapshot, rawBytes: rawBytes) }

@@ -1,4 +1,5 @@
 import BuildInfo
+import IngestRules
 import LogEngine
 import LogModel
 import LogQL
@@ -18,6 +19,8 @@ public struct ShareRequest: Equatable, Sendable {
         var share: SnapshotShare
         var deletions: [Deletion]
         var restriction: Restriction
+        /// The fingerprints of the pending redactions.
+        var masks: [String] = []
     }
 
     private static let magic = "SIGYNSHR"
@@ -45,26 +48,45 @@ public struct ShareRequest: Equatable, Sendable {
                 }
             }
             // A release that does not know restrictions rejects these trailing bytes, whatever it makes of `build`.
-            guard tenants.contains(where: { $0.restriction != .none }) else { return }
+            guard tenants.contains(where: { $0.restriction != .none || !$0.masks.isEmpty }) else { return }
             for tenant in tenants {
                 out.append(int64: tenant.restriction.oldest)
                 tenant.restriction.policy.encode(to: &out)
+            }
+            guard tenants.contains(where: { !$0.masks.isEmpty }) else { return }
+            for tenant in tenants {
+                out.append(varint: tenant.masks.count)
+                for mask in tenant.masks { out.append(string: mask) }
             }
         }
     }
 
     /// Returns the rows that it names.
-    public func data(in store: LogStore) throws -> QueryData {
+    ///
+    /// - Parameter requests: those of this node, which know the blocks that they have searched.
+    public func data(in store: LogStore, requests: DeleteRequests? = nil) throws -> QueryData {
         let parts = try tenants.map { tenant in
+            let masks = try tenant.masks.map { fingerprint in
+                let mask = requests?.masks(tenant.name).first { $0.rewrite.fingerprint == fingerprint }
+                guard let mask else { throw ServerError("a redaction request is not pending on this node") }
+                return mask
+            }
+            let own = (requests?.tombstones(tenant.name) ?? []).map { (Deletion($0), $0) }
             let tombstones = try tenant.deletions.map { deletion in
+                if let (_, known) = own.first(where: { $0.0 == deletion }) { return known }
                 guard case .log(let query) = try Query(parsing: deletion.query) else { throw ServerError("invalid delete request") }
                 return try Tombstone(query, time: deletion.time)
             }
             let stored = try store.snapshot(tenant: tenant.name, share: tenant.share)
-            return QueryData.Tenant(name: tenant.name, stored: stored, restriction: tenant.restriction, tombstones: tombstones)
+            return QueryData.Tenant(
+                name: tenant.name, stored: stored, restriction: tenant.restriction, tombstones: tombstones, masks: masks)
         }
         return QueryData(tenants: parts, isLabelled: isLabelled)
     }
+}
+
+extension ShareRequest.Deletion {
+    init(_ tombstone: Tombstone) { self.init(query: "\(Query.log(tombstone.query))", time: tombstone.time) }
 }
 
 extension ShareRequest {
@@ -87,6 +109,10 @@ extension ShareRequest {
             for place in request.tenants.indices {
                 request.tenants[place].restriction.oldest = try reader.int64()
                 request.tenants[place].restriction.policy = try StreamPolicy(&reader)
+            }
+            if reader.atEnd { return request }
+            for place in request.tenants.indices {
+                for _ in 0..<(try reader.elementCount()) { request.tenants[place].masks.append(try reader.string()) }
             }
             return request
         }

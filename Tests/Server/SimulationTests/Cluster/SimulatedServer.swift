@@ -181,8 +181,9 @@ final class SimulatedServer: @unchecked Sendable {
             let matching = try LabelMatching(stream.map { [Matcher("stream", .equal, "\($0)")] } ?? [])
             let peers = store.cluster.catchUp(tenant: Self.tenant, demand: RowDemand(matching.matchers, in: .all, .lines))
             if let failure = peers.failure { throw failure }
+            let masks = PendingMasks(deletes.masks(Self.tenant))
             let (tombstones, snapshot) = (deletes.tombstones(Self.tenant), store.snapshot(tenant: Self.tenant, peers: peers))
-            guard let cluster else { return try Self.lines(of: snapshot, matching, without: tombstones) }
+            guard let cluster else { return try Self.lines(of: snapshot, matching, without: tombstones, masks: masks) }
             let nodes = [store.cluster.node] + store.cluster.neighbours.map(\.node)
             let shares = snapshot.shares(of: .all, matching: matching, among: nodes, home: store.cluster.node, pieceBytes: 300)
             return try shares.sorted { $0.key < $1.key }.flatMap { node, share in
@@ -190,15 +191,17 @@ final class SimulatedServer: @unchecked Sendable {
                 if cluster.broken == .sharesSeeEarlierSegments { share.parts.removeAll(where: \.owned.isEmpty) }
                 let fromPeer =
                     node == store.cluster.node
-                    ? nil : cluster.run(share, on: node) { try Self.lines(of: $0, matching, without: tombstones) }
+                    ? nil : cluster.run(share, on: node) { try Self.lines(of: $0, matching, without: tombstones, masks: masks) }
                 if fromPeer == nil && node != store.cluster.node && cluster.broken == .lostSharesAreRunAgain { return [String]() }
-                return try fromPeer ?? Self.lines(of: snapshot.restricted(to: share), matching, without: tombstones)
+                return try fromPeer ?? Self.lines(of: snapshot.restricted(to: share), matching, without: tombstones, masks: masks)
             }
         }
     }
 
-    static func lines(of snapshot: StoreSnapshot, _ matching: LabelMatching, without tombstones: [Tombstone]) throws -> [String] {
-        let scan = try TombstonedSnapshot(snapshot, without: tombstones).scan(ScanRequest(matching: matching, time: .all))
+    static func lines(of snapshot: StoreSnapshot, _ matching: LabelMatching, without tombstones: [Tombstone], masks: PendingMasks = .none)
+        throws -> [String]
+    {
+        let scan = try TombstonedSnapshot(snapshot, without: tombstones, masks: masks).scan(ScanRequest(matching: matching, time: .all))
         var lines: [String] = []
         var batch = LogBatch()
         var statistics = QueryStatistics()

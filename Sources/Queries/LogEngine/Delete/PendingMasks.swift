@@ -1,0 +1,54 @@
+import LogModel
+import LogScan
+
+/// The redaction requests that queries apply until the segments are rewritten.
+public struct PendingMasks: Sendable {
+    public static let none = PendingMasks([]) { _ in }
+
+    /// They find the entries to mask.
+    public let searches: [Tombstone]
+    private let mask: @Sendable (inout PushedEntries) throws -> Void
+
+    /// - Parameter mask: changes lines and metadata, and keeps every row in its place.
+    public init(_ searches: [Tombstone], mask: @escaping @Sendable (inout PushedEntries) throws -> Void) {
+        self.searches = searches
+        self.mask = mask
+    }
+
+    public func apply(to entries: inout PushedEntries) throws(QueryError) {
+        if try entries.rows(of: searches).isEmpty { return }
+        do { entries = try masked(entries) } catch { throw QueryError(error) }
+    }
+
+    /// - Parameter rows: ascending, of a batch with whole rows.
+    func apply(to rows: [UInt32], of batch: inout LogBatch, _ streams: StreamList) throws(StorageError) {
+        if rows.isEmpty { return }
+        let result = try masked(batch.entries(rows, streams)).columns
+        precondition(result.count == rows.count, "a mask removes no entry")
+        let sets = batch.metadataSets.map { MetadataCodec.encode($0) }
+        var columns = EntryColumns()
+        var next = 0
+        for row in 0..<batch.count {
+            if next < rows.count && rows[next] == row {
+                columns.append(result, rows: next..<next + 1)
+                next += 1
+            } else {
+                batch.append(row, to: &columns, sets: sets)
+            }
+        }
+        batch.lines = columns.lines
+        batch.lineEnds = columns.lineEnds
+        // The old sets go too, so that no reader of the batch finds the text.
+        try MetadataDictionary.fill(&batch, ends: columns.metadataEnds, bytes: columns.metadata, names: nil)
+    }
+
+    private func masked(_ stored: PushedEntries) throws(StorageError) -> PushedEntries {
+        var entries = stored
+        do { try mask(&entries) } catch {
+            try StorageError.underBudget(Budget.check)
+            // The error may quote an entry.
+            throw StorageError(.unavailable, "cannot apply a redaction request: it has exceeded a limit")
+        }
+        return entries
+    }
+}

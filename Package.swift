@@ -64,7 +64,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             uses: [
                 "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "LogEngine", "LogModel", "LogQL", "LogRetention",
                 "LogSegments",
-                "LokiAPI", "LokiImport", "ServerConfig", "ServerSupport", "SigynServer", "StoreAdmin", "StoreTools",
+                "LokiAPI", "LokiImport", "ServerConfig", "ServerSupport", "SigynServer", "StoreAdmin", "StoreTools", "TenantData",
             ]),
         program(
             "logq", .cold,

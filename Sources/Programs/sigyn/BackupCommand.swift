@@ -1,9 +1,11 @@
 import ArgumentParser
+import Glibc
 import LogModel
 import ServerConfig
 import ServerSupport
 import StoreAdmin
 import StoreTools
+import TenantData
 
 /// The location of a backup repository.
 struct BackupLocation: ParsableArguments {
@@ -53,6 +55,7 @@ struct BackupCommand: ParsableCommand {
             ? "\(plural(outcome.segments, "segment")) (\(outcome.added) new, \(outcome.copied) of them copied)"
             : "the names of \(plural(outcome.segments, "segment")), which stay in \(config.storage.store)"
         print("backup \(name): \(content) and \(plural(outcome.logFiles, "WAL file")) are in \(location)")
+        for older in outcome.deleted { print("deleted backup \(older) (--keep \(keep)), and with it any lines that only it still had") }
         if outcome.added > outcome.copied {
             StandardError.print(
                 "warning: the segments are hard links to the store's; to survive corruption, back up to another file system")
@@ -75,17 +78,32 @@ struct BackupCommand: ParsableCommand {
     }
 }
 
+extension StoreRestore.Mode: ExpressibleByArgument {}
+
 /// `sigyn restore`: a store, or its damaged segments, from a backup.
 struct RestoreCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "restore", abstract: "Restore a single node or a cluster from a backup, or repair its damaged segments.",
-        discussion: "A single node needs an empty data directory, a cluster an empty prefix and catalog. See docs/how-to/backup.md.")
+        commandName: "restore", abstract: "Recover a lost store from a backup, undo a mistake, or repair damaged segments.",
+        discussion: """
+            It first prints its plan: what it brings back, what it does not, and what is pending deletion. To recover, a single node needs \
+            an empty data directory; to undo, stop it and leave its directory in place. A cluster needs an empty prefix and catalog. \
+            See docs/how-to/backup.md.
+            """)
 
     @OptionGroup var store: StoreOptions
     @OptionGroup var source: BackupLocation
 
     @Option(help: ArgumentHelp("Backup to restore, e.g. 20261218T052000Z [the newest].", valueName: "name"))
     var at: String?
+
+    @Option(help: "recover: after a lost disk or bucket. undo: bring back lines that were deleted or masked since the backup.")
+    var mode = StoreRestore.Mode.recover
+
+    @Option(help: ArgumentHelp("Cancel this pending delete or redaction request, or `all`. Repeatable.", valueName: "id"))
+    var cancel: [String] = []
+
+    @Flag(help: "Only print the plan. Servers may keep running.")
+    var dryRun = false
 
     @Flag(help: "Restore the intact parts of a corrupt backup.")
     var skipDamaged = false
@@ -97,14 +115,28 @@ struct RestoreCommand: ParsableCommand {
         if repair && (at != nil || skipDamaged) {
             throw CommandFailure(sentence: "--repair uses all backups, and cannot be combined with --at or --skip-damaged", isUsage: true)
         }
-        let config = try store.load().config
-        if repair { return try repairSegments(config) }
-        let (backup, skipped) = try CommandFailure.wrapping { try source.open(config).restore(name: at, skipsDamaged: skipDamaged) }
-        for line in skipped { StandardError.print("warning: \(line)") }
-        let place = config.catalog.store.isEmpty ? config.storage.directory : config.storage.store
-        print(
-            "restored backup \(backup.name) to \(place): \(plural(backup.segmentCount, "segment")) and \(plural(backup.walFiles.count, "WAL file"))"
-        )
+        if repair && (mode == .undo || dryRun || !cancel.isEmpty) {
+            throw CommandFailure(sentence: "--repair cannot be combined with --mode undo, --dry-run or --cancel", isUsage: true)
+        }
+        let loaded = try store.load()
+        if repair { return try repairSegments(loaded.config) }
+        try CommandFailure.wrapping {
+            var restoring = try source.open(loaded.config).select(at)
+            restoring.skipsDamaged = skipDamaged
+            var restore = StoreRestore(
+                restoring, to: loaded, tagKeys: RewriteLedger.tagKeys, report: Self.printNow,
+                warn: { StandardError.print("warning: \($0)") })
+            restore.mode = mode
+            restore.isDryRun = dryRun
+            restore.cancelling = cancel
+            try restore.run()
+        }
+    }
+
+    /// The plan must reach a pipe before the work begins.
+    private static func printNow(_ line: String) {
+        print(line)
+        fflush(nil)
     }
 
     private func repairSegments(_ config: Config) throws(CommandFailure) {

@@ -157,8 +157,7 @@ public struct StoreMove {
         let store = try LogStore.open(
             directory: directory, isLocked: true, objects: config.uncachedSegmentStore(), options: options, clock: clock
         ) { [report] event in
-            guard event.level == .warning || event.level == .error else { return }
-            report((["warning: \(event.message)"] + event.values.map { "\($0.key): \($0.value)" }.sorted()).joined(separator: "; "))
+            if let text = event.warningText { report("warning: \(text)") }
         }
         try store.close()
         // What is left was flushed by an interrupted run, or has no complete record. A cluster node would not start with it.
@@ -199,5 +198,13 @@ public struct StoreMove {
         try StoreOwner(store: id, catalog: cluster.catalogName).write(directory: directory)
         try disk.rename(catalogPath, to: catalogPath + ".moved")
         try disk.syncDirectory(directory)
+    }
+}
+
+extension StorageEvent {
+    /// A warning or an error as a command prints it; nil for other levels.
+    var warningText: String? {
+        guard level == .warning || level == .error else { return nil }
+        return ([message] + values.map { "\($0.key): \($0.value)" }.sorted()).joined(separator: "; ")
     }
 }

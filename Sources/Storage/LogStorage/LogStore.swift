@@ -41,12 +41,13 @@ public final class LogStore: Sendable {
     ///
     /// - Parameters:
     ///   - isLocked: the caller holds the directory's lock, and keeps it.
+    ///   - isUndoing: the caller is the restore that ``RestoreMarker`` shows to be unfinished.
     ///   - objects: where segments lie; nil: in the folder too.
     ///   - catalog: opened once the folder is ours; nil: a file in it.
     ///   - neighbours: for a catalog that other servers change, too.
     /// - Throws: ``StorageError`` `.cannotOpen` when the folder cannot be used or another process has it.
     public static func open(
-        directory: String, isLocked: Bool = false, objects: (any DeletableStore)? = nil,
+        directory: String, isLocked: Bool = false, isUndoing: Bool = false, objects: (any DeletableStore)? = nil,
         catalog opened: (() throws(CatalogError) -> any Catalog)? = nil,
         neighbours: Neighbours = .singleNode, checkOwner: @escaping OwnerCheck = {}, options: StorageOptions, clock: WallClock,
         report: @escaping @Sendable (StorageEvent) -> Void
@@ -54,10 +55,9 @@ public final class LogStore: Sendable {
         let disk = SystemDisk(removed: .paced())
         let lock: DirectoryLock? = if isLocked { nil } else { try DirectoryLock(directory, disk: disk) }
         // Before there is a catalog, which a restore would take for somebody's.
-        if RestoreMarker.isUnfinished(in: directory) {
+        do throws(StorageError) { if !isUndoing { try RestoreMarker.verifyFinished(in: directory) } } catch {
             lock?.unlock()
-            throw StorageError(
-                .cannotOpen, "`sigyn restore` into \(directory) is unfinished: run it again, or remove restore.part to start without it")
+            throw error
         }
         let plan = DiskPlan(directory: directory, reserveBytes: options.diskReserveBytes, cache: (objects as? CachedStore)?.cache)
         let catalog: any Catalog
@@ -305,9 +305,14 @@ public final class LogStore: Sendable {
             for waiter in waiters { waiter.done(StorageError(.unavailable, "the server is stopping")) }
         }
         if let fault { throw fault }
-        state.withLock { if !$0.wal.active.isEmpty { $0.wal.seal(lastLog: $0.wal.active.lastLog) } }
-        while let flushed = try flusher.flushOldest() { background.releaseWAL(of: flushed) }
+        try flushHeads()
         if objects.isLocal || !objects.abandonedObjects.isEmpty { collector.collect() }
         background.removeRetiredPages()
+    }
+
+    /// Flushes on the calling thread. No push may follow, because the WAL file is not ended.
+    func flushHeads() throws(StorageError) {
+        state.withLock { if !$0.wal.active.isEmpty { $0.wal.seal(lastLog: $0.wal.active.lastLog) } }
+        while let flushed = try flusher.flushOldest() { background.releaseWAL(of: flushed) }
     }
 }

@@ -34,6 +34,9 @@ EXEMPT = {
     "`logq usage age-rules` shows what they will change": "erasure.test_rewrites runs the command on waiting rules",
     "put the secret in its place": "names the origin of a mistake",
     "only works with `logship lambda`": "names the command that a setting belongs to",
+    "--mode undo": "erasure.test_restore follows the plan of a restore, and its refusal",
+    "--mode undo --at": "erasure.test_restore follows the plan of a restore",
+    "or restore with --cancel": "erasure.test_restore follows the plan of a restore",
     "was made without --segments": "names the origin of a backup",
 }
 

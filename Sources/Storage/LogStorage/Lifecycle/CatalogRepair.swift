@@ -61,7 +61,15 @@ final class CatalogRepair: Sendable {
                 var result = try reconciler.reconcile(known, scope, heads: heads, disputed: disputed, now: catalog.now)
                 var firstID = progress.firstID ?? known.nextSegment
                 if progress.firstID == nil && known.nextNode == 0 { firstID = try planStart(&result, known, walLimit: walLimit) }
+                // Nobody could cancel a request between a restore or rebuild and this start.
+                if progress.firstID == nil && known.lifecycle.retention == RetentionHistory.unknownText {
+                    result.change.restartGracePeriods(of: known, now: catalog.now)
+                }
                 if !result.change.isEmpty || result.change.reservingSegments != nil { try catalog.commit(result.change) }
+                if progress.firstID == nil && !result.change.puttingDeletes.isEmpty {
+                    let requests = try following.load().deletes
+                    following.onDeletes.withLock { $0 }?(requests)
+                }
                 catalog.ids.skip(below: firstID)
                 catalog.state.withLock { state in
                     state.segments.missing = result.missing

@@ -24,6 +24,8 @@ public struct Reconciliation {
     public var highestID: UInt64 = 0
     /// The highest WAL position that an adopted segment records.
     var highestWAL: UInt64 = 0
+    /// The highest one that an adopted merge or rewrite records. Only that proves a commit: a flush may have been interrupted.
+    public internal(set) var committedWAL: UInt64 = 0
 
     /// Advances a single node's flushed WAL position to that of the adopted segments, so that no file number is used again.
     ///
@@ -37,7 +39,11 @@ public struct Reconciliation {
 
     /// Completes the change for a single node that is stopped.
     public mutating func planRestart(of catalog: CatalogState, directory: String) throws(StorageError) {
-        _ = skipFlushedWAL(of: catalog, limit: try LogFolder.firstFile(in: directory, after: catalog.flushedLog).map { $0 - 1 } ?? .max)
+        planRestart(of: catalog, firstWALFile: try LogFolder.firstFile(in: directory, after: catalog.flushedLog))
+    }
+
+    public mutating func planRestart(of catalog: CatalogState, firstWALFile: UInt64?) {
+        _ = skipFlushedWAL(of: catalog, limit: firstWALFile.map { $0 - 1 } ?? .max)
         change.reservingSegments = max(catalog.nextSegment, highestID + 1)
     }
 }
@@ -171,6 +177,7 @@ public final class Reconciler {
         result.undecidedSegments = unknown.map(\.record).filter { inventory.undecided.contains($0.objectID) }
         result.highestID = ((read.flatMap(\.segments) + unknown).map { max($0.record.id, $0.ancestors.max() ?? 0) } + listed).max() ?? 0
         result.highestWAL = inventory.adopted.compactMap(\.origin?.log).max() ?? 0
+        result.committedWAL = inventory.adopted.filter { !$0.parts.isEmpty }.compactMap(\.origin?.log).max() ?? 0
         return result
     }
 

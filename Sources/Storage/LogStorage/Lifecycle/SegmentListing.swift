@@ -36,5 +36,5 @@ public struct SegmentListing: Sendable {
     /// The highest id that any process has reserved, or 0.
     public var highestReserved: UInt64 { IDReservation.ids(among: Array(markers)).last ?? 0 }
 
-    func isCancelled(_ request: DeleteRecord) -> Bool { request.state == .received && markers.contains(request.cancellationName) }
+    public func isCancelled(_ request: DeleteRecord) -> Bool { request.state == .received && markers.contains(request.cancellationName) }
 }

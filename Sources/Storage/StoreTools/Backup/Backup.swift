@@ -17,6 +17,8 @@ public struct Backup {
         public var includesSegments = true
         /// Backups beyond the number to keep that were not deleted, because the new one is not known to supersede them.
         public var retained: [String] = []
+        /// The earlier backups that were deleted.
+        public var deleted: [String] = []
         /// Objects that are corrupt or missing in the store; the repository has an intact copy.
         public var corruptInSource: Set<String> = []
         /// Objects whose copy was corrupt and has been replaced.
@@ -66,7 +68,7 @@ public struct Backup {
             }
             outcome.permissionWarnings = permissionWarnings
             let all = earlier + [try repository.load(name)]
-            if outcome.problems.isEmpty { outcome.retained = try repository.prune(all, keeping: max(1, keeping)) }
+            if outcome.problems.isEmpty { (outcome.retained, outcome.deleted) = try repository.prune(all, keeping: max(1, keeping)) }
             return outcome
         } catch { throw StorageError(.unavailable, "cannot complete the backup: \(error)") }
     }

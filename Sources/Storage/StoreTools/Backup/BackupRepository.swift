@@ -145,8 +145,8 @@ public struct BackupRepository: Sendable {
 
     /// Deletes the old backups that the newest one supersedes, then the segments that no remaining backup needs.
     ///
-    /// - Returns: the backups beyond `keeping` that stay.
-    func prune(_ all: [StoredBackup], keeping: Int) throws -> [String] {
+    /// - Returns: the backups beyond `keeping` that stay, and the others.
+    func prune(_ all: [StoredBackup], keeping: Int) throws -> (retained: [String], deleted: [String]) {
         // The newest backup supersedes an unbroken chain of predecessors.
         let chainStart = all.indices.dropFirst().last { all[$0].snapshot.relation(to: all[$0 - 1].snapshot) != .successor } ?? 0
         let old = all.dropLast(keeping).map(\.name)
@@ -158,7 +158,7 @@ public struct BackupRepository: Sendable {
         let unneeded = try store.list("segments/").filter { !needed.contains($0) }
         let (complete, unfinished) = try names()
         if unfinished.isEmpty && complete == kept.map(\.name) { for name in unneeded { try store.delete(name) } }
-        return Array(old.prefix(chainStart))
+        return (Array(old.prefix(chainStart)), Array(superseded))
     }
 }
 

@@ -36,7 +36,7 @@ public struct BackupSource {
 
 /// Everything that a catalog holds at one time, and its place in the store's history.
 public struct CatalogSnapshot {
-    public let state: CatalogState
+    public internal(set) var state: CatalogState
     public internal(set) var rules: RuleState
     /// Nil for a single node.
     public internal(set) var cluster: ClusterPosition?

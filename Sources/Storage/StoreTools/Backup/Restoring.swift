@@ -17,7 +17,9 @@ public struct Restoring {
 
     private static let part = RestoreMarker.name
     /// What an empty data directory may hold; `lost+found` is on every new file system.
-    private static let ignoredEntries: Set = ["lock", part, "cache", "reserve", "reserve-inodes", "lost+found"]
+    private static let ignoredEntries: Set = [
+        "lock", part, RestoreMarker.undoName, "cache", "loaded", "reserve", "reserve-inodes", "lost+found",
+    ]
 
     public let backup: StoredBackup
     /// Restores what is intact instead of failing. The catalog still names the rest, so that queries do not omit it silently.
@@ -62,16 +64,53 @@ public struct Restoring {
         }
     }
 
-    /// Restores a single node into an empty data directory.
+    /// Holds the backup's segments.
+    public var objects: any ObjectStore { repository.store }
+
+    /// The plan for an empty place.
+    public var plan: RestorePlan { RestorePlan(backup.snapshot.state, walFiles: backup.walFiles) }
+
+    public func planUndo(in directory: String) throws -> RestorePlan {
+        let current = try BackupSource(directory: directory).snapshot()
+        guard current.relation(to: backup.snapshot) != .otherStore else {
+            throw StorageError(
+                .cannotOpen, "backup \(backup.name) belongs to a different store than \(directory): check --data and --config")
+        }
+        return RestorePlan(backup.snapshot.state, undoing: current.state)
+    }
+
+    /// Verifies what an undo may bring back.
     ///
-    /// - Returns: one line for each thing that is skipped.
-    public func restoreNode(to target: String, segments: SegmentTarget = .directory, now: Timestamp) throws -> [String] {
-        let lock = try DirectoryLock(target, disk: disk)
-        defer { lock.unlock() }
+    /// - Parameter skipped: receives one line for each thing that is skipped.
+    public func entries(for plan: RestorePlan, skipped: (String) -> Void) throws -> BackedUpEntries {
+        let segments = backup.snapshot.state.segments
+        let needed = plan.replaced + plan.later.flatMap { segments.segments(overlapping: $0.extent) }
+        let found = try verify(Array(Set(needed)), walFiles: backup.walFiles)
+        found.damage.forEach(skipped)
+        let damaged = Set(needed.map(\.objectName)).subtracting(found.objects)
+        return try BackedUpEntries(
+            segments: segments.subset { !damaged.contains($0.objectName) },
+            walFiles: found.walFiles.map { repository.path(backup.name, $0) }, in: repository.store)
+    }
+
+    /// Removes what an interrupted restore has left in a locked data directory, and throws if it has anything else.
+    public func prepareEmpty(_ target: String) throws {
         if try Self.isCutOff(disk, target) { for entry in ["segments", "wal"] { disk.removeTree(target + "/" + entry) } }
         if let taken = try disk.list(target).sorted().first(where: { !Self.ignoredEntries.contains($0) }) {
-            throw StorageError(.cannotOpen, "\(target) is not empty (\(taken)): restore into an empty directory, or move it away first")
+            throw StorageError(
+                .cannotOpen,
+                "\(target) is not empty (\(taken)): restore into an empty directory, or bring deleted and masked lines back into this "
+                    + "store with --mode undo")
         }
+    }
+
+    /// Restores a single node into an empty, locked data directory.
+    ///
+    /// - Parameter keepsBackups: later backups of the restored store will not replace the existing ones.
+    /// - Returns: one line for each thing that is skipped.
+    public func restoreNode(_ plan: RestorePlan, to target: String, segments: SegmentTarget, keepsBackups: Bool, now: Timestamp) throws
+        -> [String]
+    {
         if case .directory = segments, try !hasSegments && !backup.snapshot.state.segments.isEmpty && !skipsDamaged {
             throw StorageError(.cannotOpen, "backup \(backup.name) leaves its segments in a bucket: set storage.store")
         }
@@ -82,15 +121,17 @@ public struct Restoring {
         let local = DiskStore(disk: disk, root: part)
         let skipped =
             switch segments {
-            case .directory: try copy(segments: local, linkingInto: part, wal: local)
-            case .bucket(let bucket): try copy(segments: bucket, linkingInto: nil, wal: local)
-            case .alreadyInBucket: try copy(segments: nil, linkingInto: nil, wal: local)
+            case .directory: try copy(plan, segments: local, linkingInto: part, wal: local)
+            case .bucket(let bucket): try copy(plan, segments: bucket, linkingInto: nil, wal: local)
+            case .alreadyInBucket: try copy(plan, segments: nil, linkingInto: nil, wal: local)
             }
         var change = CatalogChange()
+        let states = try repository.readableBackups().map(\.snapshot.state)
         // Later backups share the repository's `segments/`, so their ids must not be used again.
-        change.reservingSegments = try repository.readableBackups().map(\.snapshot.state.nextSegment).max()
-        change.restartGracePeriods(of: backup.snapshot.state, now: now)
+        change.reservingSegments = states.map(\.nextSegment).max()
+        if keepsBackups { change.lifecycle.drops = (states.map(\.lifecycle.drops).max() ?? 0) + 1 }
         var snapshot = backup.snapshot
+        snapshot.state = plan.catalog
         snapshot.rules = snapshot.rules.restored(at: now)
         try snapshot.write(to: part + "/" + BackupRepository.catalogFile, then: change)
         for path in [part + "/segments", part + "/wal", part] { try disk.syncDirectory(path) }
@@ -111,7 +152,7 @@ public struct Restoring {
     ) {
         let nodes = Set(backup.walFiles.compactMap { BucketLog.parse($0)?.node })
         return (
-            try copy(segments: bucket, linkingInto: nil, wal: bucket, begin: begin),
+            try copy(plan, segments: bucket, linkingInto: nil, wal: bucket, begin: begin),
             backup.snapshot.cluster?.flushedWALs.filter { nodes.contains($0.key) } ?? [:],
             try repository.readableBackups().compactMap(\.snapshot.cluster?.nextNode).max() ?? 0
         )
@@ -153,13 +194,11 @@ public struct Restoring {
                 + "run `sigyn catalog drop \(name)`, after which the server adds them")
     }
 
-    /// Verifies everything before it writes anything.
-    private func copy(segments: (any ObjectStore)?, linkingInto directory: String?, wal: any ObjectStore, begin: () throws -> Void = {})
-        throws -> [String]
+    /// Returns the intact objects, the WAL files that exist, and one line for each thing that is skipped.
+    private func verify(_ segments: [SegmentRecord], walFiles: [String]) throws -> (objects: [String], walFiles: [String], damage: [String])
     {
         let (repository, checksums) = (repository, backup.manifest?.files)
-        let objects =
-            segments == nil ? [] : Dictionary(grouping: backup.snapshot.state.segments, by: \.objectName).sorted { $0.key < $1.key }
+        let objects = Dictionary(grouping: segments, by: \.objectName).sorted { $0.key < $1.key }
         let isIntact = try OwnThread.map(objects, threads: 4) { name, records in
             guard try repository.store.contains(name) else { return false }
             guard let expected = checksums?[name] else { return try DeepCheck(objects: repository.store).isIntact(records) }
@@ -168,7 +207,7 @@ public struct Restoring {
         var damage = zip(objects, isIntact).filter { !$1 }.map {
             "\($0.0.key) (\($0.0.value[0].extent)) is corrupt or missing in the backup"
         }
-        let walFiles = try backup.walFiles.filter { name in
+        let walFiles = try walFiles.filter { name in
             let path = repository.path(backup.name, name)
             let isPresent = try repository.store.contains(path)
             if try !isPresent || checksums.map({ try $0[name] != repository.store.open(path).checksum() }) == true {
@@ -183,10 +222,20 @@ public struct Restoring {
                 .corrupt,
                 "backup \(backup.name) is damaged: \(first)\(more); choose another with --at, or restore the rest with --skip-damaged")
         }
+        return (zip(objects, isIntact).filter { $1 }.map(\.0.key), walFiles, damage)
+    }
+
+    /// Verifies all that it copies before it writes anything.
+    private func copy(
+        _ plan: RestorePlan, segments: (any ObjectStore)?, linkingInto directory: String?, wal: any ObjectStore,
+        begin: () throws -> Void = {}
+    ) throws -> [String] {
+        let repository = repository
+        let (objects, walFiles, damage) = try verify(segments == nil ? [] : plan.lacking, walFiles: plan.walFiles)
         try begin()
         if let segments {
             let present = Set(try segments.list("segments/"))
-            let names = zip(objects, isIntact).filter { $1 && !present.contains($0.key) }.map(\.0.key)
+            let names = objects.filter { !present.contains($0) }
             _ = try OwnThread.map(names, threads: 4) { name in
                 if let from = repository.directory, let directory,
                     try SystemDisk().linkIfPossible(from + "/" + name, to: directory + "/" + name)

@@ -18,7 +18,7 @@ import Testing
 @Suite struct RewriteModelTests {
     private static let day = UTCDay.nanoseconds
     /// The expression also matches its own result.
-    private static let rules = """
+    static let rules = """
         - {name: debug, action: drop, after: 3d, selector: '{s=~".+"} |= "debug"'}
         - {name: trace, action: sample, after: 3d, selector: '{s=~".+"} |= "trace"', rate: 0.5}
         - {name: users, action: redact, after: 5d, expression: 'user=(.)'}
@@ -35,21 +35,21 @@ import Testing
         }
     }
 
-    private struct Entry: Hashable {
+    struct Entry: Hashable {
         var stream = "a"
         var time: Timestamp
         var line: String
     }
 
-    private final class Server {
-        let simulation: SimulatedStore
+    final class Server {
+        var simulation: SimulatedStore
         private let documents = MemoryRules()
         private(set) var pass: DeletePass
 
-        init(rules: String = "") throws {
+        init(rules: String = "", bucket: TestBucket? = nil) throws {
             var options = SimulatedStore.options
             options.retentionGrace = day
-            simulation = try SimulatedStore(options: options)
+            simulation = try SimulatedStore(options: options, bucket: bucket)
             pass = try simulation.deletePass()
             try start(rules: rules)
         }
@@ -77,14 +77,14 @@ import Testing
                 log: log)
         }
 
-        func push(_ entries: [Entry]) async throws {
+        func push(_ entries: [Entry], flushes: Bool = true) async throws {
             let batches = entries.map { entry in
                 var columns = EntryColumns()
                 columns.append(time: entry.time, line: entry.line)
                 return StreamBatch(labels: Labels([Label("s", entry.stream)]), entries: columns)
             }
             try await EntryWriter(pass.requests).append(PushedEntries(batches), tenant: "t")
-            try await simulation.flush()
+            if flushes { try await simulation.flush() }
         }
 
         func redact(_ expression: String, filter: String = "") async throws {

@@ -1,3 +1,6 @@
+import LogModel
+import LogStorage
+import ObjectStores
 import StoreTools
 
 extension Backup {
@@ -9,6 +12,14 @@ extension Backup {
 }
 
 extension Restoring {
+    /// Restores a single node with local segments, and returns what is skipped.
+    func restoreNode(to target: String, now: Timestamp) throws -> [String] {
+        let lock = try DirectoryLock(target, disk: SystemDisk())
+        defer { lock.unlock() }
+        try prepareEmpty(target)
+        return try restoreNode(plan, to: target, segments: .directory, keepsBackups: false, now: now)
+    }
+
     /// Restores a single node from a directory.
     static func run(from source: String, to target: String, name: String? = nil) throws {
         _ = try Restoring(from: BackupRepository(directory: source), name: name).restoreNode(to: target, now: 0)

@@ -1,0 +1,111 @@
+import LogCatalog
+import LogModel
+import LogRetention
+import StoreTools
+
+/// The plan of a restore, in words.
+struct RestoreSummary {
+    enum Target {
+        /// A directory or prefix without lines.
+        case empty
+        /// An empty data directory, and a prefix that the store has used.
+        case usedPrefix
+        /// The stopped store itself.
+        case store
+        case cluster
+    }
+
+    let plan: RestorePlan
+    let backup: String
+    let mode: StoreRestore.Mode
+    let target: Target
+    var hasSegments = true
+
+    func lines(pending: [PendingDestruction]) -> [String] {
+        let purpose = mode == .undo ? "go back before a mistake" : "recover from a loss"
+        let steps = broughtBack + kept + leftOut.map { "not brought back: " + $0 }
+        return ["plan: \(purpose) with backup \(backup) (mode \(mode.rawValue))"]
+            + (steps + requests(pending)).map { "  " + $0 }
+    }
+
+    private var broughtBack: [String] {
+        if mode == .undo && (target == .store || target == .usedPrefix) {
+            return [
+                "brought back: every line of the backup that was deleted, masked, sampled or "
+                    + "expired since, whether or not by mistake",
+                "compared: the backup's WAL and " + describe(plan.replaced + plan.lacking),
+            ]
+        }
+        let wal = plural(plan.walFiles.count, "WAL file")
+        if !hasSegments { return ["brought back: the catalog and \(wal)"] }
+        let copied = "brought back: the catalog, \(wal) and \(describe(plan.lacking))"
+        if plan.lacking.isEmpty && plan.walFiles.isEmpty { return [copied] }
+        return [copied, "to repeat: erasures and masks of those lines since the backup"]
+    }
+
+    private var kept: [String] {
+        switch target {
+        case .empty, .cluster: []
+        case .usedPrefix where !plan.knowsBucket: ["kept: the bucket's newer lines"]
+        case .usedPrefix: ["kept: the bucket's newer lines, in " + describe(plan.later)]
+        case .store: ["kept: all newer lines, and the current rules, dashboards and saved searches"]
+        }
+    }
+
+    private var leftOut: [String] {
+        let changes = "changes since the backup to rules, dashboards, searches and pending erasures"
+        let newer = "lines acknowledged after the backup"
+        switch target {
+        case .store:
+            return ["lines that both arrived and were deleted or masked after the backup"]
+        case .empty:
+            let remedy = "if the store still exists, --mode undo on its data directory keeps them"
+            return ["\(newer); \(remedy)", changes]
+        case .cluster:
+            return ["\(newer); they stay in the original prefix (docs/how-to/backup.md)", changes]
+        case .usedPrefix:
+            return ["\(newer) and never flushed to the bucket", changes] + leftInBackup
+        }
+    }
+
+    private var leftInBackup: [String] {
+        if !hasSegments {
+            let missing = "\(describe(plan.lacking)), which neither backup nor bucket has"
+            return ["lines deleted, masked or expired since the backup, which has no segments"]
+                + (plan.lacking.isEmpty || !plan.knowsBucket
+                    ? [] : [missing + " (docs/how-to/recovery.md)"])
+        }
+        guard mode == .recover, plan.omitsLines else { return [] }
+        let files = "\(plural(plan.flushedWALFiles, "WAL file")) and \(describe(plan.replaced))"
+        return [
+            "lines deleted, masked or expired since the backup, in \(files) that the bucket has "
+                + "replaced; later backups keep this one, and --mode undo --at \(backup) "
+                + "brings them back"
+        ]
+    }
+
+    private func requests(_ pending: [PendingDestruction]) -> [String] {
+        let waiting = pending.filter { $0.kind.isRequest || $0.needsAttention }.map { item in
+            guard item.kind.isRequest else { return "pending: \(item)" }
+            return "pending: \(item) once the server runs, or restore with --cancel \(item.id)"
+        }
+        return names(plan.undone).map { "undone: \($0); repeat it if it was intended" }
+            + names(plan.cancelled).map { "cancelled: \($0)" } + waiting
+    }
+
+    /// Without their queries, which may quote a secret.
+    private func names(_ requests: [DeleteRecord]) -> [String] {
+        requests.filter { !RetentionPolicy.isInternal($0.tenant) }.map {
+            "\($0.kind == .redaction ? "redaction" : "delete") request \($0.id) (\($0.extent))"
+        }
+    }
+
+    /// Example: `2 segments (100 lines, 2026-12-16T05:00:00Z to 2026-12-18T05:20:00Z)`.
+    private func describe(_ segments: [SegmentRecord]) -> String {
+        let count = plural(segments.count, "segment")
+        guard let first = segments.map(\.firstTime).min(), let last = segments.map(\.lastTime).max()
+        else { return count }
+        let lines = plural(segments.reduce(0) { $0 + $1.rows }, "line")
+        return "\(count) (\(lines), \(Extent(tenant: "", first: first, last: last).rangeText))"
+    }
+}

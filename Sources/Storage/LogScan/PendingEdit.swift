@@ -37,7 +37,9 @@ public final class PendingEdit: Sendable {
     }
 
     /// Nil unless they have been set.
-    public func candidates(in segment: UInt64) -> [Int: Bool]? { candidates.withLock { $0[segment] } }
+    public func candidates(in segment: UInt64) -> [Int: Bool]? {
+        candidates.withLock { $0[segment] }
+    }
 
     public func setCandidates(_ blocks: [Int], in segment: UInt64) {
         candidates.withLock { candidates in

@@ -12,6 +12,7 @@ extension SegmentReader {
         let stored = directory.blocks[number][.metadata]
         batch.metadataSets = [[]]
         batch.metadataCodes.removeAll(keepingCapacity: true)
+        batch.tagHashes = []
         let unbound = request.unboundNames(hints).subtracting([EntryTag.name])
         let read = hints.readsMetadata ? hints.metadataNames : []
         let isUsed = read?.union(unbound).contains { request.isPlain || mayHaveMetadata($0, in: number) } ?? true
@@ -91,13 +92,11 @@ extension SegmentReader {
         batch.metadataCodes.removeAll(keepingCapacity: true)
         if directory.blocks[number][.metadata].rawBytes == 0 { return }
         try decoding(number) {
-            let (sets, codes) = try metadata(number, times: batch.timestamps, scratch)
+            let (sets, codes) = try metadata(number, of: &batch, scratch)
             batch.metadataSets = try sets.map { try $0.withBytes { (bytes) throws(FormatError) in try MetadataCodec.decode(bytes) } }
             batch.metadataCodes = codes
         }
-        if batch.metadataSets.joined().contains(where: { $0.name == EntryTag.name }) {
-            MetadataDictionary.narrow(&batch) { $0 != EntryTag.name }
-        }
+        EntryTag.hide(in: &batch)
     }
 
     /// The same for entries; answers the columns that it was read from, if any.
@@ -110,7 +109,7 @@ extension SegmentReader {
         try decoding(number) {
             if range.codec == .columns { columns = try metadataColumns(number, times: entries.timestamps, scratch) }
             if let columns { return try columns.append(to: &entries) }
-            let (sets, codes) = try metadata(number, times: entries.timestamps, scratch)
+            let (sets, codes) = try BlockDecoder.metadataBytes(try unpack(range, scratch), rows: entries.count)
             for code in codes {
                 entries.metadata += sets[Int(code)]
                 entries.metadataEnds.append(UInt32(entries.metadata.count))
@@ -119,12 +118,12 @@ extension SegmentReader {
         return columns?.columns
     }
 
-    private func metadata(_ number: Int, times: [Timestamp], _ scratch: Scratch) throws -> (sets: [[UInt8]], codes: [UInt32]) {
+    private func metadata(_ number: Int, of batch: inout LogBatch, _ scratch: Scratch) throws -> (sets: [[UInt8]], codes: [UInt32]) {
         let block = directory.blocks[number]
         guard block[.metadata].codec == .columns else {
             return try BlockDecoder.metadataBytes(try unpack(block[.metadata], scratch), rows: block.rows)
         }
-        return try metadataColumns(number, times: times, scratch).allSets()
+        return try metadataColumns(number, times: batch.timestamps, scratch).allSets(tagHashes: &batch.tagHashes)
     }
 
     private func metadataColumns(_ number: Int, names: Set<String> = [], times: [Timestamp], _ scratch: Scratch) throws -> MetadataColumns {

@@ -24,14 +24,18 @@ struct EditSearch: Sendable {
         var request = edit.request
         let origins = request.predicate.leaves.compactMap { $0.label?.origin }
         let names = request.labelNames.union(request.hidableNames(edit.hints))
-        request.streamLabels = names.filter { reader.directory.streams.names.position(of: $0) != nil }
+        request.streamLabels = names.filter {
+            reader.directory.streams.names.position(of: $0) != nil
+        }
         request.streamLabels.formUnion(origins.filter { $0.place == .stream }.map(\.name))
         return request
     }
 
     /// Requests what ``candidates()`` reads from a bucket.
     func prefetchSummary() throws(StorageError) -> [Prefetch] {
-        guard reader.remote != nil, edit.candidates(in: segment) == nil, let probe = SummaryProbe(request) else { return [] }
+        guard reader.remote != nil, edit.candidates(in: segment) == nil,
+            let probe = SummaryProbe(request)
+        else { return [] }
         return try reader.prefetchLookups(for: probe, in: edit.request.time)
     }
 
@@ -42,7 +46,8 @@ struct EditSearch: Sendable {
         let matching = reader.directory.streams.select(request.matching)
         var blocks = reader.directory.blocks.indices.filter { block in
             reader.directory.blocks[block].runs.contains { run in
-                matching?[run.stream] != false && request.time.overlaps(first: run.first, last: run.last)
+                matching?[run.stream] != false
+                    && request.time.overlaps(first: run.first, last: run.last)
             }
         }
         if !blocks.isEmpty, let probe = SummaryProbe(request) {
@@ -74,7 +79,9 @@ struct EditSearch: Sendable {
 
     func hasRows(_ block: Int) throws(StorageError) -> Bool {
         if edit.need == .times { return true }
-        if let known = edit.candidates(in: segment), known[block] != false { return known[block] == true }
+        if let known = edit.candidates(in: segment), known[block] != false {
+            return known[block] == true
+        }
         var hasRows = false
         // The query's author cannot simplify the regular expressions of a request.
         try Regex2.allowingSlowMatches { () throws(StorageError) in
@@ -96,14 +103,18 @@ struct EditSearch: Sendable {
             var start = 0
             for run in reader.directory.blocks[block].runs {
                 defer { start += run.rows }
-                let rows = batch.timestamps.rows(in: edit.request.time, of: start..<start + run.rows)
-                guard !rows.isEmpty, edit.request.matching.matches(table.labels(run.stream)) else { continue }
+                let rows = batch.timestamps.rows(
+                    in: edit.request.time, of: start..<start + run.rows)
+                guard !rows.isEmpty, edit.request.matching.matches(table.labels(run.stream)) else {
+                    continue
+                }
                 batch.runs.append(LogBatch.Run(stream: run.stream, rows: rows))
                 selection.add(rows, without: [])
             }
             if batch.runs.isEmpty { return }
             batch.selection = selection.rows
-            try reader.readRows(block, request, edit.hints, into: &batch, scratch: scratch, statistics: &uncounted)
+            try reader.readRows(
+                block, request, edit.hints, into: &batch, scratch: scratch, statistics: &uncounted)
         }
         return try edit.hasRows(batch, StreamList(count: table.count) { table.labels($0) })
     }

@@ -10,6 +10,7 @@ extension HeadColumns {
     func fillMetadata(of batch: inout LogBatch, from runs: [Run], names: Set<String>?) throws(StorageError) -> Int {
         batch.metadataSets = [[]]
         batch.metadataCodes = []
+        batch.tagHashes = []
         guard batch.selection?.isEmpty != true, runs.contains(where: { !chunks[$0.chunk].metadataEnds.isEmpty }) else { return 0 }
         var dictionary = MetadataDictionary(names: names)
         var codes = [UInt32](repeating: 0, count: batch.count)
@@ -31,6 +32,7 @@ extension HeadColumns {
         }
         batch.metadataSets = dictionary.sets
         batch.metadataCodes = codes
+        EntryTag.hide(in: &batch)
         return bytesRead
     }
 }

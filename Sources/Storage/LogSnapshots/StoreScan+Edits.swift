@@ -11,15 +11,23 @@ extension StoreScan {
     func findEditCandidates() throws(StorageError) -> [Int: [Int: [EditSearch]]] {
         var found: [Int: [Int: [EditSearch]]] = [:]
         for edit in request.edits {
-            let searches = zip(readers, plan.segments).map { EditSearch(edit, in: $0, segment: $1.record.id, cache: cache) }
-            let held = try searches.map { (search) throws(StorageError) in try search.prefetchSummary() }
+            let searches = zip(readers, plan.segments).map {
+                EditSearch(edit, in: $0, segment: $1.record.id, cache: cache)
+            }
+            let held = try searches.map { (search) throws(StorageError) in
+                try search.prefetchSummary()
+            }
             defer { withExtendedLifetime(held) {} }
             for (source, search) in searches.enumerated() {
-                let blocks = request.isPlain ? Array(readers[source].directory.blocks.indices) : try search.candidates()
+                let blocks =
+                    request.isPlain
+                    ? Array(readers[source].directory.blocks.indices) : try search.candidates()
                 try StorageError.underBudget { () throws(BudgetError) in
                     try indexMemory.reserve(2 * blocks.count * MemoryLayout<EditSearch>.stride)
                 }
-                for block in blocks { found[source, default: [:]][block, default: []].append(search) }
+                for block in blocks {
+                    found[source, default: [:]][block, default: []].append(search)
+                }
             }
         }
         return found
@@ -46,7 +54,9 @@ extension StoreScan {
             return needs.max()
         case .head(let source, let slices):
             let head = heads[source - readers.count]
-            let edits = request.edits.filter { edit in slices.contains { edit.concerns(head.streams[$0.stream]) } }
+            let edits = request.edits.filter { edit in
+                slices.contains { edit.concerns(head.streams[$0.stream]) }
+            }
             return edits.map(\.need).max()
         }
     }
@@ -56,7 +66,9 @@ extension StoreScan {
         if request.edits.isEmpty { return [] }
         guard source < readers.count else {
             let streams = heads[source - readers.count].streams
-            return Set(streams.indices.filter { id in request.edits.contains { $0.concerns(streams[id]) } })
+            return Set(
+                streams.indices.filter { id in request.edits.contains { $0.concerns(streams[id]) } }
+            )
         }
         let blocks = editCandidates[source] ?? [:]
         return Set(blocks.keys.flatMap { readers[source].directory.blocks[$0].runs.map(\.stream) })
@@ -75,18 +87,23 @@ extension StoreScan {
         var held = bySource.keys.flatMap { readers[$0].prefetch([readers[$0].unloadedIndex]) }
         defer { withExtendedLifetime(held) {} }
         for ofSource in bySource.values {
-            for ofEdit in Dictionary(grouping: ofSource, by: { ObjectIdentifier($0.search.edit) }).values {
+            for ofEdit in Dictionary(grouping: ofSource, by: { ObjectIdentifier($0.search.edit) })
+                .values
+            {
                 held += try ofEdit[0].search.prefetchFilters(of: ofEdit.map(\.block))
             }
         }
         var found = Set<Int>()
-        for candidate in open where try candidate.search.mayHaveRows(candidate.block) { found.insert(candidate.unit) }
+        for candidate in open where try candidate.search.mayHaveRows(candidate.block) {
+            found.insert(candidate.unit)
+        }
         return found
     }
 }
 
 extension PendingEdit {
     fileprivate func concerns(_ stream: HeadColumns.Stream) -> Bool {
-        request.time.overlaps(first: stream.first, last: stream.last) && request.matching.matches(stream.labels)
+        request.time.overlaps(first: stream.first, last: stream.last)
+            && request.matching.matches(stream.labels)
     }
 }

@@ -3,9 +3,6 @@ import LogScan
 
 /// Gives masked entries their ``EntryTag``.
 public struct RedactionTag: Sendable {
-    /// For results that are not stored, and so need no tags.
-    public static let omitted = RedactionTag(key: [])
-
     private let key: [UInt8]
 
     public init(key: [UInt8]) { self.key = key }
@@ -30,9 +27,8 @@ public struct RedactionTag: Sendable {
         for masking in maskings {
             let outcome = try masking.apply(to: source)
             guard outcome.isChanged.contains(true) else { continue }
-            let again = masking.limited(to: outcome.isChanged)
-            let matchesAgain = key.isEmpty ? [] : try again.apply(to: outcome.columns).isChanged
-            steps.append((masking.marks[0], outcome, matchesAgain))
+            let again = try masking.limited(to: outcome.isChanged).apply(to: outcome.columns)
+            steps.append((masking.marks[0], outcome, again.isChanged))
         }
         let isChanged = source.timestamps.indices.map { row in
             steps.contains { $0.outcome.isChanged[row] }
@@ -42,12 +38,10 @@ public struct RedactionTag: Sendable {
             guard isChanged[row] else { return nil }
             let outcomes = steps.map(\.outcome).filter { $0.isChanged[row] }
             var metadata = Masking.metadata(ofRow: row, in: source, after: outcomes)
-            if !key.isEmpty {
-                var parts = Self.parts(ofRow: row, in: source)
-                if parts.isEmpty { parts = [hash(ofRow: row, in: source, labels: labels)] }
-                parts += steps.filter { $0.matchesAgain[row] }.map(\.mark)
-                metadata[EntryTag.name] = parts.joined(separator: ".")
-            }
+            var parts = Self.parts(ofRow: row, in: source)
+            if parts.isEmpty { parts = [hash(ofRow: row, in: source, labels: labels)] }
+            parts += steps.filter { $0.matchesAgain[row] }.map(\.mark)
+            metadata[EntryTag.name] = parts.joined(separator: ".")
             return (Masking.line(ofRow: row, in: source, after: outcomes), metadata)
         }
         // The replacement of a JSON number repeats its other digits, which another rule may match.

@@ -43,7 +43,7 @@ public struct RewriteEffect: Sendable {
     private mutating func add(_ before: PushedEntries, _ rewrite: Rewrite) throws {
         if before.isEmpty { return }
         var after = before
-        let changes = try rewrite.apply(to: &after, tag: .omitted)
+        let changes = try rewrite.apply(to: &after, tag: RedactionTag(key: [0]))
         removedLines += changes.removed.count
         maskedLines += changes.masked.count
         savedBytes += before.byteCount - after.byteCount

@@ -10,7 +10,9 @@ public struct PendingMasks: Sendable {
     private let mask: @Sendable (inout PushedEntries) throws -> Void
 
     /// - Parameter mask: changes lines and metadata, and keeps every row in its place.
-    public init(_ searches: [Tombstone], mask: @escaping @Sendable (inout PushedEntries) throws -> Void) {
+    public init(
+        _ searches: [Tombstone], mask: @escaping @Sendable (inout PushedEntries) throws -> Void
+    ) {
         self.searches = searches
         self.mask = mask
     }
@@ -21,7 +23,9 @@ public struct PendingMasks: Sendable {
     }
 
     /// - Parameter rows: ascending, of a batch with whole rows.
-    func apply(to rows: [UInt32], of batch: inout LogBatch, _ streams: StreamList) throws(StorageError) {
+    func apply(to rows: [UInt32], of batch: inout LogBatch, _ streams: StreamList)
+        throws(StorageError)
+    {
         if rows.isEmpty { return }
         let result = try masked(batch.entries(rows, streams)).columns
         precondition(result.count == rows.count, "a mask removes no entry")
@@ -38,8 +42,12 @@ public struct PendingMasks: Sendable {
         }
         batch.lines = columns.lines
         batch.lineEnds = columns.lineEnds
+        let storedTags = batch.tagHashes
         // The old sets go too, so that no reader of the batch finds the text.
-        try MetadataDictionary.fill(&batch, ends: columns.metadataEnds, bytes: columns.metadata, names: nil)
+        try MetadataDictionary.fill(
+            &batch, ends: columns.metadataEnds, bytes: columns.metadata, names: nil)
+        if batch.tagHashes.isEmpty { batch.tagHashes = storedTags }
+        for (row, hash) in storedTags.enumerated() where hash != 0 { batch.tagHashes[row] = hash }
     }
 
     private func masked(_ stored: PushedEntries) throws(StorageError) -> PushedEntries {
@@ -47,7 +55,8 @@ public struct PendingMasks: Sendable {
         do { try mask(&entries) } catch {
             try StorageError.underBudget(Budget.check)
             // The error may quote an entry.
-            throw StorageError(.unavailable, "cannot apply a redaction request: it has exceeded a limit")
+            throw StorageError(
+                .unavailable, "cannot apply a redaction request: it has exceeded a limit")
         }
         return entries
     }

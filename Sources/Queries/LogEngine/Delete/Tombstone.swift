@@ -21,14 +21,21 @@ public struct Tombstone: Sendable {
     /// - Throws: ``QueryError`` when a stage does not compile.
     public init(_ query: LogQuery, time: TimeRange, isMask: Bool = false) throws(QueryError) {
         try query.rejectWholeRangeStages(in: "a delete request")
-        plan = try PipelinePlan(query, for: PipelinePlan.Demand(labels: .error, readsLine: false), passes: PlanPass.passes(plain: false))
+        plan = try PipelinePlan(
+            query, for: PipelinePlan.Demand(labels: .error, readsLine: false),
+            passes: PlanPass.passes(plain: false))
         (self.query, self.time) = (query, time)
         takesFailedRows = query.stages.contains { stage in
-            if case .labelFilter(let filter) = stage { NameSet(filter.names).withError.overlaps(.error) } else { false }
+            if case .labelFilter(let filter) = stage {
+                NameSet(filter.names).withError.overlaps(.error)
+            } else {
+                false
+            }
         }
         let hasStages = plan.blockFilters.count + plan.steps.count > 0
         let need: PendingEdit.Need = isMask ? .unfilteredRows : hasStages ? .wholeRows : .times
-        edit = PendingEdit(plan.request(time), plan.scanHints, need: need) { [plan, takesFailedRows] batch, streams throws(StorageError) in
+        edit = PendingEdit(plan.request(time), plan.scanHints, need: need) {
+            [plan, takesFailedRows] batch, streams throws(StorageError) in
             if batch.runs.isEmpty { return false }
             var pipeline = RowPipeline(plan)
             var sink = CoveredRows(takesFailedRows: takesFailedRows)

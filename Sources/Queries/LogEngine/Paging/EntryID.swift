@@ -3,7 +3,7 @@ import LogScan
 
 /// Identifies a stored entry among those of its timestamp, whatever the query makes of it and wherever it is stored.
 ///
-/// A stream holds equal entries (time, line and metadata) once, so a hash of the stored values is enough. Its upper bits are those of the
+/// A stream holds equal entries (time, line, metadata, tag) once, so a hash of the stored values is enough. Its upper bits are those of the
 /// stream, which gives the streams of one timestamp an order that flushes and merges do not change.
 enum EntryID {
     private static let contentBits: UInt64 = 40
@@ -18,7 +18,8 @@ enum EntryID {
             if batch.runs[middle].rows.upperBound <= row { low = middle + 1 } else { high = middle }
         }
         let stream = streams[batch.runs[low].stream].encoded.withUnsafeBytes { KeyedHash.stable($0) }
-        let metadata = batch.metadataSets[batch.metadataCode(row)].reduce(stream) { sum, pair in
+        let tag = batch.tagHashes.isEmpty ? 0 : batch.tagHashes[row]
+        let metadata = batch.metadataSets[batch.metadataCode(row)].reduce(stream &+ tag) { sum, pair in
             var (name, value) = (pair.name, pair.value)
             let seed = name.withUTF8 { KeyedHash.stable(UnsafeRawBufferPointer($0)) }
             return sum &+ value.withUTF8 { KeyedHash.stable(UnsafeRawBufferPointer($0), seed: seed) }

@@ -59,7 +59,8 @@ public struct Redaction: Sendable {
             rewrite = try Rewrite([rule], in: time, conditions: conditions)
             hiding = try search.map { (search) throws(QueryError) in
                 try Tombstone(
-                    LogQuery(matchers: query.matchers, stages: search + query.stages), time: time, isMask: !isHistory)
+                    LogQuery(matchers: query.matchers, stages: search + query.stages), time: time,
+                    isMask: !isHistory)
             }
         } catch { throw APIError(400, error.message) }
         self.settings = settings
@@ -163,9 +164,10 @@ public struct Redaction: Sendable {
 extension PendingMasks {
     init(_ redactions: [Redaction]) {
         let rewrites = redactions.map(\.rewrite)
+        let tag = RedactionTag(key: Array((redactions.first?.settings["key"] ?? "").utf8))
         self.init(redactions.compactMap(\.hiding)) { entries in
             _ = try Budget.forOneBlock {
-                try rewrites.first?.apply(to: &entries, tag: .omitted, with: Array(rewrites.dropFirst()))
+                try rewrites.first?.apply(to: &entries, tag: tag, with: Array(rewrites.dropFirst()))
             }
         }
     }

@@ -39,6 +39,8 @@ public struct LogBatch: Sendable {
     public var metadataSets: [[Label]] = [[]]
     /// Per row an index into `metadataSets`; empty when no row has metadata or the scan did not ask for it.
     public var metadataCodes: [UInt32] = []
+    /// Per row a hash that keeps masked entries apart, or 0; empty unless all metadata was read and a row is masked.
+    public var tagHashes: [UInt64] = []
     /// Per row a number that it shares with rows whose line reads the same; empty: every row has its line. Only where the scan let lines be written
     /// other than they are.
     public var lineCodes: [UInt32] = []
@@ -82,6 +84,7 @@ public struct LogBatch: Sendable {
         lineEnds.removeAll(keepingCapacity: true)
         metadataSets = [[]]
         metadataCodes.removeAll(keepingCapacity: true)
+        tagHashes = []
         forgetLineCodes()
         selection = nil
         openRows = .untested

@@ -96,10 +96,10 @@ public struct MetadataColumns {
     // MARK: - Sets
 
     /// Encoded, of all rows.
-    public func allSets() throws(FormatError) -> (sets: [[UInt8]], codes: [UInt32]) {
+    public func allSets(tagHashes: inout [UInt64]) throws(FormatError) -> (sets: [[UInt8]], codes: [UInt32]) {
         var (texts, ends): ([UInt8], [UInt32]) = ([], [])
         try whole.render(nil, bytesMax: textBytes, into: &texts, ends: &ends)
-        return try MetadataText.sets(texts, ends: ends)
+        return try MetadataText.sets(texts, ends: ends, tagHashes: &tagHashes)
     }
 
     /// The same row after row, for entries that have none yet.
@@ -131,7 +131,7 @@ public struct MetadataColumns {
     private func fillFromTexts(_ batch: inout LogBatch) throws(FormatError) {
         var (texts, ends): ([UInt8], [UInt32]) = ([], [])
         try whole.render(batch.selection.map { RowBits($0, count: block.count) }, bytesMax: textBytes, into: &texts, ends: &ends)
-        let (sets, codes) = try MetadataText.sets(texts, ends: ends)
+        let (sets, codes) = try MetadataText.sets(texts, ends: ends, tagHashes: &batch.tagHashes)
         batch.metadataSets = try sets.map { (set) throws(FormatError) in
             try set.withBytes { (bytes) throws(FormatError) in try MetadataCodec.decode(bytes) }
         }

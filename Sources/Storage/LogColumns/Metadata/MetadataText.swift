@@ -46,17 +46,19 @@ public enum MetadataText {
         return nil
     }
 
-    /// Distinct sets, 0 being the empty one, and for each row the number of its set. They have no ``EntryTag``.
-    static func sets(_ bytes: [UInt8], ends: [UInt32]) throws(FormatError) -> (sets: [[UInt8]], codes: [UInt32]) {
+    /// Distinct sets, 0 being the empty one, and for each row the number of its set. They have no ``EntryTag``: see ``LogBatch/tagHashes``.
+    static func sets(_ bytes: [UInt8], ends: [UInt32], tagHashes: inout [UInt64]) throws(FormatError) -> (sets: [[UInt8]], codes: [UInt32]) {
         var sets: [[UInt8]] = [[]]
         var codes: [UInt32] = []
         codes.reserveCapacity(ends.count)
         var numbers = NumberedTexts()
         var start = 0
         let hasTags = bytes.withUnsafeBytes { Bytes.find(EntryTag.nameBytes, in: $0) != nil }
+        tagHashes = Array(repeating: 0, count: hasTags ? ends.count : 0)
         for end in ends {
             var text = bytes[start..<Int(end)]
             if hasTags, let tag = value(of: EntryTag.nameBytes, in: text) {
+                tagHashes[codes.count] = tag.withUnsafeBytes { KeyedHash.stable($0) }
                 let before = text[..<(tag.startIndex - 1 - EntryTag.nameBytes.count)]
                 text = tag.endIndex + 1 == text.endIndex ? before : before + text[(tag.endIndex + 1)...]
             }

@@ -6,7 +6,8 @@ public enum EntryTag {
     public static let name = "sigyn_redaction_id"
     public static let nameBytes = Array(name.utf8)
     /// A sampled entry is the same entry.
-    private static let rateName = Array("ingest_sample_rate".utf8)
+    private static let rateName = "ingest_sample_rate"
+    private static let rateBytes = Array(rateName.utf8)
     private static let hashBytes = 6
 
     public static func isHash(_ part: String) -> Bool {
@@ -21,7 +22,7 @@ public enum EntryTag {
 
     /// Returns false if no rule has added to this metadata.
     public static func mayBeRewritten(_ metadata: UnsafeRawBufferPointer) -> Bool {
-        Bytes.find(nameBytes, in: metadata) != nil || Bytes.find(rateName, in: metadata) != nil
+        Bytes.find(nameBytes, in: metadata) != nil || Bytes.find(rateBytes, in: metadata) != nil
     }
 
     /// Writes an entry without what rules have added, and returns the hashes of its tag.
@@ -35,9 +36,11 @@ public enum EntryTag {
         out.removeAll(keepingCapacity: true)
         columns.metadata[columns.metadataRange(row)].withUnsafeBytes { metadata in
             if mayBeRewritten(metadata) {
-                hashes = parts(in: Labels(encodedUnchecked: metadata)).filter(isHash)
-                let added = hashes.isEmpty ? [rateName] : [rateName, nameBytes]
-                out.append(counted: removing(added, from: metadata))
+                var sent = Labels(encodedUnchecked: metadata)
+                hashes = parts(in: sent).filter(isHash)
+                sent[rateName] = nil
+                if !hashes.isEmpty { sent[name] = nil }
+                out.append(counted: sent.encoded)
             } else {
                 out.append(varint: metadata.count)
                 out += metadata
@@ -58,13 +61,14 @@ public enum EntryTag {
         return Hex.text(Array(CryptoHash.hmacSHA256(bytes, key: key).prefix(hashBytes)))
     }
 
-    static func removing(_ names: [[UInt8]], from metadata: UnsafeRawBufferPointer) -> [UInt8] {
-        var kept: [UInt8] = []
-        // swift-format-ignore: ReplaceForEachWithForLoop
-        Labels(encodedUnchecked: metadata).forEach { name, value in
-            if names.contains(where: { Bytes.equal(name, $0) }) { return }
-            kept.append(counted: name, and: value)
+    /// Moves the tags of a batch from its metadata to ``LogBatch/tagHashes``.
+    public static func hide(in batch: inout LogBatch) {
+        guard batch.metadataSets.joined().contains(where: { $0.name == name }) else { return }
+        let tags = batch.metadataSets.map { set in set.first { $0.name == name }?.value.utf8 }
+        let hashes = tags.map { tag in
+            tag.map { Array($0).withUnsafeBytes { KeyedHash.stable($0) } } ?? 0
         }
-        return kept
+        batch.tagHashes = batch.metadataCodes.map { hashes[Int($0)] }
+        MetadataDictionary.narrow(&batch) { $0 != name }
     }
 }

@@ -13,7 +13,7 @@ public struct MetadataDictionary {
 
     /// - Parameter names: the names that the query reads; nil: all.
     public init(names: Set<String>?) {
-        self.names = names?.subtracting([EntryTag.name]).reduce(into: ByteTexts()) { $0.append($1.utf8) }
+        self.names = names?.reduce(into: ByteTexts()) { $0.append($1.utf8) }
         nameLengths = (names ?? []).reduce(0) { $0 | 1 &<< UInt64($1.utf8.count) }
         _ = encodedSets.number(of: UnsafeRawBufferPointer(start: nil, count: 0))
     }
@@ -21,11 +21,7 @@ public struct MetadataDictionary {
     /// The code of the set of one row.
     public mutating func code(of pairs: UnsafeRawBufferPointer) throws(StorageError) -> UInt32 {
         do throws(FormatError) {
-            guard let names else {
-                if Bytes.find(EntryTag.nameBytes, in: pairs) == nil { return try add(pairs) }
-                let visible = EntryTag.removing([EntryTag.nameBytes], from: pairs)
-                return try visible.withBytes { (visible) throws(FormatError) in try add(visible) }
-            }
+            guard let names else { return try add(pairs) }
             var kept = exchange(&keptPairs, with: [])
             defer { keptPairs = kept }
             kept.removeAll(keepingCapacity: true)
@@ -40,6 +36,7 @@ public struct MetadataDictionary {
     public static func fill(_ batch: inout LogBatch, ends: [UInt32], bytes: [UInt8], names: Set<String>?) throws(StorageError) {
         batch.metadataSets = [[]]
         batch.metadataCodes = []
+        batch.tagHashes = []
         if ends.isEmpty { return }
         var dictionary = MetadataDictionary(names: names)
         var codes = [UInt32](repeating: 0, count: ends.count)
@@ -51,6 +48,7 @@ public struct MetadataDictionary {
         }
         batch.metadataSets = dictionary.sets
         batch.metadataCodes = codes
+        EntryTag.hide(in: &batch)
     }
 
     /// Keeps only some names, and merges the sets that then are equal.

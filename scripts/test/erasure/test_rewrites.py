@@ -41,8 +41,6 @@ class RewriteTest(StoreTest):
             "limits.per_tenant_override_period": "100ms",
         }
 
-
-class RedactionTest(RewriteTest):
     def await_processed(self, *nodes: Node) -> None:
         self.until(
             lambda: (
@@ -51,6 +49,8 @@ class RedactionTest(RewriteTest):
             )
         )
 
+
+class RedactionTest(RewriteTest):
     def check_text_is_masked(self, *nodes: Node) -> None:
         entries = [
             (self.past, SHOP, f"error login {SECRET} failed", {}),
@@ -97,7 +97,7 @@ class RedactionTest(RewriteTest):
     def test_a_cancelled_request_leaves_the_journal(self) -> None:
         self.check_cancellation_forgets("a")
 
-    def test_a_pending_request_hides_and_can_be_cancelled(self) -> None:
+    def test_a_pending_request_masks_and_can_be_cancelled(self) -> None:
         node = self.node(auth_enabled="true", **{"deletes.cancel_period": "1h"})
         for tenant in "ab":
             node.headers["X-Scope-OrgID"] = tenant
@@ -106,7 +106,7 @@ class RedactionTest(RewriteTest):
         self.assertEqual([example["line"] for example in preview["examples"]], ["b [REDACTED]"])
         redact(node, selector=f'{SELECTOR} |= "{SECRET}"', text=SECRET).checked("redact")
         (request,) = node.get(LOKI + "delete")
-        self.assertEqual((request["query"], stored(node)), ("redact " + SELECTOR, []))
+        self.assertEqual((request["query"], stored(node)), ("redact " + SELECTOR, ["b [REDACTED]"]))
         self.assertFalse(
             json.loads(redact(node, "redact/preview", text="b ").checked("preview"))["complete"]
         )
@@ -250,7 +250,7 @@ class RedactionTest(RewriteTest):
         redact(node, selector=f'{SELECTOR} |= "{SECRET}" != "spared"', text=SECRET).checked(
             "redact"
         )
-        redact(node, text="p@ss word").checked("redact")
+        redact(node, text="p@ss w+rd").checked("redact")
         self.await_processed(node)
         self.until(lambda: self.places(SECRET), equals=[])
         node.stop()
@@ -260,7 +260,7 @@ class RedactionTest(RewriteTest):
             f"b {SECRET}": "b [REDACTED]",
             f"c spared {SECRET}": f"c spared {SECRET}",
             "d pin%3D1": "d pin%3D[REDACTED]",
-            "e ?p=p%40ss+word": "e ?p=[REDACTED]",
+            "e ?p=p%40ss+w%2Brd": "e ?p=[REDACTED]",
         }
         for line in results:
             node.push([(self.past, SHOP, line)]).checked("push")
@@ -273,7 +273,7 @@ class RedactionTest(RewriteTest):
         lines = ["a%2Fb%40%C3%A9", "a%252fb@é", r"a\/b\u0040é", "a/b@e"]
         node.push([(self.past, SHOP, line) for line in lines]).checked("push")
         redact(node, text="a/b@é").checked("redact")
-        self.assertEqual(stored(node), lines[-1:])
+        self.assertEqual(stored(node), ["[REDACTED]"] * 3 + lines[-1:])
         self.assertTrue(node.get(SIGYN + "ingest_rules/by_age")["ages"][0]["hidden"])
 
     def test_a_new_ingest_rule_doubles_no_waiting_or_aged_line(self) -> None:
@@ -405,8 +405,8 @@ class AgeRulesTest(RewriteTest):
         two = self.node("two", "a", cluster=True, **self.overrides("two", DROP_DEBUG, MASK_USERS))
         self.push_lines(two)
         two.flush()
-        # These duplicates stay in memory unless the rules flush them.
         self.push_lines(one)
+        one.flush()
         self.check_rules_wait(two)
         self.overrides("one", DROP_DEBUG, MASK_USERS)
         for node in one, two:

@@ -422,9 +422,9 @@ def masks(web):
         page.get_by_text(note).wait_for()
     page.get_by_role("button", name="Mask 1 line").click()
     page.get_by_text("login with plum").wait_for(state="hidden")
-    open_it(1)
+    open_it(2)
     page.get_by_role("button", name="Restore").click()
-    view.rows(2)
+    page.get_by_text("login with plum").wait_for()
 
 
 @test

@@ -40,7 +40,7 @@ enum EffectText {
         }
         if totals.isEmpty { totals = ["no lines to change"] }
         if effect["hidden"] != nil {
-            totals.append("not counting the lines that a pending redaction hides")
+            totals.append("not counting the text that a pending redaction masks")
         } else if effect["complete"]?.text != "true" {
             totals.append("counting only the newest lines")
         }

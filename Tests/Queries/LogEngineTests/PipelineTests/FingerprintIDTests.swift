@@ -15,6 +15,9 @@ struct FingerprintIDTests {
     ])
     func `an ID without a digit is a variable`(id: String) { #expect(Self.title(id) == "cannot use <_> now") }
 
+    @Test(arguments: ["[REDACTED]", "[hash:0123456789abcdef]", "[REDACTED]:5432", "user-[REDACTED]", "[REDACTED]@shop", "[[REDACTED]]"])
+    func `a mask is a variable`(mask: String) { #expect(Self.title(mask) == "cannot use <_> now") }
+
     @Test(arguments: [
         "getUserById", "findById", "isDryRun", "XMLHttpRequest", "SSLHandshake", "QueryJSON", "X-XSRF-Key", "ECONNREFUSED", "defaced",
         "use-https", "node-mssql", "read-only", "zero-width", "re-crypt", "--xvzfp", "https",

@@ -199,7 +199,7 @@ final class SimulatedCluster: @unchecked Sendable {
         let known = Set(found)
         let asked = Set(deletions.keys.map(Self.word))
         var missing = due.subtracting(known).filter { line in afterErasure.contains(line) || !asked.contains { line.hasSuffix($0) } }
-        if let rewrites, let before { missing = missing.filter { !rewrites.mayLack($0, since: before) } }
+        if let rewrites { missing = missing.filter { !rewrites.mayLack($0) } }
         if !missing.isEmpty { fault("missing: \(missing.sorted())") }
         if known.count != found.count { fault("\(found.count - known.count) doubled") }
         if !known.isSubset(of: sent) { fault("foreign: \(known.subtracting(sent).sorted())") }

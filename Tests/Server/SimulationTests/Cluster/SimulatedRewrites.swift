@@ -42,11 +42,7 @@ struct SimulatedRewrites {
             "pin=[REDACTED]", with: "pin=secret")
     }
 
-    /// - Parameter before: the state when the query began.
-    func mayLack(_ line: String, since before: Self) -> Bool {
-        if line.contains("secret") { return isRequested && !before.isProcessed }
-        return line.contains("debug") && !line.contains("young")
-    }
+    func mayLack(_ line: String) -> Bool { line.contains("debug") && !line.contains("young") }
 
     func forbids(_ line: String) -> Bool {
         if line.contains("secret") { return isProcessed }

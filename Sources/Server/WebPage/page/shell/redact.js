@@ -16,7 +16,7 @@ const kinds = [
 ];
 const explanation =
     "The lines are masked for good after deletes.cancel_period (24 hours by default). " +
-    "Until then the request can be cancelled, and only lines with an exact text are hidden.";
+    "Until then the request can be cancelled, and queries mask only an exact text.";
 const rangeNote = "lines outside this time range are not masked: widen it to include them";
 
 /** @param {{query: string, from: bigint, to: bigint, zone: string, done: () => void}} search */

@@ -1,4 +1,3 @@
-import Glibc
 import LogModel
 import LogScan
 import LogSegments
@@ -71,39 +70,20 @@ extension HeadColumns {
 
     /// Rows of one time without later copies of earlier ones.
     private func distinct(_ places: ArraySlice<Place>, of stream: Int) -> [Place] {
-        if let rewritten = places.first(where: { withContent($0) { EntryTag.mayBeRewritten($1) } }) {
-            var seen = DistinctEntries(at: rewritten.time, in: streams[stream].labels, key: tagKey)
-            return places.filter { seen.insert(Int($0.row), of: chunks[Int($0.chunk)]) }
-        }
-        var kept: [Place] = []
-        if places.count <= 8 {
+        // A few entries that are as they were sent are compared without copying them.
+        if places.count <= 8 && !places.contains(where: { withContent($0) { EntryTag.mayBeRewritten($1) } }) {
+            var kept: [Place] = []
             for place in places where !kept.contains(where: { isSame($0, place) }) { kept.append(place) }
             return kept
         }
-        // Many lines may share a timestamp: hashed, so that the cost stays linear.
-        var seen: [Int: [Place]] = [:]
-        for place in places {
-            var hasher = Hasher()
-            withContent(place) { line, metadata in
-                hasher.combine(bytes: line)
-                hasher.combine(bytes: metadata)
-            }
-            let hash = hasher.finalize()
-            if seen[hash]?.contains(where: { isSame($0, place) }) == true { continue }
-            seen[hash, default: []].append(place)
-            kept.append(place)
-        }
-        return kept
+        var seen = DistinctEntries(at: places[places.startIndex].time, in: streams[stream].labels, key: tagKey)
+        return places.filter { seen.insert(Int($0.row), of: chunks[Int($0.chunk)]) }
     }
 
     private func isSame(_ a: Place, _ b: Place) -> Bool {
         withContent(a) { line, metadata in
-            withContent(b) { Self.isEqual(line, $0) && Self.isEqual(metadata, $1) }
+            withContent(b) { ByteOrder.areEqual(line, $0) && ByteOrder.areEqual(metadata, $1) }
         }
-    }
-
-    private static func isEqual(_ a: UnsafeRawBufferPointer, _ b: UnsafeRawBufferPointer) -> Bool {
-        a.count == b.count && (a.isEmpty || memcmp(a.baseAddress!, b.baseAddress!, a.count) == 0)
     }
 
     @inline(__always)

@@ -112,23 +112,14 @@ extension Masking {
         if changed.allSatisfy({ $0.text == changed[0].text }) {
             return changed.first?.text ?? original
         }
-        var edits: [MaskedText.Edit] = []
+        var joined = MaskedText(text: original, edits: [])
         for (redactor, text) in changed {
             var found: [Redactor.Found] = []
             let own = original.withUnsafeBytes { redactor.edits(in: $0, found: &found) }
             // The name or the line has given this metadata value away, so the place is unknown.
             if MaskedText(text: original, edits: own).masked != text { return redactor.mask.text }
-            edits += own
+            joined.merge(own)
         }
-        var merged: [MaskedText.Edit] = []
-        for edit in edits.sorted(by: { $0.range.lowerBound < $1.range.lowerBound }) {
-            if let last = merged.last?.range, edit.range.lowerBound < last.upperBound {
-                merged[merged.count - 1].range =
-                    last.lowerBound..<max(last.upperBound, edit.range.upperBound)
-            } else {
-                merged.append(edit)
-            }
-        }
-        return MaskedText(text: original, edits: merged).masked
+        return joined.masked
     }
 }

@@ -118,9 +118,11 @@ public struct Rewrite: Sendable {
         try rules.compactMap { rule in
             guard case .redact(let redactor) = rule.action else { return nil }
             // The pattern survives an edit of a rule, but that of a request may be a secret.
-            let pattern = redactor.expression?.pattern ?? rule.fingerprint
-            let marks = [CryptoHash.sha256.hexDigest(Array(pattern.utf8)), rule.fingerprint]
-                .suffix(rule.age == nil ? 1 : 2).map { String($0.prefix(Self.markLength)) }
+            var names = [rule.fingerprint]
+            if rule.age != nil, let pattern = redactor.expression?.pattern {
+                names.insert(CryptoHash.sha256.hexDigest(Array(pattern.utf8)), at: 0)
+            }
+            let marks = names.map { String($0.prefix(Self.markLength)) }
             return Masking(redactor: redactor, marks: marks, rows: try select(entries, for: rule))
         }
     }

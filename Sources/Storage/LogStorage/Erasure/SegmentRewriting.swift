@@ -277,10 +277,7 @@ public final class SegmentRewriting {
             isHandedOver = true
             do throws(StorageError) {
                 try erasure.merger.commit(record.map { [$0] } ?? [], replacing: [live], .erased)
-            } catch {
-                if error.message == CatalogError.changedConcurrently.message { return .superseded }
-                throw failure(error)
-            }
+            } catch { throw failure(error) }
             return .rewritten(record?.id)
         }
     }

@@ -52,6 +52,7 @@ public struct Rewrite: Sendable {
 
     public var age: Int64 { rules.first?.age ?? 0 }
     public var masks: Bool { rules.contains { $0.action.kind == .redact } }
+    public var removes: Bool { rules.contains { $0.action.kind != .redact } }
     /// Whether it removes exactly what ``filters`` cover.
     public var onlyDrops: Bool { rules.allSatisfy { $0.action.kind == .drop } }
 

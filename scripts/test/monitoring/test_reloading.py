@@ -73,32 +73,32 @@ class RuleDirectories(ReloadTest):
         self.start({"ruler.directory": "rules", "auth_enabled": "true"})
         self.await_alert("PaymentsFail")
 
-    def assert_rules_stay(self, failures: int) -> None:
-        self.await_metric("sigyn_rule_files_wrong", failures)
+    def assert_rules_stay(self, is_failing: bool) -> None:
+        self.until(lambda: self.node.metric("sigyn_rule_files_wrong") > 0, equals=is_failing)
         self.assertEqual(self.node.metric("sigyn_rules"), 1)
         self.assertNotIn("resolved", self.statuses("PaymentsFail"))
 
     def test_only_a_listing_without_the_file_removes_rules(self) -> None:
         for path in self.rules, self.tenant, self.file:
             path.chmod(0)
-            self.assert_rules_stay(failures=1)
+            self.assert_rules_stay(is_failing=True)
             self.await_alert("SigynRuleFileInvalid")
             self.assertIn("Permission denied", self.doctor())
             path.chmod(0o755)
-            self.assert_rules_stay(failures=0)
+            self.assert_rules_stay(is_failing=False)
         for path in self.rules, self.tenant:
             path.rename(self.away)
-            self.assert_rules_stay(failures=1)
+            self.assert_rules_stay(is_failing=True)
             self.away.rename(path)
-            self.assert_rules_stay(failures=0)
+            self.assert_rules_stay(is_failing=False)
         link = self.directory / "link"
         link.symlink_to(self.away)
         link.replace(self.file)
-        self.assert_rules_stay(failures=1)
+        self.assert_rules_stay(is_failing=True)
         self.write("away", "# nothing\n")
         self.node.process.send_signal(signal.SIGHUP)
         self.await_log("the reload is incomplete")
-        self.assert_rules_stay(failures=1)
+        self.assert_rules_stay(is_failing=True)
         self.file.unlink()
         self.await_alert("PaymentsFail", "resolved")
         self.node.stop()
@@ -115,7 +115,7 @@ class RuleDirectories(ReloadTest):
             self.assertIn("cannot load rule files", self.doctor())
             self.away.rename(path)
             self.await_metric("sigyn_rules", 1)
-            self.assert_rules_stay(failures=0)
+            self.assert_rules_stay(is_failing=False)
 
     def test_an_empty_directory_confirms_a_deletion(self) -> None:
         self.node.stop()

@@ -73,7 +73,7 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
         case .ageRule: rules + (duration.map { " (after: \($0))" } ?? " with `after`")
         case .ingestRule: "\(rules) (`after` was removed)"
         case .retention: "retention period" + (duration.map { " \($0)" } ?? "")
-        case .sizeLimit: "size limit \(id)"
+        case .sizeLimit: "size limit"
         case .clockJump: "expiry after a clock jump or downtime"
         }
     }
@@ -91,8 +91,9 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
             "run `logq delete cancel \(id) --org-id \(tenant)\(isDue ? " --force" : "")`"
         case .ageRule: "correct or remove the rule in the overrides file"
         case .ingestRule: "put `after` back in the overrides file"
-        case .retention: "set the previous retention period again"
-        case .sizeLimit: "raise \(id)"
+        case .retention where RetentionPolicy.isWithinSizeLimit(tenant):
+            "raise \(id), or the period in the overrides file"
+        case .retention, .sizeLimit: "raise \(id)"
         case .clockJump: "correct the clock, or raise the retention period"
         }
     }

@@ -89,12 +89,18 @@ private struct PolicyChanges {
             later.rules(of: tenant).shortestPeriod(below: earlier.rules(of: tenant)) == nil
         }
         var item = PendingDestruction(
-            .retention, tenant: tenant, id: "retention.period", takesEffect: time)
+            .retention, tenant: tenant, id: Self.periodSetting(of: tenant), takesEffect: time)
         item.age = period
         item.limit(
             to: TimeRange(start: .min, end: (time ?? wall).saturatingSubtract(period)), in: segments
         )
-        return item
+        // The default periods of series and the audit log look new after each restore.
+        return RetentionPolicy.isWithinSizeLimit(tenant) || item.needsAttention ? item : nil
+    }
+
+    private static func periodSetting(of tenant: String) -> String {
+        if RetentionPolicy.isInternal(tenant) { return "series.retention_period" }
+        return tenant == RetentionPolicy.auditTenant ? "audit.retention_period" : "retention.period"
     }
 
     private func sizeLimit(of tenant: String) -> PendingDestruction? {

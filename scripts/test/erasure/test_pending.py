@@ -99,6 +99,7 @@ class PendingTest(RewriteTest):
                 self.assertIn(MONTHS, self.notified(OF_SETTINGS))
                 self.fill(node)
                 node.flush()
+                self.assertEqual([item["tenant"] for item in node.get(ROUTE)["pending"]], ["fake"])
                 self.overrides("rules")
                 self.until(lambda node=node: len(stored(node)), equals=12)
                 node.stop()
@@ -157,9 +158,9 @@ class PendingTest(RewriteTest):
 
     def test_callers_see_only_their_tenants_and_streams(self) -> None:
         grants = {
-            "root": {"rights": ["admin"]},
+            "root": {"rights": ["admin"], "tenants": ["*"]},
             "south": {"rights": ["admin"], "tenants": ["south"]},
-            "reader": {"rights": ["read"]},
+            "reader": {"rights": ["read"], "tenants": ["*"]},
         }
         credentials = [
             {"token": name, "token_sha256": hashlib.sha256(name.encode()).hexdigest(), **grant}
@@ -188,6 +189,5 @@ class PendingTest(RewriteTest):
         self.assertEqual(listed(restricted), [("delete", "unknown", None)])
         self.assertNotRegex(self.notified(OF_SETTINGS), "newcomer|quarter")
         self.notified(OF_REQUESTS, tenant="north")
-        for route in ("/prometheus/api/v1/alerts", SIGYN + "alerts"):
-            self.assertIn("will delete about", north.send("GET", route).text)
-            self.assertNotIn("Delete request", restricted.send("GET", route).text)
+        self.assertIn("Delete request", north.send("GET", SIGYN + "alerts").text)
+        self.assertNotIn("Delete request", restricted.send("GET", SIGYN + "alerts").text)

@@ -22,6 +22,7 @@ const failure = (error) =>
 
 /** @type {(item: Item) => HTMLElement} */
 function linesCell(item) {
+    if (item.lines === 0 && item.accuracy === "about") return el("td", {}, "none yet");
     const unknown = item.kind === "ingest_rule" ? "new lines" : "unknown";
     const amount =
         item.lines === null ? unknown : `${item.accuracy.replace("_", " ")} ${number(item.lines)}`;

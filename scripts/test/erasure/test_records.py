@@ -40,7 +40,6 @@ def insert(data: Path, record: Row) -> None:
 class RecordTest(StoreTest):
     def setUp(self) -> None:
         super().setUp()
-        self.environment["AWS_EC2_METADATA_DISABLED"] = "true"
         self.first = self.node(**{"deletes.cancel_period": "1h"})
         self.data = self.first.data
         self.first.push([(self.past, SHOP, f"login {SECRET}")]).checked("push")

@@ -24,6 +24,6 @@ import Testing
         #expect(validCount == 1)
         #expect(
             lines.count == 1 && lines[0].hasPrefix("error a row of the catalog is invalid")
-                && lines[0].contains("import/1/"))
+                && lines[0].contains("imported_range/1/"))
     }
 }

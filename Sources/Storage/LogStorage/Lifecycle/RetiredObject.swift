@@ -101,7 +101,7 @@ final class RetiredObject {
 }
 
 extension Retirement {
-    fileprivate func describes(_ record: SegmentRecord) -> Bool {
+    public func describes(_ record: SegmentRecord) -> Bool {
         let hasRows = rows == nil || rows == record.rows
         let hasSize = objectBytes == nil || objectBytes == record.objectBytes
         return extent == record.extent && hasRows && hasSize

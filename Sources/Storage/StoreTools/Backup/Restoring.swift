@@ -168,7 +168,7 @@ public struct Restoring {
         let known = backedUp.union(catalog.segments)
         return try damaged.filter { name in
             guard let records = objects[name] else { return true }
-            try verifyReplaceable(records[0], in: store, known: known)
+            try verifyReplaceable(records[0], in: store, known: known, retired: catalog.lifecycle.retired)
             if byObject[name]?.describesSameEntries(asEachOf: records) == true, try check.isIntact(records) {
                 try repository.store.open(name).copy(to: store.overwrite(name))
             } else if let original = try byOrder[records[0].order]?.first(where: {
@@ -181,10 +181,13 @@ public struct Restoring {
     }
 
     /// Throws if the object only seems damaged, because an earlier release has used its name again for other segments.
-    private func verifyReplaceable(_ record: SegmentRecord, in store: any ObjectStore, known: Set<SegmentRecord>) throws {
+    private func verifyReplaceable(
+        _ record: SegmentRecord, in store: any ObjectStore, known: Set<SegmentRecord>, retired: [UInt64: Retirement]
+    ) throws {
         guard let object = try StoredObject.read([record.objectID], from: store).first else { return }
         let others = object.segments.map(\.record).filter { stored in
-            !known.contains { $0.extent == stored.extent && $0.storedBytes == stored.storedBytes }
+            retired[stored.id]?.describes(stored) != true
+                && !known.contains { $0.extent == stored.extent && $0.storedBytes == stored.storedBytes }
         }
         guard !others.isEmpty, try DeepCheck(objects: store).isIntact(others) else { return }
         let name = record.objectName

@@ -81,6 +81,22 @@ import Testing
         #expect(try files.readAll(name) == bytes)
     }
 
+    @Test func `a neighbour that was retired before the backup does not prevent a repair`() async throws {
+        try await flush("line", tenants: ["a", "b"])
+        let catalog = try SQLiteCatalog(path: data + "/catalog.sqlite")
+        defer { catalog.close() }
+        var change = CatalogChange()
+        change.retire(try catalog.load().segments.filter { $0.tenant == "b" }, .expired, at: 0)
+        try catalog.commit(change).get()
+        let repository = BackupRepository(bucket: MemoryStore(), location: "s3://backups")
+        _ = try Backup(of: BackupSource(directory: data), into: repository).run(name: "1", keeping: 1)
+        let name = SegmentRecord.objectName(1)
+        var bytes = try files.readAll(name)
+        bytes[20] ^= 1
+        try files.replace(name, with: bytes)
+        #expect(try Restoring(from: repository).repair([name], of: catalog.load(), in: files).isEmpty)
+    }
+
     @Test func `a corrupt segment does not keep its neighbour's erased lines, and can still be repaired`() async throws {
         try await flush("line", tenants: ["a", "b"])
         let repository = BackupRepository(bucket: MemoryStore(), location: "s3://backups")

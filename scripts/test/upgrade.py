@@ -107,7 +107,8 @@ def check_pending_redactions(round: Round) -> None:
     for node in round.nodes:
         caller = Caller(round.workload, node)
         upgrade_redactions.check_pending(caller)
-        upgrade_redactions.check_processed(caller, has_late=True)
+        # The first node is upgraded first.
+        upgrade_redactions.check_processed(caller, has_late=True, has_newer_peers=node.binary != round.nodes[0].binary)
 
 
 def remaining_secret(round: Round) -> str | None:

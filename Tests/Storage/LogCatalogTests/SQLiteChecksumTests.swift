@@ -77,7 +77,8 @@ import Testing
 
     @Test(arguments: [false, true]) func `version 5 is migrated with its checksum, right or wrong`(isDamaged: Bool) throws {
         let (state, _) = try fill(version: 5)
-        try Connection(path: path).execute("DROP TABLE records; PRAGMA user_version=5;" + (isDamaged ? "UPDATE segments SET last_time=0" : ""))
+        try Connection(path: path).execute(
+            "DROP TABLE records; PRAGMA user_version=5;" + (isDamaged ? "UPDATE segments SET last_time=0" : ""))
         try SQLiteCatalog(path: path).close()
         #expect(try Connection(path: path).number("PRAGMA user_version") == SQLiteCatalog.schemaVersion)
         if isDamaged { expectCorrupt() } else { #expect(try SQLiteCatalog.read(path: path) == state) }

@@ -119,7 +119,9 @@ import Testing
         do {
             let catalog = try SQLiteCatalog(path: harness.context.loaded.config.storage.directory + "/catalog.sqlite")
             var change = RuleChange()
-            for (key, body) in try catalog.rules().bodies(of: .savedSearch) { change.records.set(key, to: body.replacing("1s", with: "2s")) }
+            for (key, body) in try catalog.rules().bodies(of: .savedSearch) {
+                change.records.set(key, to: body.replacing("1s", with: "2s"))
+            }
             guard case .done = catalog.commit(change) else { throw CancellationError() }
         }
         try harness.reopen()

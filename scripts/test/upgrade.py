@@ -107,8 +107,9 @@ def check_pending_redactions(round: Round) -> None:
     for node in round.nodes:
         caller = Caller(round.workload, node)
         upgrade_redactions.check_pending(caller)
-        # The first node is upgraded first.
-        upgrade_redactions.check_processed(caller, has_late=True, has_newer_peers=node.binary != round.nodes[0].binary)
+        # The first node is upgraded first, and the last one last.
+        has_older_peers = node.binary == round.nodes[0].binary != round.nodes[-1].binary
+        upgrade_redactions.check_processed(caller, has_late=True, has_older_peers=has_older_peers)
 
 
 def remaining_secret(round: Round) -> str | None:

@@ -1,6 +1,7 @@
 import IngestRules
 import LogEngine
 import LogModel
+import LogStorage
 
 /// Treats late entries as stored ones are treated, so that a retry or an import neither brings text
 /// back nor delays a request. It reads no stored entry: deduplication recognizes the masked forms.
@@ -64,6 +65,10 @@ struct LateEntries: Sendable {
         }
         if concerned.isEmpty { return }
         if let tag = concerned.first(where: { !$0.masksLateEntries })?.tag {
+            // A node of 0.6.0 would show a retry unmasked.
+            guard requests.store.cluster.deduplicatesByTags else {
+                throw StorageError(.unavailable, "retry once all nodes are upgraded")
+            }
             let masked = Set(requests.ledger?.masked(of: tenant) ?? [])
             let retries = entries.rows { masked.contains(entries.identity(ofRow: $0, in: $1, tag)) }
             entries = entries.removing(retries)

@@ -57,6 +57,8 @@ public struct ClusterMember: Sendable {
 
     public var mayHaveOlderPeers: Bool { state.withLock { $0.cluster.format < .lifecycle } }
 
+    public var deduplicatesByTags: Bool { state.withLock { $0.cluster.format >= .records } }
+
     /// The other servers, as of the last reading of the catalog.
     public var neighbours: [OtherServer] { state.withLock { $0.cluster.peers } }
 

@@ -55,7 +55,7 @@ final class Services: Sendable {
         tenants = context.tenants
         destruction = DestructionWatch(config, store: store, pool: context.scheduler.pools.reads, clock: clock, log: log)
         tenants.follow { [store, config, destruction, log = context.log] overrides in
-            if !overrides.isBlank { LoadMarkers(config).set(LoadMarkers.overrides, to: true, log: log) }
+            LoadMarkers(config).set(LoadMarkers.overrides, to: overrides.redactsPushes, log: log)
             destruction.follow(overrides)
             store.retention.setPolicy(overrides.retention)
             // The invalid file may be an attempt to correct one of them.

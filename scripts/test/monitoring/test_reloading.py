@@ -150,12 +150,18 @@ class Files(ReloadTest):
         self.await_metric("sigyn_overrides_current", 1)
         self.assertNotIn(CARD, self.stored("shop"))
 
-    def test_blank_overrides_remove_nothing_even_at_a_restart(self) -> None:
+    def test_blank_overrides_are_no_deletion_and_never_end_a_redaction(self) -> None:
         self.redact(after="30d")
         self.start(OVERRIDES)
         self.write("overrides.yaml", "# generated\n")
         self.await_metric("sigyn_overrides_current", 0)
         self.assertIn("write `overrides: {}`", self.doctor())
+        self.node.stop()
+        self.node.start()
+        self.redact()
+        self.node.stop()
+        self.node.start()
+        self.write("overrides.yaml", "")
         self.node.stop()
         self.assertFalse(self.node.try_start())
         self.write("overrides.yaml", "overrides: {}")

@@ -27,6 +27,8 @@ public struct Overrides: Sendable {
         internalStreams = try! TenantLimits(config.ofInternalStreams)
     }
 
+    public var redactsPushes: Bool { ([others] + tenants.values).contains { $0.ingestRules.redacts } }
+
     func limits(of tenant: String) -> TenantLimits {
         if InternalTenant.isInternal(tenant) { return internalStreams }
         return tenant == Config.Audit.tenant ? audit : tenants[tenant] ?? others

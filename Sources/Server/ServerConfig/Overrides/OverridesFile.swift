@@ -43,7 +43,7 @@ struct OverridesFile {
     }
 
     /// Parses the server's file. `generator > overrides.yaml` leaves it blank if the generator fails, so a blank file
-    /// never replaces one that is not, even after a restart.
+    /// never replaces one that is not. At startup it is rejected only where pushes would lose their redaction.
     static func load(_ yaml: String, over config: Config, replacing previous: Overrides? = nil) throws(ConfigError) -> Overrides {
         let path = config.limits.perTenantOverrideConfig
         let overrides = try parse(yaml, name: path, over: config)

@@ -110,7 +110,7 @@ class AccessTest(SharingTest):
         self.assert_response(shop.send("POST", SIGYN + "redact", selector='{app="auth"}', **request), 403)
         self.assert_response(shop.send("POST", SIGYN + "redact/preview", selector=EVERYTHING, **request), 200, '"maskedLines":1,')
         self.assert_response(shop.send("POST", SIGYN + "redact", selector=EVERYTHING, **request), 200)
-        self.assertEqual(self.admin.lines(), ["of auth"])
+        self.assertCountEqual(self.admin.lines(), ["of auth", "[REDACTED] shop"])
         self.admin.send("POST", SIGYN + "redact", selector='{app="auth"}', **request).checked("the redaction")
         self.assertEqual(len(shop.get(LOKI + "delete")), 1)
 

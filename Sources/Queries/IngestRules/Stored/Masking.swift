@@ -1,6 +1,5 @@
 import LineRules
 import LogModel
-import LogScan
 
 /// One `redact` rule, and the rows that it selects.
 struct Masking {
@@ -10,14 +9,6 @@ struct Masking {
         let columns: EntryColumns
         let isChanged: [Bool]
     }
-
-    /// The server's own metadata, which no mask changes.
-    private static let protectedNames = [EntryTag.name, Sampler.rateName]
-    private static let levelName = "detected_level"
-    /// Any other level is a copy of the user's text.
-    private static let protectedLevels: Set = [
-        "trace", "debug", "info", "warn", "error", "critical", "fatal", "unknown",
-    ]
 
     let redactor: Redactor
     /// The first is added to the tag of an entry whose remaining text matches again, as `\d{4}\b`
@@ -62,10 +53,7 @@ struct Masking {
         let original = source.metadata(ofRow: row)
         var metadata = masked.metadata(ofRow: row)
         if metadata == original { return metadata }
-        for name in protectedNames { metadata[name] = original[name] }
-        if let level = original[levelName], protectedLevels.contains(level) {
-            metadata[levelName] = level
-        }
+        for pair in original.pairs where Rewrite.spares(pair) { metadata[pair.name] = pair.value }
         return metadata
     }
 }

@@ -2,6 +2,7 @@ import LineRules
 import LogEngine
 import LogModel
 import LogQL
+import LogScan
 
 /// Rules that change stored entries: those of one age, or that of a redaction request (decision 0071).
 ///
@@ -15,6 +16,10 @@ public struct Rewrite: Sendable {
     }
 
     private static let markLength = 8
+    /// Any other level is a copy of the user's text.
+    private static let ownLevels: Set = [
+        "trace", "debug", "info", "warn", "error", "critical", "fatal", "unknown",
+    ]
 
     public let rules: [IngestRule]
     /// Together they cover every entry that may change.
@@ -48,6 +53,12 @@ public struct Rewrite: Sendable {
         try Set(rules.compactMap(\.age)).sorted().map { (age) throws(QueryError) in
             try Rewrite(rules.filter { $0.age == age })
         }
+    }
+
+    /// Returns whether metadata is the server's own, which no mask changes.
+    public static func spares(_ pair: Label) -> Bool {
+        if pair.name == "detected_level" { return ownLevels.contains(pair.value) }
+        return pair.name == EntryTag.name || pair.name == Sampler.rateName
     }
 
     public var age: Int64 { rules.first?.age ?? 0 }

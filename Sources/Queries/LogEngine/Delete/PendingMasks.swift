@@ -3,23 +3,30 @@ import LogScan
 
 /// The redaction requests that queries apply until the segments are rewritten.
 public struct PendingMasks: Sendable {
-    public static let none = PendingMasks([]) { _ in }
+    public static let none = PendingMasks([], mask: { _ in })
 
     /// They find the entries to mask.
     public let searches: [Tombstone]
+    private let spares: @Sendable (Label) -> Bool
     private let mask: @Sendable (inout PushedEntries) throws -> Void
 
     /// - Parameter mask: changes lines and metadata, and keeps every row in its place.
     public init(
-        _ searches: [Tombstone], mask: @escaping @Sendable (inout PushedEntries) throws -> Void
+        _ searches: [Tombstone], sparing: @escaping @Sendable (Label) -> Bool = { _ in false },
+        mask: @escaping @Sendable (inout PushedEntries) throws -> Void
     ) {
         self.searches = searches
         self.mask = mask
+        spares = sparing
     }
 
     public func apply(to entries: inout PushedEntries) throws(QueryError) {
         if try entries.rows(of: searches).isEmpty { return }
         do { entries = try masked(entries) } catch { throw QueryError(error) }
+    }
+
+    func mayChangeMetadata(_ names: Set<String>?, of batch: LogBatch) -> Bool {
+        batch.metadataSets.joined().contains { names?.contains($0.name) != false && !spares($0) }
     }
 
     /// - Parameter rows: ascending, of a batch with whole rows.

@@ -59,8 +59,9 @@ public struct TombstonedSnapshot: LogSnapshot {
         let isInTime = { (tombstone: Tombstone) in !tombstone.time.intersection(request.time).isEmpty }
         let deletes = tombstones.filter(isInTime)
         // A mask changes only lines and metadata.
-        let readsText = hints.readsLines(for: request) || hints.readsMetadata || !request.predicate.conjuncts.isEmpty
-        let searches = readsText || hints.readsLineLengths ? masks.searches.filter(isInTime) : []
+        let readsLines = hints.readsLines(for: request) || hints.readsLineLengths || request.isPlain
+        let names = hints.readsMetadata ? hints.metadataNames?.union(request.labelNames) : request.labelNames
+        let searches = readsLines || names?.isEmpty != true ? masks.searches.filter(isInTime) : []
         let all = deletes + searches
         if all.isEmpty { return try inner.scan(request, hints) }
         var hints = hints
@@ -70,7 +71,9 @@ public struct TombstonedSnapshot: LogSnapshot {
         }
         var edited = request
         edited.edits += all.map(\.edit)
-        return TombstonedScan(inner: try inner.scan(edited, hints), deletes: Erasers(deletes), searches: Erasers(searches), masks: masks)
+        return TombstonedScan(inner: try inner.scan(edited, hints), deletes: Erasers(deletes), searches: Erasers(searches), masks: masks) {
+            readsLines || masks.mayChangeMetadata(names, of: $0)
+        }
     }
 
     static func both(_ a: LabelMatching, _ b: LabelMatching) throws(StorageError) -> LabelMatching {
@@ -116,6 +119,8 @@ struct TombstonedScan: LogScan {
     fileprivate let deletes: Erasers
     fileprivate let searches: Erasers
     fileprivate let masks: PendingMasks
+    /// False if the masks cannot change what the query reads of a batch.
+    fileprivate let needsMasks: @Sendable (LogBatch) -> Bool
 
     var streams: StreamList { inner.streams }
     var units: [ScanUnit] { inner.units }
@@ -133,6 +138,7 @@ struct TombstonedScan: LogScan {
         guard let need = try inner.need(ofEditsIn: unit) else { return }
         let covered = try deletes.rows(of: batch, streams, upTo: need)
         if !covered.isEmpty { batch.selection = RowLists.difference(batch.selection, covered, count: batch.count) }
+        guard needsMasks(batch) else { return }
         try masks.apply(to: searches.rows(of: batch, streams, upTo: need), of: &batch, streams)
     }
 

@@ -165,7 +165,7 @@ extension PendingMasks {
     init(_ redactions: [Redaction]) {
         let rewrites = redactions.map(\.rewrite)
         let tag = RedactionTag(key: Array((redactions.first?.settings["key"] ?? "").utf8))
-        self.init(redactions.compactMap(\.hiding)) { entries in
+        self.init(redactions.compactMap(\.hiding), sparing: Rewrite.spares) { entries in
             _ = try Budget.forOneBlock {
                 try rewrites.first?.apply(to: &entries, tag: tag, with: Array(rewrites.dropFirst()))
             }

@@ -94,7 +94,7 @@ struct MemoryScan: UnindexedScan {
     private let hints: ScanHints
 
     init(_ snapshot: MemorySnapshot, _ request: ScanRequest, _ hints: ScanHints) {
-        (self.request, self.hints) = (request, hints)
+        (self.request, self.hints) = (request, request.edits.isEmpty ? hints : .none)
         var streams: [Labels] = []
         numbers = snapshot.streams.map { labels in
             guard request.matching.matches(labels) else { return nil }

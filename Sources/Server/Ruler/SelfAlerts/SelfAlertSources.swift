@@ -39,11 +39,17 @@ struct SelfAlertSources: Sendable {
     /// Whether pushes are stored, rules are evaluated, and their alerts can reach somebody.
     var isHealthy: Bool {
         let runs = groups.filter { !$0.isRemoved }.map(\.run.rules).filter { !$0.isEmpty }
-        let isUnavailable = runs.contains { $0.allSatisfy { $0.health == .err && $0.isUnavailable } }
-        let allRulesFail = !runs.isEmpty && runs.joined().allSatisfy { $0.health == .err && !$0.isOverLimit }
+        let isUnavailable = runs.contains {
+            $0.allSatisfy { $0.health == .err && $0.isUnavailable }
+        }
+        let allRulesFail =
+            !runs.isEmpty && runs.joined().allSatisfy { $0.health == .err && !$0.isOverLimit }
         let failures = channels.filter(\.receiver.kind.takesAlerts).map(\.status.failures.values)
-        let allReceiversFail = !failures.isEmpty && failures.allSatisfy { $0.contains { $0.isLasting && !$0.isSettled } }
-        return !server.contains(where: \.stopsHeartbeat) && !isUnavailable && !allRulesFail && !allReceiversFail
+        let allReceiversFail =
+            !failures.isEmpty
+            && failures.allSatisfy { $0.contains { $0.isLasting && !$0.isSettled } }
+        return !server.contains(where: \.stopsHeartbeat) && !isUnavailable && !allRulesFail
+            && !allReceiversFail
     }
 
     /// By tenant, the failing and blind rules. Only the node that evaluates a group announces them.
@@ -64,19 +70,26 @@ struct SelfAlertSources: Sendable {
     ///
     /// - Parameter reports: the stored self-alerts of all nodes.
     func sharedConditions(
-        reports: [GroupState], authEnabled: Bool, routes: (_ tenant: String) -> AlertRoutes, at now: Timestamp
+        reports: [GroupState], authEnabled: Bool, routes: (_ tenant: String) -> AlertRoutes,
+        at now: Timestamp
     ) -> [String: [SelfAlertCondition]] {
         var found: [String: [SelfAlertCondition]] = [:]
         for file in invalidFiles {
-            let labels = Labels([Label("alertname", SelfAlertCondition.ruleFileInvalid), Label("namespace", file.namespace)])
+            let labels = Labels([
+                Label("alertname", SelfAlertCondition.ruleFileInvalid),
+                Label("namespace", file.namespace),
+            ])
             let summary = "Invalid rule file: \(file.error.cut(to: 1000))"
             for tenant in file.tenant.map({ [$0] }) ?? operatorTenants(authEnabled: authEnabled) {
-                found[tenant, default: []].append(SelfAlertCondition(labels, summary: summary, state: .due, since: now))
+                found[tenant, default: []].append(
+                    SelfAlertCondition(labels, summary: summary, state: .due, since: now))
             }
         }
         for channel in channels {
             for (tenant, condition) in failures(of: channel, reports: reports, at: now) {
-                let tenants = channel.receiver.kind.isHeartbeat ? operatorTenants(authEnabled: authEnabled) : [tenant]
+                let tenants =
+                    channel.receiver.kind.isHeartbeat
+                    ? operatorTenants(authEnabled: authEnabled) : [tenant]
                 for tenant in tenants { found[tenant, default: []].append(condition) }
             }
         }
@@ -87,7 +100,9 @@ struct SelfAlertSources: Sendable {
             // A page must not be lost because the pager serves named tenants, and another receiver all.
             if authEnabled && owner == nil && labels["severity"] == "page" {
                 let isUnrouted = tenants.allSatisfy { routes($0).receivers(of: labels).isEmpty }
-                let others = Set(channels.compactMap(\.receiver.tenants.first)).filter { !routes($0).receivers(of: labels).isEmpty }
+                let others = Set(channels.compactMap(\.receiver.tenants.first)).filter {
+                    !routes($0).receivers(of: labels).isEmpty
+                }
                 if isUnrouted && !others.isEmpty { tenants = others }
             }
             for tenant in tenants { found[tenant, default: []].append(source.condition) }
@@ -99,28 +114,41 @@ struct SelfAlertSources: Sendable {
     private func operatorTenants(authEnabled: Bool) -> Set<String> {
         let standard = TenantHeader.withoutAuthentication
         let receivers = channels.map(\.receiver).filter(\.kind.takesAlerts)
-        if !authEnabled || receivers.isEmpty || receivers.contains(where: { $0.isFor(standard) }) { return [standard] }
+        if !authEnabled || receivers.isEmpty || receivers.contains(where: { $0.isFor(standard) }) {
+            return [standard]
+        }
         return Set(receivers.compactMap(\.tenants.first))
     }
 
     /// By tenant. Attempts are counted in memory, so after a restart it is the stored backlog that shows a receiver has not recovered.
-    private func failures(of channel: ReceiverChannel, reports: [GroupState], at now: Timestamp) -> [String: SelfAlertCondition] {
+    private func failures(of channel: ReceiverChannel, reports: [GroupState], at now: Timestamp)
+        -> [String: SelfAlertCondition]
+    {
         let name = channel.receiver.name
         let status = channel.status
         var found: [String: SelfAlertCondition] = [:]
         func add(_ tenant: String, reason: String, state: SelfAlertCondition.State) {
-            let labels = Labels([Label("alertname", SelfAlertCondition.receiverFailing), Label("receiver", name)])
-            var condition = SelfAlertCondition(labels, summary: "Cannot send to \(name): \(reason)", state: state, since: now)
+            let labels = Labels([
+                Label("alertname", SelfAlertCondition.receiverFailing), Label("receiver", name),
+            ])
+            var condition = SelfAlertCondition(
+                labels, summary: "Cannot send to \(name): \(reason)", state: state, since: now)
             // People depend on the others, whereas recorded series can wait.
             condition.isUrgent = channel.receiver.kind != .remoteWrite
             found[tenant] = condition
         }
-        if status.accepted == 0 && writers.contains(where: { $0.channel === channel && $0.queue.bytes > 0 }) {
-            for report in reports { add(report.key.tenant, reason: "recorded series are waiting", state: .observed) }
+        if status.accepted == 0
+            && writers.contains(where: { $0.channel === channel && $0.queue.bytes > 0 })
+        {
+            for report in reports {
+                add(report.key.tenant, reason: "recorded series are waiting", state: .observed)
+            }
         }
         for group in groups + reports {
             let outbox = group.outbox
-            guard let reason = outbox.errors[name], outbox.count(for: name) > 0 || !group.run.firingLabels.isEmpty else { continue }
+            guard let reason = outbox.errors[name],
+                outbox.count(for: name) > 0 || !group.run.firingLabels.isEmpty
+            else { continue }
             add(group.key.tenant, reason: reason, state: .observed)
         }
         for tenant in Set(status.failures.values.map(\.tenant)) {

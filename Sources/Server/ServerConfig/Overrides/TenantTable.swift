@@ -44,7 +44,9 @@ public final class TenantTable: Sendable {
         // Every push asks, and this module's generic calls are not optimized.
         if tenants.count == 1 { return overrides.limits(of: tenants[0]).limits }
         guard let first = tenants.first else { return overrides.others.limits }
-        return tenants.dropFirst().reduce(overrides.limits(of: first).limits) { $0.strictest(overrides.limits(of: $1).limits) }
+        return tenants.dropFirst().reduce(overrides.limits(of: first).limits) {
+            $0.strictest(overrides.limits(of: $1).limits)
+        }
     }
 
     /// Calls `listener` with what holds now, and again whenever that changes.
@@ -88,14 +90,20 @@ public final class TenantTable: Sendable {
             }
             if outcome == .failed { file.restrict { $0.overrides.isOutdated = true } }
             if outcome != .unchanged { listener?(overrides) }
-            if outcome == .loaded { log.info("overrides loaded", metadata: ["file": "\(path)", "tenants": "\(overrides.tenants.count)"]) }
+            if outcome == .loaded {
+                log.info(
+                    "overrides loaded",
+                    metadata: ["file": "\(path)", "tenants": "\(overrides.tenants.count)"])
+            }
         }
     }
 
     /// The previous rules would store what a new redaction rule of an invalid file is meant to remove.
     private func rejectUnredactedPushes() {
         // A file that is unreadable or blank tells nothing new.
-        guard let loaded = file.value.loaded, let bytes = try? WatchedFiles.read(path) else { return }
+        guard let loaded = file.value.loaded, let bytes = try? WatchedFiles.read(path) else {
+            return
+        }
         let text = (try? SavedText.decode(bytes)) ?? String(decoding: bytes, as: UTF8.self)
         if (try? ConfigNode(parsing: text, file: path, example: ""))?.isBlank == true { return }
         let pending = PendingRedaction(in: text, loaded: loaded.text)
@@ -106,7 +114,9 @@ public final class TenantTable: Sendable {
         }
         if pending.isEmpty { return }
         let tenants = pending.affectsAll ? "all" : pending.tenants.sorted().joined(separator: ",")
-        log.error("rejecting pushes until the new redaction rules can be loaded", metadata: ["file": "\(path)", "tenants": "\(tenants)"])
+        log.error(
+            "rejecting pushes until the new redaction rules can be loaded",
+            metadata: ["file": "\(path)", "tenants": "\(tenants)"])
     }
 
     private func read() throws(ConfigError) -> State {
@@ -116,7 +126,10 @@ public final class TenantTable: Sendable {
         if !overrides.ignored.isEmpty {
             log.warning(
                 "ignoring keys that have no meaning in Sigyn",
-                metadata: ["file": "\(path)", "keys": "\(overrides.ignored.sorted().joined(separator: ","))"])
+                metadata: [
+                    "file": "\(path)",
+                    "keys": "\(overrides.ignored.sorted().joined(separator: ","))",
+                ])
         }
         return State(overrides: overrides, loaded: (text, overrides))
     }
@@ -124,9 +137,15 @@ public final class TenantTable: Sendable {
     public func write(to page: inout MetricsPage) {
         if path.isEmpty { return }
         page.gauge(
-            "sigyn_overrides_current", "1 if the last load of the overrides file succeeded.", isCurrent ? 1 : 0)
-        page.gauge("sigyn_overrides_tenants", "Tenants with overrides.", Double(overrides.tenants.count))
-        page.counter("sigyn_overrides_reads_total", "Successful loads of the overrides file.", file.health.loads)
-        page.counter("sigyn_overrides_failures_total", "Failed reloads of the overrides file.", file.health.failures)
+            "sigyn_overrides_current", "1 if the last load of the overrides file succeeded.",
+            isCurrent ? 1 : 0)
+        page.gauge(
+            "sigyn_overrides_tenants", "Tenants with overrides.", Double(overrides.tenants.count))
+        page.counter(
+            "sigyn_overrides_reads_total", "Successful loads of the overrides file.",
+            file.health.loads)
+        page.counter(
+            "sigyn_overrides_failures_total", "Failed reloads of the overrides file.",
+            file.health.failures)
     }
 }

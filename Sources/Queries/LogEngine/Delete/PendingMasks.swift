@@ -25,8 +25,8 @@ public struct PendingMasks: Sendable {
         do { entries = try masked(entries) } catch { throw QueryError(error) }
     }
 
-    func mayChangeMetadata(_ names: Set<String>?, of batch: LogBatch) -> Bool {
-        batch.metadataSets.joined().contains { names?.contains($0.name) != false && !spares($0) }
+    func mayChangeMetadata(_ names: Set<String>, of batch: LogBatch) -> Bool {
+        batch.metadataSets.joined().contains { names.contains($0.name) && !spares($0) }
     }
 
     /// - Parameter rows: ascending, of a batch with whole rows.

@@ -71,9 +71,9 @@ public struct TombstonedSnapshot: LogSnapshot {
         }
         var edited = request
         edited.edits += all.map(\.edit)
-        return TombstonedScan(inner: try inner.scan(edited, hints), deletes: Erasers(deletes), searches: Erasers(searches), masks: masks) {
-            readsLines || masks.mayChangeMetadata(names, of: $0)
-        }
+        return TombstonedScan(
+            inner: try inner.scan(edited, hints), deletes: Erasers(deletes), searches: Erasers(searches), masks: masks,
+            onlyNames: readsLines ? nil : names)
     }
 
     static func both(_ a: LabelMatching, _ b: LabelMatching) throws(StorageError) -> LabelMatching {
@@ -119,8 +119,8 @@ struct TombstonedScan: LogScan {
     fileprivate let deletes: Erasers
     fileprivate let searches: Erasers
     fileprivate let masks: PendingMasks
-    /// False if the masks cannot change what the query reads of a batch.
-    fileprivate let needsMasks: @Sendable (LogBatch) -> Bool
+    /// Set if the query reads nothing but this metadata, which the masks may leave as it is.
+    fileprivate let onlyNames: Set<String>?
 
     var streams: StreamList { inner.streams }
     var units: [ScanUnit] { inner.units }
@@ -138,7 +138,9 @@ struct TombstonedScan: LogScan {
         guard let need = try inner.need(ofEditsIn: unit) else { return }
         let covered = try deletes.rows(of: batch, streams, upTo: need)
         if !covered.isEmpty { batch.selection = RowLists.difference(batch.selection, covered, count: batch.count) }
-        guard needsMasks(batch) else { return }
+        if let onlyNames, !masks.mayChangeMetadata(onlyNames, of: batch) {
+            return MetadataDictionary.narrow(&batch, to: onlyNames.contains)
+        }
         try masks.apply(to: searches.rows(of: batch, streams, upTo: need), of: &batch, streams)
     }
 

@@ -107,9 +107,14 @@ groups:
         annotations: {summary: "Stored data is corrupt or missing; see docs/how-to/recovery.md."}
       # Self-alert: SigynRetentionWillDelete.
       - alert: SigynRetentionWillDelete
-        expr: max by (job) (sigyn_retention_held_bytes) > 0
+        expr: max by (job) (sigyn_retention_held_bytes > 0 or sigyn_retention_pending_changes > 0)
         labels: {severity: warning}
-        annotations: {summary: "A shorter retention will delete lines when its grace period ends."}
+        annotations: {summary: "A shorter retention or an age rule will delete lines when its grace period ends."}
+      # Self-alert: SigynDestructionPending.
+      - alert: SigynDestructionPending
+        expr: max by (job) (sigyn_destruction_pending) > 0
+        labels: {severity: warning}
+        annotations: {summary: "A request, or a rule that has lost its age, will destroy lines; see the Admin page."}
       # Self-alert: SigynSizeLimitExceeded.
       - alert: SigynRetentionSizeLimitExceeded
         expr: max by (job) (sigyn_retention_size_limit_exceeded) == 1

@@ -143,3 +143,25 @@ class PendingRequestTest(RewriteTest):
             lambda: [alert["key"] for alert in node.alerts() if "key" in alert],
             equals=["[REDACTED]"],
         )
+
+    def test_a_further_request_counts_the_stored_text_and_cannot_name_the_mask(self):
+        node = self.node(**WAITING)
+        node.push([(self.past, SHOP, f"key={SECRET}"), (self.past, SHOP, "noise")]).checked("push")
+        redact(node, text=SECRET).checked("redact")
+        query = SELECTOR + ' != "REDACTED"'
+        self.assert_response(node.send("POST", LOKI + "delete", query=query, start=1000000000), 409)
+        self.assert_response(redact(node, selector=query, text="key"), 409)
+        counted = node.get(
+            SIGYN + "delete/count", query=SELECTOR + ' != "["', start=0, end=9000000000
+        )
+        self.assertEqual(counted["lines"], 2)
+
+    def test_a_line_on_which_a_stage_fails_is_masked(self):
+        node = self.node(**WAITING)
+        node.push([(self.past, SHOP, f"n=x {SECRET}")]).checked("push")
+        redact(node, selector=SELECTOR + " | logfmt | n > 0", text=SECRET).checked("redact")
+        self.assertEqual(stored(node), ["n=x [REDACTED]"])
+        node.stop()
+        node = self.node()
+        self.await_processed(node)
+        self.assertEqual(stored(node), ["n=x [REDACTED]"])

@@ -38,7 +38,8 @@ public struct Rewrite: Sendable {
             let query = rule.selector?.query ?? LogQuery(matchers: [])
             for first in conditions.isEmpty ? [[]] : conditions {
                 let narrowed = LogQuery(matchers: query.matchers, stages: first + query.stages)
-                filters.append(try Tombstone(narrowed, time: time))
+                let isMask = rule.action.kind == .redact && !narrowed.stages.isEmpty
+                filters.append(try Tombstone(narrowed, time: time, isMask: isMask))
             }
         }
         self.rules = rules

@@ -17,7 +17,7 @@ public struct Tombstone: Sendable {
     /// Remembers which blocks have covered entries, so a tombstone is for one store.
     let edit: PendingEdit
 
-    /// - Parameter isMask: it is one of ``PendingMasks/searches``.
+    /// - Parameter isMask: its entries are masked, also those on which a stage fails.
     /// - Throws: ``QueryError`` when a stage does not compile.
     public init(_ query: LogQuery, time: TimeRange, isMask: Bool = false) throws(QueryError) {
         try query.rejectWholeRangeStages(in: "a delete request")
@@ -25,13 +25,14 @@ public struct Tombstone: Sendable {
             query, for: PipelinePlan.Demand(labels: .error, readsLine: false),
             passes: PlanPass.passes(plain: false))
         (self.query, self.time) = (query, time)
-        takesFailedRows = query.stages.contains { stage in
+        let namesErrors = query.stages.contains { stage in
             if case .labelFilter(let filter) = stage {
                 NameSet(filter.names).withError.overlaps(.error)
             } else {
                 false
             }
         }
+        takesFailedRows = namesErrors || isMask
         let hasStages = plan.blockFilters.count + plan.steps.count > 0
         let need: PendingEdit.Need = isMask ? .unfilteredRows : hasStages ? .wholeRows : .times
         edit = PendingEdit(plan.request(time), plan.scanHints, need: need) {

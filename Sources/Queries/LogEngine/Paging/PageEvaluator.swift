@@ -103,8 +103,8 @@ struct PageEvaluator {
             guard let index = keys.indices.first(where: { keys[$0].id == id && (cursor.rank == nil || cursor.rank == rank($0)) }) else {
                 throw QueryError(
                     .conflict,
-                    "cannot continue at cursor \(cursor): it belongs to another query, or entries with its timestamp were deleted or "
-                        + "reordered; run the query again")
+                    "cannot continue at cursor \(cursor): it belongs to another query, or entries with its timestamp were deleted, "
+                        + "masked or reordered; run the query again")
             }
             rest = isForward ? index + 1..<keys.count : 0..<index
         }

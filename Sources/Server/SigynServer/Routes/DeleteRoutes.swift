@@ -49,7 +49,12 @@ enum DeleteRoutes {
     private static func count(_ call: Call) async throws -> Reply {
         _ = try enabled(call)
         let parameters = try DeleteParameters(exact: try call.form(), newest: .max)
-        let source = call.source(in: call.scope.forAdministration, countsAsQueried: false)
+        let source: QueryService.Source = { demand async throws(APIError) in
+            var data = try await call.ready().source.data(in: call.scope.forAdministration, for: demand, countsAsQueried: false)
+            // Counts would let a reader guess the text. An administrator can cancel its redaction anyway.
+            if call.scope.identity.permissions.contains(.admin) { data.removeMasks() }
+            return QueryService.Input(data)
+        }
         return .json(try await call.queries().count(parameters, over: source, in: call.work).json)
     }
 

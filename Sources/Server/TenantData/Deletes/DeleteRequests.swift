@@ -190,7 +190,9 @@ public final class DeleteRequests: Sendable {
 
     /// The id of the new request. Its entries are hidden when this returns, and its record is durable.
     public func create(_ parameters: DeleteParameters, tenant: String) async throws(APIError) -> String {
-        let kinds = InternalStream.selected(by: try Self.tombstone(parameters.query, parameters.start, parameters.end).query.matchers)
+        let tombstone = try Self.tombstone(parameters.query, parameters.start, parameters.end)
+        try checkSelectsStoredText(tombstone.query, in: tombstone.time, tenant: tenant)
+        let kinds = InternalStream.selected(by: tombstone.query.matchers)
         let created = store.retention.latestTime
         // The request that is listed comes first, so that after a failure nothing is hidden without it.
         let id = try await create(parameters, tenant: tenant, at: created)

@@ -37,6 +37,11 @@ public struct QueryData: Sendable {
     /// Then it cannot be divided into shares.
     var hasInternalStreams = false
 
+    /// For counting what a request will select, which is the stored text.
+    public mutating func removeMasks() {
+        for place in tenants.indices { tenants[place].masks = [] }
+    }
+
     public var snapshot: any LogSnapshot {
         let parts = tenants.map { ($0.name, $0.snapshot) }
         return parts.count == 1 ? parts[0].1 : TenantUnion(parts: parts, isLabelled: isLabelled)

@@ -1,4 +1,5 @@
 import IngestRules
+import LineRules
 import LogCatalog
 import LogEngine
 import LogModel
@@ -26,6 +27,24 @@ extension DeleteRequests {
         }
     }
 
+    /// Rejects a filter that was copied from masked results. Requests select the stored text, where
+    /// `!= "REDACTED"` would take the lines that it is meant to spare.
+    func checkSelectsStoredText(_ query: LogQuery, in time: TimeRange, tenant: String)
+        throws(APIError)
+    {
+        let filters = query.stages.map(\.description).joined().lowercased()
+        for pending in masks(tenant) where !pending.rewrite.time.intersection(time).isEmpty {
+            let text = String(decoding: pending.redactor.mask.text, as: UTF8.self)
+            let words = text.split { !$0.isLetter }.map(String.init) + [text]
+            guard words.contains(where: { $0.count > 2 && filters.contains($0.lowercased()) })
+            else { continue }
+            throw APIError(
+                409,
+                "cannot filter by \(text) while a redaction is pending: its lines are still stored "
+                    + "unmasked; use another filter, or wait until it is processed\n")
+        }
+    }
+
     /// Returns the ID of the new request, whose record is durable.
     public func create(_ redaction: Redaction, tenant: String, within policy: StreamPolicy)
         async throws(APIError) -> String
@@ -33,6 +52,7 @@ extension DeleteRequests {
         guard mayErase(tenant), let ledger else {
             throw APIError(403, "cannot redact: limits.deletion_mode must be filter-and-delete\n")
         }
+        try checkSelectsStoredText(redaction.query, in: redaction.rewrite.time, tenant: tenant)
         let key = try await blocking { () throws(StorageError) in try ledger.key(of: tenant) }
         let id = makeID()
         let time = redaction.rewrite.time

@@ -90,7 +90,10 @@ public struct Redaction: Sendable {
         }
         if let text = settings["text"] {
             if settings["replacement", default: Mask.defaultText].contains(text) {
-                throw APIError(400, "invalid replacement: it contains the text\n")
+                throw APIError(
+                    400,
+                    "invalid replacement: it contains the text; choose another with --replacement\n"
+                )
             }
             values["expression"] = textPattern(settings).map { [$0] }
         }
@@ -107,6 +110,7 @@ public struct Redaction: Sendable {
     public func notes() throws -> [String] {
         var notes = [
             #"recorded series are not masked: delete those with the text, with {__metric__="NAME"}"#,
+            "rules see the mask: an alert that filters or groups by the text itself will resolve",
             "an active alert keeps its labels and annotations until 15 minutes after it resolves",
         ]
         let ofText = """

@@ -27,7 +27,7 @@ public struct IngestRule: Sendable {
     public let name: String
     /// Nil: all entries.
     public let selector: RuleSelector?
-    public let action: Action
+    public private(set) var action: Action
     /// The nanoseconds after which it applies to a stored entry; nil: it applies at ingestion.
     public var age: Int64?
     /// A hash of all settings but the name.
@@ -37,5 +37,26 @@ public struct IngestRule: Sendable {
         self.name = name
         self.selector = selector
         self.action = action
+    }
+
+    public var replacement: [UInt8]? {
+        if case .redact(let redactor) = action { redactor.mask.text } else { nil }
+    }
+
+    /// Returns the rule that neither masks these texts nor samples by them.
+    public func sparing(_ replacements: Set<[UInt8]>) -> IngestRule {
+        var rule = self
+        switch action {
+        case .drop: break
+        case .sample(var sampler):
+            sampler.replacements += replacements.subtracting(sampler.replacements)
+            rule.action = .sample(sampler)
+        case .redact(var redactor):
+            redactor.mask.others += replacements.subtracting(redactor.mask.others).sorted {
+                $1.lexicographicallyPrecedes($0)
+            }
+            rule.action = .redact(redactor)
+        }
+        return rule
     }
 }

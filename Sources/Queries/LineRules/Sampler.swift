@@ -21,6 +21,8 @@ public struct Sampler: Sendable {
     }
 
     public let rate: Double
+    /// A field with one of these values would keep all entries or none.
+    public var replacements = [Array(Mask.defaultText.utf8)]
     private let fields: [Field]
 
     /// - Parameter fields: the first that an entry has decides.
@@ -40,8 +42,8 @@ public struct Sampler: Sendable {
     public func keeps(time: Timestamp, line: UnsafeRawBufferPointer, after earlier: String? = nil, value: (String) -> [UInt8]?) -> Bool {
         let earlierRate = Self.rate(earlier) ?? 1
         for field in fields {
-            let named = value(field.labelName)?.withUnsafeBytes(Self.hash)
-            if let hash = named ?? Self.value(of: field, in: line).flatMap(Self.hash) { return keeps(hash, after: earlierRate) }
+            let named = value(field.labelName)?.withUnsafeBytes(self.hash)
+            if let hash = named ?? Self.value(of: field, in: line).flatMap(self.hash) { return keeps(hash, after: earlierRate) }
         }
         return keeps(KeyedHash.stable(line, seed: Self.seed ^ UInt64(bitPattern: time)), after: earlierRate)
     }
@@ -65,10 +67,10 @@ public struct Sampler: Sendable {
     }
 
     /// Returns nil for the values with which libraries say that there is no trace, and for a redacted value.
-    private static func hash(_ value: UnsafeRawBufferPointer) -> UInt64? {
+    private func hash(_ value: UnsafeRawBufferPointer) -> UInt64? {
         let isZero = value.allSatisfy { $0 == UInt8(ascii: "0") || $0 == UInt8(ascii: "-") }
-        let isUnset = isZero || value.elementsEqual("null".utf8) || value.elementsEqual(Mask.defaultText.utf8)
-        return isUnset ? nil : KeyedHash.stable(value, seed: seed)
+        let isUnset = isZero || value.elementsEqual("null".utf8) || replacements.contains { Bytes.equal(value, $0) }
+        return isUnset ? nil : KeyedHash.stable(value, seed: Self.seed)
     }
 
     /// Reads `name=value` and `"name": "value"` wherever they are, so that the format of the line does not matter.

@@ -75,6 +75,21 @@ class MaskedLinesTest(RewriteTest):
             self.assertEqual((count(node), count(node, f'|= "{SECRET}"')), (5000, 0))
             node.flush()
 
+    def test_rules_neither_sample_by_a_custom_replacement_nor_mask_it(self):
+        first = {"name": "a", "action": "redact", "expression": r"a\d+", "replacement": "0.0.0.0"}
+        node = self.node(**self.overrides("rules", first))
+        old = self.past - 4 * DAY
+        node.push([(old + n, SHOP, f"ip={kind}{n}") for kind in "ab" for n in range(1000)]).checked(
+            "push"
+        )
+        redact(node, expression=r"b\d+", replacement="1.1.1.1").checked("redact")
+        self.await_processed(node)
+        sample = {"name": "s", "action": "sample", "after": "3d", "selector": SELECTOR}
+        self.overrides("rules", first, ADDRESSES, sample | {"rate": 0.3, "by": "ip"})
+        self.until(lambda: count(node, '| ingest_sample_rate=""') == 0)
+        for text in "0.0.0.0", "1.1.1.1":
+            self.assertAlmostEqual(count(node, f'|= "{text}"'), 300, delta=100)
+
     def test_an_edited_rule_masks_no_line_again(self):
         key = self.write("key", "a key of more than sixteen bytes")
         rules = [

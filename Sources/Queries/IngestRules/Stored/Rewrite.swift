@@ -21,7 +21,7 @@ public struct Rewrite: Sendable {
         "trace", "debug", "info", "warn", "error", "critical", "fatal", "unknown",
     ]
 
-    public let rules: [IngestRule]
+    public var rules: [IngestRule]
     /// Together they cover every entry that may change.
     public let filters: [Tombstone]
     public let fingerprint: String

@@ -3,12 +3,13 @@ import LogModel
 /// What redacted text is replaced with: a fixed text, or a keyed hash that is equal for equal values.
 public struct Mask: Sendable {
     public static let defaultText = "[REDACTED]"
-    private static let defaultBytes = Array(defaultText.utf8)
     private static let hashPrefix = Array("[hash:".utf8)
     private static let hashBytes = 8
 
     /// Needs no escapes in JSON.
     public let text: [UInt8]
+    /// The replacements of other rules.
+    public var others = [Array(defaultText.utf8)]
     private let key: [UInt8]?
 
     public init(text: String = defaultText, key: [UInt8]? = nil) {
@@ -54,14 +55,10 @@ public struct Mask: Sendable {
             else { return nil }
             return start + length <= line.count ? start..<start + length : nil
         }
-        if let fixed = find(text, length: text.count)
-            ?? find(Self.defaultBytes, length: Self.defaultBytes.count)
-        {
-            return fixed
-        }
-        guard
-            let hash = find(Self.hashPrefix, length: Self.hashPrefix.count + 2 * Self.hashBytes + 1)
-        else { return nil }
+        if let own = find(text, length: text.count) { return own }
+        for other in others { if let fixed = find(other, length: other.count) { return fixed } }
+        let hashLength = Self.hashPrefix.count + 2 * Self.hashBytes + 1
+        guard let hash = find(Self.hashPrefix, length: hashLength) else { return nil }
         return line.has("]", at: hash.upperBound - 1)
             && Self.isHash(line.part(hash.dropFirst().dropLast())) ? hash : nil
     }

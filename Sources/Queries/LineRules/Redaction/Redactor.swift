@@ -23,7 +23,7 @@ public struct Redactor: Sendable {
 
     var presets: PresetSearch
     public let expression: Regex2?
-    public let mask: Mask
+    public var mask: Mask
     /// Whether labels and metadata are left as they are.
     public let isLineOnly: Bool
 

@@ -95,9 +95,11 @@ struct OverridesFile {
         }
         do {
             let keepsForever = draft.hasRetentionPeriod && draft.config.retention.period == 0
+            let replacements = Set(draft.ingestRules.compactMap(\.replacement))
+            let rules = draft.ingestRules.map { $0.sparing(replacements) }
             return try TenantLimits(
                 draft.config, retentionStreams: draft.retentionStreams, keepsForever: keepsForever, otlp: draft.otlp,
-                ingestRules: IngestRuleSet(draft.ingestRules), ageRules: try Rewrite.byAge(draft.ingestRules))
+                ingestRules: IngestRuleSet(rules), ageRules: try Rewrite.byAge(rules))
         } catch {
             throw ConfigError(place, "\(error)")
         }

@@ -145,7 +145,8 @@ public final class DeleteRequests: Sendable {
     func pending(_ tenant: String) -> PendingRequests {
         let all = all(tenant)
         return PendingRequests(
-            deletes: all.compactMap(\.tombstone), redactions: all.compactMap { $0.redaction?.pending?.rewrite })
+            deletes: all.compactMap(\.tombstone), redactions: all.compactMap { $0.redaction?.pending?.rewrite },
+            replacements: Set(all.compactMap { $0.redaction?.replacement }))
     }
 
     /// The valid delete requests, also the processed ones.

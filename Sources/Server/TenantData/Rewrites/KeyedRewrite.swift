@@ -21,6 +21,10 @@ struct KeyedRewrite: Sendable {
     func apply(to entries: inout PushedEntries, pending: PendingRequests) throws {
         let own = ([rewrite] + others).map(\.fingerprint)
         let waiting = pending.redactions.filter { !own.contains($0.fingerprint) }
+        var rewrite = rewrite
+        if rewrite.age > 0 {
+            rewrite.rules = rewrite.rules.map { $0.sparing(pending.replacements) }
+        }
         try rewrite.apply(
             to: &entries, tag: tag, with: others, pending: pending.deletes, waiting: waiting)
     }
@@ -30,4 +34,6 @@ struct KeyedRewrite: Sendable {
 struct PendingRequests {
     var deletes: [Tombstone]
     var redactions: [Rewrite]
+    /// Also those of processed requests.
+    var replacements: Set<[UInt8]> = []
 }

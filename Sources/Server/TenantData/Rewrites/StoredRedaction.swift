@@ -57,6 +57,8 @@ struct StoredRedaction: Sendable {
         } catch { throw invalid }
     }
 
+    var replacement: [UInt8]? { lasting["replacement"].map { Array($0.utf8) } }
+
     var tag: RedactionTag { RedactionTag(key: key) }
 
     var rewrite: KeyedRewrite? {

@@ -30,7 +30,12 @@ struct RestoreSummary {
 
     private var broughtBack: [String] {
         if mode == .undo && (target == .store || target == .usedPrefix) {
-            return [
+            let recovery = [
+                "first: the data directory is empty, so it is recovered from the bucket",
+                "to repeat: the intended erasures and masks since the backup, which are unknown",
+                "doubled: lines masked since, if the backup is of 0.6.0 and predates every mask",
+            ]
+            return (target == .usedPrefix ? recovery : []) + [
                 "brought back: every line of the backup that was deleted, masked, sampled or "
                     + "expired since, whether or not by mistake",
                 "compared: the backup's WAL and " + describe(plan.replaced + plan.lacking),
@@ -89,8 +94,17 @@ struct RestoreSummary {
             guard item.kind.isRequest else { return "pending: \(item)" }
             return "pending: \(item) once the server runs, or restore with --cancel \(item.id)"
         }
-        return names(plan.undone).map { "undone: \($0); repeat it if it was intended" }
-            + names(plan.cancelled).map { "cancelled: \($0)" } + waiting
+        // The list of requests loses them, and a delete cannot be repeated without its query.
+        let undone = plan.undone.flatMap { request in
+            let query = request.kind == .redaction ? "" : ": " + GoQuote.quoted(request.query)
+            return names([request]).map { "undone: \($0); repeat it if it was intended\(query)" }
+        }
+        var lines = undone + names(plan.cancelled).map { "cancelled: \($0)" } + waiting
+        if mode == .recover && plan.omitsLines && !lines.isEmpty {
+            lines.append(
+                "what these have already deleted or masked comes back only with --mode undo")
+        }
+        return lines
     }
 
     /// Without their queries, which may quote a secret.

@@ -24,7 +24,7 @@ public enum LineEstimate: Equatable, Sendable, CustomStringConvertible {
         let noun = count == 1 ? "line" : "lines"
         return switch self {
         case .unknown: "an unknown number of lines"
-        case .atMost(0): "only unflushed or future lines"
+        case .atMost(0): "an unknown number of unflushed lines"
         case .atMost(let count): "at most \(count) flushed \(noun)"
         case .atLeast(let count): "at least \(count) \(noun)"
         case .about(0): "only future lines"

@@ -44,9 +44,6 @@ class RestoreTest(RewriteTest):
         command = "logq", "delete", "create", f'{SELECTOR} |= "{text}"', "--all-time"
         return self.run_program(*command, "--addr", node.url, status=0).stdout.strip()
 
-    def await_processed(self, node: Node) -> None:
-        self.until(lambda: {each["status"] for each in node.get(LOKI + "delete")} == {"processed"})
-
     def lose_disk(self, node: Node) -> None:
         node.stop(kill=True)
         shutil.rmtree(node.data)
@@ -74,6 +71,7 @@ class RestoreTest(RewriteTest):
         for request in node.get(LOKI + "delete"):
             self.assertRegex(plan, f"undone: .* request {request['request_id']}")
         self.assertNotIn(SECRET, plan)
+        self.assertRegex(plan, "undone: delete .*info")
         self.assertIn("in use", self.sigyn("restore", "--mode", "undo", status=1))
         last = [line for line in stored(node) if line.startswith("last")]
         node.stop(kill=True)
@@ -119,6 +117,15 @@ class DiskTest(RestoreTest):
         self.assertGreater(node.get(LOKI + "delete")[0]["created_at"], restored_at)
         self.run_program("logq", "delete", "cancel", request, "--addr", node.url, status=0)
         self.assertEqual(stored(node), lines_of("saved"))
+
+    def test_an_undo_never_masks_an_original(self) -> None:
+        self.make_mistakes().stop()
+        self.location = "masked"
+        self.sigyn("backup")
+        for location in "backups", "masked":
+            self.location = location
+            self.sigyn("restore", "--mode", "undo")
+        self.assert_undone()
 
     def test_undo_rejects_another_store(self) -> None:
         self.lose_disk(self.back_up_a_pending_request()[0])

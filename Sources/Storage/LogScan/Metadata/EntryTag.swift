@@ -6,7 +6,7 @@ public enum EntryTag {
     public static let name = "sigyn_redaction_id"
     public static let nameBytes = Array(name.utf8)
     /// A sampled entry is the same entry.
-    private static let rateName = "ingest_sample_rate"
+    public static let rateName = "ingest_sample_rate"
     private static let rateBytes = Array(rateName.utf8)
     private static let hashBytes = 6
 

@@ -61,11 +61,15 @@ public struct Undo {
     /// take them for the result of a merge that has lost a race.
     private func addMissingEntries(of segment: LiveSegment) throws -> Int {
         let overlapping = index.segments(overlapping: segment.record.extent)
-        let lookup = try EntryLookup(overlapping.map { store.merger.live($0) })
+        let lookup = try EntryLookup(overlapping.map { store.merger.live($0) }, winsTies: false)
+        let key = store.cache.tagKey(of: segment.record.tenant)
         let log = store.state.withLock { $0.wal.flushedLog }
         let order = ArrivalOrder.ofFlush(after: index.highestOrder, node: 0, isCluster: false)
         let origin = { SegmentOrigin.flushed($0, log: log, logBytes: 0, order: order) }
-        let written = try copy(segment, origin: origin, omitting: lookup.contains)
+        let written = try copy(segment, origin: origin) {
+            // After an earlier undo, the store may have the original of what this backup has masked.
+            try lookup.contains($0, of: $1) || lookup.hasEarlierForm(of: $0, in: $1, key: key)
+        }
         guard let record = written.first else { return 0 }
         try store.catalog.commit(CatalogChange(adding: written), isWrittenHere: true)
         return record.rows
@@ -75,13 +79,13 @@ public struct Undo {
         let key = store.cache.tagKey(of: record.tenant)
         let originals = backup.segments(overlapping: record.extent)
         let segment = store.merger.live(record)
-        guard try segment.hasOtherForms(in: originals, key: key) else { return 0 }
+        guard try segment.hasEarlierForms(in: originals, key: key) else { return 0 }
         let reader = try segment.open(Scratch())
         let origin = SegmentOrigin(
             replacing: [(record.id, record.order, reader.directory.origin)], level: record.level,
             log: store.state.withLock { $0.wal.flushedLog })
         let lookup = try EntryLookup(originals)
-        let isCopy: RowTest = { try lookup.hasOtherForm(of: $0, in: $1, key: key) }
+        let isCopy: RowTest = { try lookup.hasEarlierForm(of: $0, in: $1, key: key) }
         let written = try copy(segment, origin: { _ in origin }, omitting: isCopy)
         try store.merger.commit(written, replacing: [segment], .erased)
         return record.rows - (written.first?.rows ?? 0)

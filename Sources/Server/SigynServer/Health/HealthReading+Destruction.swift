@@ -7,6 +7,8 @@ import TenantData
 
 extension HealthReading {
     private static let describedMax = 3
+    /// A resolution repeats the summary, which must not read as if the lines were saved.
+    private static let ending = ". This alert also resolves if nobody stops it"
 
     /// The alert is server-wide and may reach the receivers of any tenant, so it names none of several.
     var heldByGracePeriod: HealthStatus {
@@ -22,7 +24,7 @@ extension HealthReading {
             texts.append(plural(items.count - texts.count, "more change"))
         }
         let sentences = texts.map(Self.sentence).joined(separator: ". ")
-        return .failing("\(sentences). `sigyn retention status` has the details")
+        return .failing("\(sentences). `sigyn retention status` has the details" + Self.ending)
     }
 
     /// Returns a condition for each request and for each rule that has lost its age.
@@ -44,7 +46,7 @@ extension HealthReading {
                 Label("tenant", item.tenant),
             ]
             let labels = Labels(common.pairs + own.filter { !$0.value.isEmpty })
-            return condition(.failing(Self.sentence(item.description)), labels)
+            return condition(.failing(Self.sentence(item.description) + Self.ending), labels)
         }
     }
 

@@ -91,6 +91,7 @@ extension DuplicateFinder {
         try hash(&streams, task, runs, key: nil)
         // Keyed hashes are costly, and few streams need them.
         var masked = unhashed.filter { streams[$0.key]!.contains { !$0.tags.isEmpty } }
+        masked = masked.filter { streams[$0.key]!.contains { $0.tags.count < $0.shared.count } }
         if !masked.isEmpty { try hash(&masked, task, runs, key: tagKey()) }
         var found = Found()
         for (stream, sources) in streams { Self.compare(masked[stream] ?? sources, of: stream, readers.count, into: &found) }

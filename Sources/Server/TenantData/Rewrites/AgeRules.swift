@@ -30,14 +30,10 @@ public final class AgeRules: Sendable {
 
     /// Returns a tenant's rules, each limited to the entries that have its age.
     public func status(of tenant: String) -> [(rewrite: Rewrite, isInForce: Bool)] {
-        let rewrites = configured(tenant)
+        let rewrites = reached(tenant, at: store.retention.trustedTime)
         if rewrites.isEmpty { return [] }
         let inForce = store.retention.ageRulesInForce(of: tenant)
-        return rewrites.map { rewrite in
-            var limited = rewrite
-            limited.time.end = store.retention.trustedTime.saturatingSubtract(rewrite.age)
-            return (limited, inForce.contains(rewrite.fingerprint))
-        }
+        return rewrites.map { ($0, inForce.contains($0.fingerprint)) }
     }
 
     func due(_ tenant: String) -> [Rewrite] {
@@ -49,10 +45,10 @@ public final class AgeRules: Sendable {
 
     /// Returns all rules, each limited to the entries that may have its age. Unlike ``due(_:)``, it
     /// is cheap enough for every push.
-    func reached(_ tenant: String) -> [Rewrite] {
+    func reached(_ tenant: String, at now: Timestamp? = nil) -> [Rewrite] {
         configured(tenant).map { rewrite in
             var limited = rewrite
-            limited.time.end = store.retention.latestTime.saturatingSubtract(rewrite.age)
+            limited.time.end = (now ?? store.retention.latestTime).saturatingSubtract(rewrite.age)
             return limited
         }
     }

@@ -36,9 +36,6 @@ final class RewriteOutput {
             var start = stream.rows.lowerBound
             for row in stream.rows {
                 let time = columns.timestamps[row]
-                let isLast = row + 1 == stream.rows.upperBound
-                let mayRepeat = time == seen?.time || isLast || time == columns.timestamps[row + 1]
-                guard mayRepeat else { continue }
                 if time != seen?.time {
                     seen = DistinctEntries(at: time, in: stream.labels) { nil }
                 }

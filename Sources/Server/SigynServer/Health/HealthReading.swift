@@ -144,7 +144,9 @@ struct HealthReading {
     ) -> HealthStatus {
         isCurrent
             ? .passing
-            : .failing("Cannot reload \(path), so \(effect). `sigyn check` names the error")
+            : .failing(
+                "Cannot reload \(path), so \(effect). `sigyn check` names the error, or else the server's log"
+            )
     }
 
     var receiversFile: HealthStatus {

@@ -6,7 +6,7 @@ import time
 import urllib.error
 import urllib.request
 
-from client import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN, avoid_midnight
+from client import DAY, HOUR, LOKI, SECOND, SIGYN, avoid_midnight
 from sharing.users import EVERYTHING, SharingTest, User
 
 

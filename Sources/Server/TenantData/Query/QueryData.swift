@@ -166,7 +166,8 @@ public struct QueryDataSource: Sendable {
         let batches = BatchFeed(tenant: tenant, demand: future, bytesMax: bufferBytes, pool: pool)
         let stored = StoreSnapshot(TenantView(store, tenant: tenant, peers: peers, follower: batches))
         let feed = TailFeed(
-            batches, of: store, matching: matching, pending: { [deletes] in (deletes.tombstones(tenant), PendingMasks(deletes.masks(tenant))) },
+            batches, of: store, matching: matching,
+            pending: { [deletes] in (deletes.tombstones(tenant), PendingMasks(deletes.masks(tenant))) },
             restriction: { [clock] in scope.restriction(of: tenant, at: clock.now()) })
         if !stored.isEmpty { history.note(past, of: tenant, at: clock.now()) }
         let visible = QueryData.Tenant(name: tenant, stored: stored, restriction: restriction, tombstones: tombstones, masks: masks)

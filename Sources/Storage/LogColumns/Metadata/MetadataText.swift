@@ -47,7 +47,8 @@ public enum MetadataText {
     }
 
     /// Distinct sets, 0 being the empty one, and for each row the number of its set. They have no ``EntryTag``: see ``LogBatch/tagHashes``.
-    static func sets(_ bytes: [UInt8], ends: [UInt32], tagHashes: inout [UInt64]) throws(FormatError) -> (sets: [[UInt8]], codes: [UInt32]) {
+    static func sets(_ bytes: [UInt8], ends: [UInt32], tagHashes: inout [UInt64]) throws(FormatError) -> (sets: [[UInt8]], codes: [UInt32])
+    {
         var sets: [[UInt8]] = [[]]
         var codes: [UInt32] = []
         codes.reserveCapacity(ends.count)

@@ -2,10 +2,13 @@
 ///
 /// To store a new kind of state, add a case and create a `DocumentTable` for it.
 public enum RecordKind: String, CaseIterable, Sendable {
+    case agentReport = "agent_report"
+    case credential
     case dashboard
     case importedRange = "imported_range"
     case ingestedUsage = "ingested_usage"
     case queriedUsage = "queried_usage"
+    case receiver
     case redaction
     case resolvedError = "resolved_error"
     case retentionHistory = "retention_history"
@@ -13,6 +16,8 @@ public enum RecordKind: String, CaseIterable, Sendable {
     case rewriteProgress = "rewrite_progress"
     case savedSearch = "saved_search"
     case selfAlerts = "self_alerts"
+    case serviceActivity = "service_activity"
+    case session
     case silence
 
     /// The version that is written. It and all earlier ones are read.
@@ -21,9 +26,10 @@ public enum RecordKind: String, CaseIterable, Sendable {
     /// Whether a release that ignored such a record could lose, duplicate or reveal lines.
     public var mustUnderstand: Bool {
         switch self {
-        case .redaction, .retentionHistory, .rewriteKey: true
-        case .dashboard, .importedRange, .ingestedUsage, .queriedUsage, .resolvedError,
-            .rewriteProgress, .savedSearch, .selfAlerts, .silence:
+        case .credential, .redaction, .retentionHistory, .rewriteKey: true
+        case .agentReport, .dashboard, .importedRange, .ingestedUsage, .queriedUsage, .receiver,
+            .resolvedError, .rewriteProgress, .savedSearch, .selfAlerts, .serviceActivity,
+            .session, .silence:
             false
         }
     }

@@ -28,7 +28,8 @@ struct Gate: Sendable {
     /// - Throws: ``AccessRefusal``, or ``APIError`` for an invalid tenant, policy or limits header.
     func scope(of identity: Identity) throws -> AccessScope {
         var tenants = try tenants(of: identity)
-        let isServerWide = !route.access.takesTenants && route.requirement ?? .admin == .admin
+        let isManagement = route.requirement(of: request.method) == .management
+        let isServerWide = isManagement || !route.access.takesTenants && route.requirement ?? .admin == .admin
         if isServerWide && !identity.isUnrestricted { throw server.access.counted(.serverWide(identity.name)) }
         if namesAuditLog && !route.readsAuditLog { throw server.access.counted(.auditLogIsReadOnly(identity.name)) }
         let coversAllTenants = isServerWide || route.requirement == .metrics

@@ -14,6 +14,8 @@ enum Requirement: Sendable, Equatable {
     case read
     case rules
     case admin
+    /// An unrestricted administrator, or the holder of the setup link. It applies to an open server too.
+    case management
 
     /// Nil where any credential will do.
     var rights: Rights? {
@@ -23,7 +25,7 @@ enum Requirement: Sendable, Equatable {
         case .push: .push
         case .read: .read
         case .rules: .rules
-        case .admin: .admin
+        case .admin, .management: .admin
         }
     }
 }

@@ -21,13 +21,17 @@ struct AuditRecord: Sendable {
         case savedSearch = "saved_search"
         case admin
         case credential
+        case receiver
         case role
         case refusal
         /// Records were lost.
         case dropped
 
         /// Such a request is recorded durably before it takes effect, and again with its outcome.
-        var isChange: Bool { [.delete, .rule, .silence, .resolution, .savedSearch].contains(self) }
+        var isChange: Bool { [.delete, .rule, .silence, .resolution, .savedSearch].contains(self) || isManagement }
+
+        /// Such a change is recorded on an open server too.
+        var isManagement: Bool { self == .credential || self == .receiver }
     }
 
     private static let version = 1

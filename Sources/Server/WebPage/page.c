@@ -22,6 +22,21 @@ static const struct {
     {"app.js", (const unsigned char[]){
 #embed "page/app.js" suffix(, 0)
     }},
+    {"admin/admin.css", (const unsigned char[]){
+#embed "page/admin/admin.css" suffix(, 0)
+    }},
+    {"admin/forms.js", (const unsigned char[]){
+#embed "page/admin/forms.js" suffix(, 0)
+    }},
+    {"admin/overview.js", (const unsigned char[]){
+#embed "page/admin/overview.js" suffix(, 0)
+    }},
+    {"admin/page.js", (const unsigned char[]){
+#embed "page/admin/page.js" suffix(, 0)
+    }},
+    {"admin/parts.js", (const unsigned char[]){
+#embed "page/admin/parts.js" suffix(, 0)
+    }},
     {"alerts/alerts.css", (const unsigned char[]){
 #embed "page/alerts/alerts.css" suffix(, 0)
     }},
@@ -84,6 +99,9 @@ static const struct {
     }},
     {"common/json.js", (const unsigned char[]){
 #embed "page/common/json.js" suffix(, 0)
+    }},
+    {"common/links.js", (const unsigned char[]){
+#embed "page/common/links.js" suffix(, 0)
     }},
     {"common/state.js", (const unsigned char[]){
 #embed "page/common/state.js" suffix(, 0)
@@ -222,9 +240,6 @@ static const struct {
     }},
     {"shell/keys.js", (const unsigned char[]){
 #embed "page/shell/keys.js" suffix(, 0)
-    }},
-    {"shell/admin.js", (const unsigned char[]){
-#embed "page/shell/admin.js" suffix(, 0)
     }},
     {"shell/destruction.js", (const unsigned char[]){
 #embed "page/shell/destruction.js" suffix(, 0)

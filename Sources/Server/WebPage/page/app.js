@@ -300,7 +300,7 @@ async function usage(signal, record) {
 }
 
 /// The pages that share the element `#page`, with their titles. Each module exports `showPage`.
-const pages = {alerts: ["Alerts", () => later("alerts/page")], admin: ["Admin", () => later("shell/admin")]};
+const pages = {alerts: ["Alerts", () => later("alerts/page")], admin: ["Admin", () => later("admin/page")]};
 
 async function page(signal, record) {
     const [title, load] = pages[view.page], box = byId("page");
@@ -461,7 +461,7 @@ on("wrap", () => results.setWrapped(!results.list.isWrapped));
 on("live", () => query(scopedText(), {live: !view.live}));
 on("search", () => go({dashboard: "", page: ""}));
 on("dashboards", () => go({dashboard: "first", page: "", variables: {}}));
-for (const name of Object.keys(pages)) on(name, () => go({page: name, dashboard: ""}));
+for (const name of Object.keys(pages)) on(name, () => go({page: name, section: "", dashboard: ""}));
 on("fresh", () => app.live?.resume());
 on("tenant-open", async () => (await later("shell/tenants"))?.openTenants(byId("tenant-open"), app.session, selectTenant));
 on("export", async () => {

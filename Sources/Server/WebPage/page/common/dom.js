@@ -129,7 +129,7 @@ export async function copy(text, what = "Copied") {
         // Without TLS browsers lend the clipboard to a selection only.
         const box = el("textarea", {class: "away", "aria-hidden": "true"});
         box.value = text;
-        document.body.append(box);
+        (document.querySelector("dialog[open]") ?? document.body).append(box);
         const before = document.activeElement;
         box.select();
         document.execCommand("copy");

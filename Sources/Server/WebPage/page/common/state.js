@@ -6,7 +6,8 @@ import {parseRange} from "./timeinput.js";
 const settings = {
     order: ["order", "newest", /^(oldest|(by|up):[A-Za-z_]\w*)$/], split: ["split", "", /^[A-Za-z_]\w*$/], tab: ["view", "lines", /^(patterns|errors)$/], step: ["step", "", /^[1-9]\d*[smhd]$/],
     refresh: ["refresh", "", /^[1-9]\d{0,3}[sm]$/], dashboard: ["dashboard", "", /^\w+$/], tenant: ["org", "", /./s], trace: ["trace", "", /^\S+( [A-Za-z_]\w*)?$/],
-    page: ["page", "", /^(usage|alerts|admin)$/], silence: ["silence", "", /./s], by: ["by", "", /^(-|[A-Za-z_]\w*)$/], days: ["days", "30", /^[1-9]\d{0,2}$/],
+    page: ["page", "", /^(usage|alerts|admin)$/], section: ["section", "", /^\w[\w/:-]*$/],
+    silence: ["silence", "", /./s], by: ["by", "", /^(-|[A-Za-z_]\w*)$/], days: ["days", "30", /^[1-9]\d{0,2}$/],
 };
 
 /// The value if it is valid for that setting, or else the default.
@@ -17,7 +18,7 @@ export const auditTenant = "@audit";
 /// `text` is what was typed, and `query` the LogQL that ran for it.
 export const view = {
     text: "", query: "", typed: "1h", from: null, to: null, zone: browserZone, columns: null, at: null, live: false, shown: null, variables: {},
-    order: "newest", split: "", tab: "lines", step: "", refresh: "", dashboard: "", tenant: "", trace: "", page: "", silence: "", by: "", days: "30",
+    order: "newest", split: "", tab: "lines", step: "", refresh: "", dashboard: "", tenant: "", trace: "", page: "", section: "", silence: "", by: "", days: "30",
 };
 
 /// The field that the lines are sorted by, as `{name, isDescending}`; null if they are in the order of time.
@@ -33,6 +34,7 @@ export function iso(instant) {
 export function address(changes = {}) {
     const wanted = {...view, text: changes.query ?? view.text, ...changes}, {text, typed, from, to, zone, columns, at, live, variables} = wanted;
     const parts = new URLSearchParams();
+    if (!wanted.page) wanted.section = "";
     if (text) parts.set("q", text);
     if (from !== null) { parts.set("from", iso(from)); parts.set("to", iso(to)); } else parts.set("t", typed);
     // "today" begins at another time in another zone.

@@ -57,7 +57,7 @@ export function showQueries(box, seesAll) {
     const rows = new Map();
     let timer = 0;
     const load = async () => {
-        if (!box.offsetParent) return;
+        if (timer && !box.offsetParent) return;
         try {
             /** @type {{queries: Query[], warnings?: string[]}} */
             const {queries, warnings = []} = await (await send(path, {isForAllTenants: true})).json();

@@ -22,7 +22,7 @@ export function showServer(box) {
     let before = null;
     const figure = (title, value, more) => el("div", {}, el("dt", {}, title), el("dd", {}, value, more && el("small", {}, more)));
     const load = async (isFirst = false) => {
-        if (!box.offsetParent) return;
+        if (!isFirst && !box.offsetParent) return;
         setTimeout(load, isFirst ? 1000 : 5000);
         let samples;
         try { samples = readMetrics(await (await send("metrics")).text()); } catch (error) { return body.replaceChildren(el("p", {class: "wrong"}, error.message)); }

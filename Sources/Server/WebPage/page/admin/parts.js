@@ -1,0 +1,110 @@
+// The building blocks of Admin's sections.
+import { send } from "../common/api.js";
+import { copy, el, notice } from "../common/dom.js";
+import { loadStyles } from "../common/styles.js";
+import { lasting, nowNanoseconds, second, spoken } from "../common/time.js";
+
+/**
+ * @typedef {{name?: string, permissions?: string[], audit?: boolean, multiTenant?: boolean,
+ *     tenants?: string[] | null}} Session
+ * @typedef {{box: HTMLElement, signal: AbortSignal, session: Session,
+ *     refresh: () => Promise<void>, go: (changes: object) => void,
+ *     show: (text: string, changes?: object) => void,
+ *     selectTenant: (tenant: string) => void}} Page
+ * @typedef {Page & {zone: string, isAdmin: boolean}} Context
+ */
+
+export const styles = loadStyles("admin/admin.css");
+
+/** @param {unknown} error */
+export const messageOf = (error) => /** @type {Error} */ (error).message;
+
+/**
+ * @param {string} path below Sigyn's own API
+ * @param {import("../common/api.js").Options & {json?: unknown}} [options]
+ * @returns {Promise<any>} null for an empty response
+ */
+export async function api(path, { json, ...options } = {}) {
+    const content = json
+        ? { method: "POST", body: JSON.stringify(json), type: "application/json" }
+        : {};
+    const all = { isForAllTenants: true, ...content, ...options };
+    const text = await (await send(`sigyn/api/v1/${path}`, all)).text();
+    return text ? JSON.parse(text) : null;
+}
+
+/**
+ * @param {string} title
+ * @param {{note?: unknown, actions?: unknown}} options
+ * @param {unknown[]} content
+ */
+export function section(title, { note, actions }, ...content) {
+    const text = el("div", {}, el("h3", {}, title), note && el("p", {}, note));
+    const buttons = actions && el("div", { class: "buttons" }, actions);
+    const heading = el("div", { class: "section-heading" }, text, buttons);
+    return el("section", { "aria-label": title }, heading, content);
+}
+
+/**
+ * @param {string[]} heads an empty one marks the column of buttons
+ * @param {unknown[][]} rows
+ */
+export function table(heads, rows) {
+    /** @type {(content: unknown, column: number) => HTMLElement} */
+    const cell = (content, column) => {
+        if (column === 0) return el("th", { scope: "row" }, content);
+        if (!heads[column]) return el("td", {}, el("div", { class: "buttons" }, content));
+        return el("td", { "data-label": heads[column] }, el("div", {}, content));
+    };
+    const titles = heads.map((text) => (text ? el("th", { scope: "col" }, text) : el("td", {})));
+    const head = el("thead", {}, el("tr", {}, titles));
+    const body = rows.map((cells) => el("tr", {}, cells.map(cell)));
+    return el("table", { class: "records" }, head, el("tbody", {}, body));
+}
+
+/** @type {(text: unknown, ...nextSteps: unknown[]) => HTMLElement} */
+export const empty = (text, ...nextSteps) =>
+    el("div", { class: "vacant" }, el("p", {}, text), el("div", { class: "buttons" }, nextSteps));
+
+/** @type {(text: string, tone?: string) => HTMLElement} `tone` is "good", "warn" or "bad" */
+export const badge = (text, tone = "") => el("span", { class: `tag ${tone}` }, text);
+
+/** @type {(texts?: string[]) => HTMLElement[]} */
+export const warnings = (texts = []) => texts.map((text) => el("p", { class: "wrong" }, text));
+
+/**
+ * A button that is disabled while it works, and reports a failure above the page.
+ * @param {string} text
+ * @param {() => unknown} run
+ * @param {{kind?: string, label?: string}} [options] `kind` is "strong" or "danger"
+ * @returns {HTMLButtonElement}
+ */
+export function action(text, run, { kind, label } = {}) {
+    const button = el("button", { type: "button", class: kind, "aria-label": label }, text);
+    button.addEventListener("click", async () => {
+        // Unlike `disabled`, this keeps the focus, to which a dialog returns.
+        if (button.ariaDisabled) return;
+        button.ariaDisabled = "true";
+        try {
+            await run();
+        } catch (error) {
+            notice(messageOf(error));
+        }
+        button.ariaDisabled = null;
+    });
+    return button;
+}
+
+/** @type {(time: bigint, zone: string) => HTMLElement} `time` is in nanoseconds */
+export function ago(time, zone) {
+    const age = nowNanoseconds() - time;
+    const text = age < 5n * second ? "just now" : `${lasting(age - (age % second))} ago`;
+    return el("span", { title: spoken(time, zone, { seconds: true }) }, text);
+}
+
+/** @type {(text: string, label: string) => HTMLElement} */
+export function copyable(text, label) {
+    const button = action("Copy", () => copy(text), { label: `Copy: ${label}` });
+    const caption = el("figcaption", {}, el("span", {}, label), button);
+    return el("figure", { class: "copyable" }, caption, el("pre", { tabindex: "0" }, text));
+}

@@ -41,10 +41,8 @@ TO     := $(DESTDIR)$(PREFIX)
 MINUTES ?= 30
 SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
-# Every folder of scripts/test with a test_*.py is a stage. shipping is part of `make test`, the others of `make test-rest`.
-TEST_FOLDERS := $(sort $(patsubst scripts/test/%/,%,$(dir $(wildcard scripts/test/*/test_*.py))))
-RUN_FOLDER   = env SIGYN_BINARIES=$(BINARIES) PYTHONPATH=scripts/lib $(PYTHON) scripts/test/run_folder.py
-PYTHON       = scripts/setup/python
+# The targets install what their tests need, so a skipped test is a failure.
+PYTEST = env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m pytest --no-skips --verbose $(if $(ONLY),-k '$(ONLY)')
 ACCIDENTS := scripts/setup/python -m accidents
 
 .DEFAULT_GOAL := help
@@ -74,6 +72,7 @@ test: BUILD = dev
 test: build-tests ## run the Swift tests, and test released stores, logship and the web UI
 	@$(BUILD_IF_RELEASE)
 	@$(TIMED) "system packages" scripts/setup/system-packages python bundle web
+	@scripts/setup/venv .venv requirements-web.txt >/dev/null
 	@$(TIMED) "library tests" env $(NO_OUTSIDE_SERVERS) $(SWIFT_TEST) --skip EndToEndTests --skip '$(HEAVY_TESTS)'
 	@$(CONCURRENTLY) stage-end-to-end stage-web stage-shipping stage-released-stores
 
@@ -110,14 +109,12 @@ test-all:         ## make test with eight times the random seeds, then make test
 	@$(MAKE) test-assertions
 
 test-rest: build-tests build ## the tests that need outside servers, WebKit, nginx, qemu or Kubernetes; simulations, accidents, migration, access, the manual, most of the web UI
-	@$(TIMED) "system packages" scripts/setup/system-packages python alertmanager arm64 web web-rest
-	@$(TIMED) "test servers" sh -c 'scripts/setup/test-servers >/dev/null && scripts/test/clients/install'
+	@$(TIMED) installation scripts/setup/all-tests
 	@$(TIMED) "library tests with outside servers" $(SWIFT_TEST) --skip EndToEndTests \
 	  --skip '$(HEAVY_SIMULATIONS)' --filter '$(HEAVY_TESTS)'
 	@$(TIMED) simulations $(SWIFT_TEST) --filter '$(HEAVY_SIMULATIONS)'
 	@$(TIMED) accidents $(ACCIDENTS) --binaries $(BINARIES) $(if $(SIGYN_TEST_LONG),--seed 0 --rounds 300,--seed 800)
-	@$(CONCURRENTLY) stage-web-rest stage-end-to-end-rest $(addprefix stage-,$(filter-out shipping web,$(TEST_FOLDERS))) \
-	  stage-advice stage-arm64
+	@$(CONCURRENTLY) stage-programs stage-web-rest stage-end-to-end-rest stage-advice stage-arm64
 
 test-long:        ## make test-all with all rounds and the release programs, then soak, streams and fuzz
 	@SIGYN_TEST_LONG=1 SIGYN_CRASH_ROUNDS=200 ROUNDS=50 $(MAKE) test-all BUILD=$(BUILD)
@@ -126,28 +123,34 @@ test-long:        ## make test-all with all rounds and the release programs, the
 web-test: BUILD = dev
 web-test:         ## test the web UI in Chromium and WebKit, and behind nginx [ONLY=word]
 	@$(MAKE) server BUILD=$(BUILD)
-	@$(TIMED) "web UI" scripts/test/web-test $(BINARIES) $(if $(ONLY),--only "$(ONLY)")
+	@scripts/setup/system-packages web web-rest
+	@scripts/setup/venv .venv requirements-web.txt >/dev/null
+	@scripts/setup/venv .venv-provider requirements-provider.txt >/dev/null
+	@$(PYTEST) --pictures scripts/test/web
 
 shipping-test: BUILD = dev
 shipping-test:    ## test logship with rotations, outages, reloads, kills and a Docker mock [ROUNDS=3 SEED=1]
 	@$(MAKE) build BUILD=$(BUILD)
-	@$(TIMED) shipping $(RUN_FOLDER) shipping
+	@$(PYTEST) -n 3 scripts/test/shipping
 
 kubernetes-test: build ## test logship's discovery against kube-apiserver and etcd, installed with micromamba
-	@$(MAKE) stage-kubernetes
+	@scripts/setup/conda-tools kubernetes-tools >/dev/null
+	@$(PYTEST) -n 3 scripts/test/kubernetes
 
 stack-test: build ## test the AWS deploy command's failures, and the instance's start-up in an isolated root; needs root [ONLY=word]
 	@scripts/setup/system-packages bundle stack
 	@scripts/setup/venv .venv-provider requirements-provider.txt >/dev/null
-	@SIGYN_BINARIES=$(BINARIES) PYTHONPATH=scripts/lib:scripts/test AWS_EC2_METADATA_DISABLED=true PYTHONWARNINGS=ignore \
-	  SIGYN_TEST_PATIENCE=900 $(TIMED) stack unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
-	  "$$(scripts/setup/test-servers)/python3" -m unittest -v $(if $(ONLY),-k $(ONLY)) aws_stack.lifecycle
+	@scripts/setup/venv .venv requirements.txt >/dev/null
+	@scripts/setup/test-servers >/dev/null
+	@SIGYN_TEST_PATIENCE=900 unshare --net sh -c 'ip link set lo up && exec "$$@"' sh $(PYTEST) scripts/test/aws_stack/lifecycle.py
 
 test-recipes: build ## run the logging recipes of each language; needs micromamba
-	@SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest -v recipes.languages
+	@scripts/setup/conda-tools language-tools >/dev/null
+	@scripts/setup/venv .venv-recipes requirements-recipes.txt >/dev/null
+	@$(PYTEST) scripts/test/recipes/languages.py
 
 test-fluent-bit: build ## run the Fluent Bit recipes; needs fluent-bit on the PATH
-	@SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m unittest -v recipes.fluent_bit
+	@$(PYTEST) scripts/test/recipes/fluent_bit.py
 
 test-assertions:  ## run the tests of parsers and columns with assertions and bounds checks, in a small unoptimized build
 	@scripts/setup/system-packages build tests
@@ -171,17 +174,14 @@ HEAVY_END_TO_END_TESTS = $(shell $(HEAVY_LIST) | grep '^EndToEnd/' | paste -sd '
 HEAVY_SIMULATIONS      = $(shell $(HEAVY_LIST) | grep '^SimulationTests' | paste -sd '|')
 NO_OUTSIDE_SERVERS := SIGYN_TEST_OUTSIDE_SERVERS=0
 
-stage-%:
-	@$(STAGE) $(RUN_FOLDER) $*
-# These folders need packages of their own.
-stage-otlp_grpc: PYTHON = scripts/setup/python-grpc
-stage-agents:    PYTHON = "$$(scripts/setup/venv .venv-mcp requirements-mcp.txt)/python3"
-stage-aws_stack: PYTHON = AWS_EC2_METADATA_DISABLED=true PYTHONWARNINGS=ignore "$$(scripts/setup/test-servers)/python3"
-
+stage-shipping:
+	@$(STAGE) $(PYTEST) -n 3 scripts/test/shipping
+stage-programs:
+	@$(STAGE) $(PYTEST) -n 3 -m 'not (core or web or drill)'
 stage-end-to-end:
 	@$(STAGE) env $(NO_OUTSIDE_SERVERS) $(SWIFT_TEST) --filter EndToEndTests --skip '$(HEAVY_TESTS)'
 stage-web:
-	@$(STAGE) scripts/test/web-test $(BINARIES) --part core
+	@$(STAGE) $(PYTEST) scripts/test/web -m core
 stage-released-stores:
 	@$(STAGE) scripts/setup/python scripts/test/upgrade_fixtures.py --binaries $(BINARIES) \
 	  $(addprefix Tests/Programs/EndToEndTests/Fixtures/,0.2.0 0.3.0 0.4.0 0.5.0 0.6.0)
@@ -190,7 +190,7 @@ stage-advice:
 stage-end-to-end-rest:
 	@$(STAGE) $(SWIFT_TEST) --filter '$(HEAVY_END_TO_END_TESTS)'
 stage-web-rest:
-	@$(STAGE) scripts/test/web-test $(BINARIES) --part rest
+	@$(STAGE) $(PYTEST) scripts/test/web -m 'not (core or readme)'
 stage-arm64:
 	@$(STAGE) scripts/test/arm64-kernels
 
@@ -335,7 +335,8 @@ bench-redaction: server
 	@scripts/setup/python scripts/bench/redaction.py --binaries $(BINARIES) $(if $(MB),--megabytes $(MB)) $(ARGS)
 
 bench-grpc: server
-	@scripts/setup/python-grpc scripts/bench/otlp_grpc_cost.py --binaries $(BINARIES) $(if $(MB),--megabytes $(MB)) $(if $(RUNS),--runs $(RUNS))
+	@scripts/setup/venv .venv requirements-grpc.txt >/dev/null
+	@scripts/setup/python scripts/bench/otlp_grpc_cost.py --binaries $(BINARIES) $(if $(MB),--megabytes $(MB)) $(if $(RUNS),--runs $(RUNS))
 
 bench-bulk: server
 	@scripts/setup/python scripts/bench/bulk.py --binaries $(BINARIES) $(if $(VLOGS),--vlogs-bin $(abspath $(VLOGS))) $(if $(MB),--megabytes $(MB))

@@ -1,6 +1,6 @@
 """Compares the server's CPU for the same OTLP requests over gRPC and over HTTP.
 
-    scripts/setup/python-grpc scripts/bench/otlp_grpc_cost.py --binaries DIRECTORY [--megabytes 100] [--runs 3]
+    scripts/setup/python scripts/bench/otlp_grpc_cost.py --binaries DIRECTORY [--megabytes 100] [--runs 3]
 
 Each measurement starts an empty server, sends from four clients, and counts the CPU until the last response. The figures are the best
 of the runs. Exit status 1: a request failed, or an entry is missing.
@@ -16,7 +16,7 @@ from pathlib import Path
 from random import Random
 from typing import NamedTuple
 
-# These are installed in .venv-grpc, which mypy does not see.
+# These are installed in .venv, which mypy does not see.
 import grpc  # type: ignore[import-untyped]
 from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsServiceRequest  # type: ignore[import-not-found]
 

@@ -14,11 +14,23 @@ from server_process import LOOPBACK, PATIENCE, ROOT, Response, ServerError, Serv
 
 Closable = TypeVar("Closable")
 Result = subprocess.CompletedProcess[str]
+# The exit status of scripts/setup/may-install.
+NOT_INSTALLED = 3
+
+
+def installed(installer: str, *arguments: str) -> Path:
+    """Returns the directory that an installer below scripts prints. Skips the test if that installer has not run yet."""
+    result = subprocess.run([f"{ROOT}/scripts/{installer}", *arguments], capture_output=True, text=True, check=False)
+    if result.returncode == NOT_INSTALLED:
+        raise unittest.SkipTest(result.stderr.strip())
+    if result.returncode != 0:
+        raise ServerError(f"{installer} failed: {result.stderr}")
+    return Path(result.stdout.strip())
 
 
 def conda_tools(name: str) -> Path:
-    """Installs the programs of scripts/setup/NAME.txt unless they are there, and returns their directory."""
-    return Path(subprocess.check_output([f"{ROOT}/scripts/setup/conda-tools", name], text=True).strip())
+    """Returns the directory of the programs of scripts/setup/NAME.txt."""
+    return installed("setup/conda-tools", name)
 
 
 def make_certificate(directory: Path, name: str, signer: str = "", is_rsa: bool = False) -> tuple[str, str]:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from aws_stack.account import STAND_INS, AccountTest, guide_command
 from aws_stack.instance import Instance
-from harness import make_certificate
+from harness import installed, make_certificate
 from node import BINARIES
 from server_process import LOOPBACK, ROOT, request
 
@@ -83,11 +83,9 @@ class InstanceTest(AccountTest):
 
     def have_incident(self, name, received, age_seconds=0):
         """New lines and all earlier ones are found once, and a page is sent."""
-        django = subprocess.check_output(
-            [f"{ROOT}/scripts/setup/venv", ".venv-provider", "requirements-provider.txt"], text=True
-        )
+        django = installed("setup/venv", ".venv-provider", "requirements-provider.txt")
         self.run_program(
-            f"{django.strip()}/python3",
+            django / "python3",
             STAND_INS / "shop.py",
             URL,
             self.token("Push"),

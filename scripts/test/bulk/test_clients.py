@@ -1,11 +1,10 @@
 """What Elasticsearch's Python client and rsyslog send to `_bulk` is what is stored. They come from scripts/test/clients/install."""
 
 import json
-import subprocess
 import time
 from pathlib import Path
 
-from harness import ProcessTest
+from harness import ProcessTest, installed
 from server_process import LOOPBACK, ROOT
 
 CLIENTS = Path(ROOT) / ".clients"
@@ -30,7 +29,7 @@ if $inputname == "imfile" then action(
 class ClientTests(ProcessTest):
     @classmethod
     def setUpClass(cls):
-        subprocess.run([Path(ROOT, "scripts/test/clients/install")], check=True)
+        installed("test/clients/install")
 
     def setUp(self):
         super().setUp()

@@ -1,10 +1,9 @@
 """The Prometheus rules: they pass their tests, agree with docs/reference/monitoring.md, and work against a real server."""
 import re
 import shutil
-import subprocess
 
 from client import Client
-from harness import ProcessTest
+from harness import ProcessTest, installed
 from manual.pages import ROOT, block
 from server_process import LOOPBACK, free_port
 
@@ -39,7 +38,7 @@ def rules():
 class MonitoringTests(ProcessTest):
     @classmethod
     def setUpClass(cls):
-        subprocess.run([ROOT / "scripts/test/clients/install"], check=True)
+        installed("test/clients/install")
 
     def promtool(self, *arguments):
         self.run_program(PROGRAMS / "promtool", *arguments, status=0)

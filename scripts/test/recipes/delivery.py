@@ -1,16 +1,14 @@
 """The scenario for every recipe of the guide: log before, during and after an outage."""
 
 import hashlib
-import os
 import re
-import subprocess
 from collections.abc import Callable
 from pathlib import Path
 
-from harness import ProcessTest
+from harness import ProcessTest, installed
 from listener import Handler, Listener
 from manual.pages import block
-from server_process import LOOPBACK, ROOT, request
+from server_process import LOOPBACK, request
 
 GUIDE = "how-to/send-logs.md"
 TOKEN = "Token0123456789" * 3
@@ -18,10 +16,7 @@ PHASES = ["before", "during", "after"]
 
 
 def python_programs() -> Path:
-    command = [f"{ROOT}/scripts/setup/venv", ".venv-recipes", "requirements-recipes.txt"]
-    # Compiling all of Django would take longer than the tests.
-    environment = os.environ | {"PIP_COMPILE": "false"}
-    return Path(subprocess.check_output(command, text=True, env=environment).strip())
+    return installed("setup/venv", ".venv-recipes", "requirements-recipes.txt")
 
 
 class DeliveryTest(ProcessTest):

@@ -1,4 +1,5 @@
 """The browser and the servers that the tests share. A window reports every console error, dialog and external request."""
+import contextlib
 import functools
 import json
 import re
@@ -8,12 +9,12 @@ import time
 import urllib.parse
 
 from axe_playwright_python.base import AXE_SCRIPT
+from playwright.sync_api import Error
 
 from client import HOUR, SECOND
 from node import Node
 from server_process import PATIENCE, until
 
-TESTS = []
 # The address bar's popups are web pages, and cost a third of each window's CPU. The flag replaces Playwright's list, which follows them.
 DISABLED_FEATURES = """WebUIOmniboxPopup WebUIOmniboxAimPopup AimEnabled AvoidCorsURLLoaderRestartOnRedirect
     AvoidUnnecessaryBeforeUnloadCheckSync DestroyProfileOnBrowserClose HttpsFirstBalancedModeAutoEnable HttpsUpgrades LensOverlay
@@ -31,8 +32,8 @@ RECORD_TOASTS = """addEventListener("DOMContentLoaded", () => {
 
 
 def test(function):
-    """Registers a test. Its docstring is its title."""
-    TESTS.append(function)
+    """Marks a test for pytest. Its docstring is its title."""
+    function.__test__ = True
     return function
 
 
@@ -123,6 +124,13 @@ class Web:
     def picture(self, view, name):
         if self.takes_pictures:
             view.page.screenshot(path=self.directory / "pictures" / f"{name}.png")
+
+    def save_failure(self, name):
+        for index, view in enumerate(self.views):
+            path = self.directory / f"failed-{name}-{index}.png"
+            with contextlib.suppress(Error):
+                view.page.screenshot(path=path)
+                print(f"screenshot: {path}")
 
     def close_views(self):
         """Returns the problems of all windows."""

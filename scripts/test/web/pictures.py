@@ -4,6 +4,7 @@ import re
 import access
 import oncall
 import usage
+import pytest
 from browser import address, test
 from server_process import ROOT, until
 
@@ -242,6 +243,8 @@ def looks(web):
     assert not wrong, "\n" + "\n".join(wrong)
 
 
+@pytest.mark.readme
+@test
 def readme(web):
     """the README's pictures of the demo: a search, the errors and the alerts"""
     demo = web.demo("--monitoring", ruler={"directory": ROOT + "/scripts/demo/rules"})

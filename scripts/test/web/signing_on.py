@@ -11,6 +11,7 @@ from oncall import exported
 from proxies import nginx
 
 from fake_oidc import openssl
+from harness import installed
 from server_process import PATIENCE, ROOT, ServerProcess, free_port, isolated_environment, until
 
 STATIC = "static-token-of-the-tests"
@@ -45,8 +46,7 @@ class Site:
 
     def start_provider(self):
         """With a new signing key each time."""
-        setup = [f"{ROOT}/scripts/setup/venv", ".venv-provider", "requirements-provider.txt"]
-        python = subprocess.run(setup, stdout=subprocess.PIPE, text=True, check=True).stdout.strip() + "/python3"
+        python = installed("setup/venv", ".venv-provider", "requirements-provider.txt") / "python3"
         openssl("genpkey", "-algorithm", "RSA", "-out", self.directory / "key.pem")
         command = [python, f"{ROOT}/scripts/test/web/provider.py", self.directory, str(self.port), self.url, self.below_path,
                    "http://127.0.0.1/callback"]

@@ -1,0 +1,62 @@
+"""The fixture `web`, which every function with `@test` in this directory takes."""
+
+import time
+from pathlib import Path
+
+import pytest
+
+from harness import installed
+from node import BINARIES, work_directory
+
+# A program, which runs in an environment of its own.
+collect_ignore = ["provider.py"]
+
+CORE_MODULES = {"access", "errors", "plain", "reading", "strangers"}
+# They need WebKit or nginx.
+MODULES_WITH_PACKAGES = {"proxies", "signing_on", "webkit"}
+
+
+def pytest_itemcollected(item):
+    item.add_marker("web")
+    item.add_marker(pytest.mark.xdist_group("web"))
+    if item.path.stem in CORE_MODULES:
+        item.add_marker("core")
+
+
+def pytest_collection_modifyitems(items):
+    # The tests of `pictures` add rules to the demo's server, so they run last.
+    items.sort(key=lambda item: item.path.name == "pictures.py")
+
+
+@pytest.fixture(scope="session")
+def shared_web(pytestconfig):
+    # Imported late, so that the other tests run without Playwright.
+    from browser import Web
+    from playwright.sync_api import sync_playwright
+
+    installed("setup/system-packages", "web")
+    page = pytestconfig.getoption("--page")
+    with sync_playwright() as playwright:
+        web = Web(
+            playwright,
+            BINARIES,
+            work_directory("web-test"),
+            page and Path(page).resolve(),
+            pytestconfig.getoption("--pictures"),
+        )
+        yield web
+        web.stop()
+
+
+@pytest.fixture
+def web(shared_web, request):
+    """Fails the test if a window had a console error, a dialog or an external request."""
+    if request.path.stem in MODULES_WITH_PACKAGES:
+        installed("setup/system-packages", "web-rest")
+    if time.monotonic() > shared_web.expiry:
+        shared_web.remove_servers()
+    failures = request.session.testsfailed
+    yield shared_web
+    if request.session.testsfailed > failures:
+        shared_web.save_failure(request.node.originalname)
+    assert shared_web.close_views() == []

@@ -20,7 +20,7 @@ struct Logq: ParsableCommand {
             CompareCommand.self,
             DeleteCommand.self, RedactCommand.self,
             RulesCommand.self, SilencesCommand.self, ReceiversCommand.self, QueriesCommand.self, UsageCommand.self,
-            AlertsCommand.self,
+            AlertsCommand.self, UsersCommand.self, TokensCommand.self,
             SearchesCommand.self, MCPCommand.self, LoginCommand.self, LogoutCommand.self, FmtCommand.self, CompletionsCommand.self,
         ])
 
@@ -39,7 +39,7 @@ enum Main {
     private static let hints: KeyValuePairs = [
         "no org id": "; pass --org-id", "SSL certificate problem": "; for a private CA, pass --ca-cert",
         "404 page not found": "; check that --addr is the server's base URL",
-        "authentication required": "; with single sign-on, run `logq login`",
+        "authentication required": "; to sign in, run `logq login`", "the session has ended": " with `logq login`",
     ]
 
     static func main() {

@@ -1,5 +1,5 @@
+import APIClient
 import ArgumentParser
-import Glibc
 import ServerSupport
 
 /// `sigyn hash-password`: what goes into the file of credentials in place of a password.
@@ -19,7 +19,8 @@ struct HashPasswordCommand: ParsableCommand {
         guard SecretHash.costs.contains(cost) else {
             throw CommandFailure(sentence: "--cost expects 4 to 16", isUsage: true)
         }
-        let password = try Self.readPassword()
+        let password = PasswordPrompt.read("Password")
+        if password.utf8.contains(0) { throw CommandFailure(sentence: "a password with a NUL byte cannot be hashed") }
         guard !password.isEmpty else { throw CommandFailure(sentence: "no password: pass it on standard input") }
         guard password.utf8.count <= SecretHash.passwordBytesMax else {
             throw CommandFailure(
@@ -40,21 +41,5 @@ struct HashPasswordCommand: ParsableCommand {
         let digest = SecretHash.sha256(Array(token.utf8)).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
         StandardError.print("the token, for the client: \(token)")
         print("token_sha256: \(digest)")
-    }
-
-    /// The first line of standard input; a terminal does not echo it.
-    private static func readPassword() throws(CommandFailure) -> String {
-        var terminal = termios()
-        let isTerminal = tcgetattr(STDIN_FILENO, &terminal) == 0
-        if isTerminal {
-            StandardError.print("password:")
-            var quiet = terminal
-            quiet.c_lflag &= ~tcflag_t(ECHO)
-            tcsetattr(STDIN_FILENO, TCSAFLUSH, &quiet)
-        }
-        defer { if isTerminal { tcsetattr(STDIN_FILENO, TCSAFLUSH, &terminal) } }
-        guard let line = readLine(strippingNewline: true) else { return "" }
-        if line.utf8.contains(0) { throw CommandFailure(sentence: "a password with a NUL byte cannot be hashed") }
-        return line
     }
 }

@@ -13,7 +13,7 @@ struct Sigyn: AsyncParsableCommand {
         subcommands: [
             ServeCommand.self, CheckCommand.self, InspectCommand.self, HashPasswordCommand.self,
             BackupCommand.self, RestoreCommand.self, MoveCommand.self, CatalogCommand.self, RetentionCommand.self, ImportCommand.self,
-            DoctorCommand.self, DemoCommand.self,
+            DoctorCommand.self, SetupLinkCommand.self, DemoCommand.self,
         ])
 }
 

@@ -17,7 +17,7 @@ public struct LoadMarkers: Sendable {
         access(directory, R_OK) == 0 ? try SystemDisk().list(directory) : []
     }
 
-    func contains(_ name: String) -> Bool { access(directory + "/" + name, F_OK) == 0 }
+    public func contains(_ name: String) -> Bool { access(directory + "/" + name, F_OK) == 0 }
 
     public func set(_ name: String, to isLoaded: Bool, log: Logger) {
         guard contains(name) != isLoaded else { return }

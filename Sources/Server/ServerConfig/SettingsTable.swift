@@ -18,7 +18,7 @@ public enum SettingsTable {
         Setting(
             key: "auth_enabled", kind: .flag(\.authEnabled),
             meaning:
-                "Enables multi-tenancy, which Loki enables by default: requests must have the header X-Scope-OrgID. If disabled, all data belongs to the tenant `fake`. For authentication see `auth.credentials_file`."
+                "Enables multi-tenancy, which Loki enables by default: requests must have the header X-Scope-OrgID. If disabled, all data belongs to the tenant `fake`. For authentication see docs/reference/security.md."
         ),
         Setting(key: "server.listen", kind: .address(\.server.listen), meaning: "HTTP listen address; port 0 selects a free port."),
         Setting(
@@ -127,7 +127,7 @@ public enum SettingsTable {
     private static let auth: [Setting<Config>] = [
         Setting(
             key: "auth.credentials_file", kind: .optionalText(\.auth.credentialsFile),
-            meaning: "Credentials and permissions, see docs/reference/security.md; reloaded when it changes. Empty disables authentication."
+            meaning: "Credentials and permissions, see docs/reference/security.md; reloaded when it changes. Setting it enables authentication."
         ),
         Setting(
             key: "auth.ready_open", kind: .flag(\.auth.readyOpen),

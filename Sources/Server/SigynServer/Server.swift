@@ -77,7 +77,6 @@ public struct Server: Sendable {
         try check()
 
         let http = try listener()
-        warnOfOpenDoors()
         context.watchFiles()
         for warning in [loaded.memoryWarning, context.descriptors.warning] { if let warning { context.log.warning("\(warning)") } }
         context.memory.start(shed: context.scheduler.shedQuery) { [context] in context.services?.store.flushEarly() }
@@ -91,6 +90,7 @@ public struct Server: Sendable {
         for await event in events {
             switch event {
             case .opened(.success(let services)):
+                warnOfOpenDoors()
                 context.hosts.markDirectory()
                 await Blocking.run { makeDataPrivate() }.get()
                 context.access.signOn.start()
@@ -127,7 +127,7 @@ public struct Server: Sendable {
         let listen: Logger.Metadata = ["listen": "\(loaded.config.server.listen)"]
         if !context.access.isOn {
             context.log.warning(
-                "LISTENING WITHOUT AUTHENTICATION: anyone who can reach this address can push, read and delete; set auth.credentials_file, or listen on 127.0.0.1",
+                "LISTENING WITHOUT AUTHENTICATION: anyone who can reach this address can push, read and delete; run `sigyn setup-link`, or listen on 127.0.0.1",
                 metadata: listen)
         } else if context.tls == nil {
             context.log.warning(

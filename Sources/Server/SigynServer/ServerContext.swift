@@ -64,7 +64,7 @@ final class ServerContext: Sendable {
         rejections = RejectionLog(log: log)
         hosts = HostCheck(loaded.config, log: log)
         access = try AccessControl(loaded.config, log: log)
-        audit = AuditLog(loaded.config.audit, hasAuthentication: access.isOn, log: log)
+        audit = AuditLog(loaded.config.audit, hasAuthentication: { [access] in access.isOn }, log: log)
         proxies = TrustedProxies(loaded.config.audit.trustedProxies)
         grants = GrantHistory(audit)
         tenantMetrics = TenantMetrics(tenantsMax: loaded.config.usage.metricTenantsMax)
@@ -84,7 +84,6 @@ final class ServerContext: Sendable {
 
     /// Looks for new certificates, credentials and receivers for ever, on a thread of its own.
     func watchFiles() {
-        guard tls != nil || access.isOn || !loaded.config.ruler.receiversFile.isEmpty else { return }
         grants.record(access)
         let microseconds = UInt32(clamping: loaded.config.server.reloadInterval / 1000)
         OwnThread.start { [self] in

@@ -32,6 +32,7 @@ final class Services: Sendable {
     let source: QueryDataSource
     let deleteWorker: DeleteWorker
     let documents: DocumentStore
+    let accounts: Accounts
     let searches: SavedSearchTable
     let resolutions: ErrorResolutionTable
     let ruler: Ruler
@@ -48,6 +49,7 @@ final class Services: Sendable {
         let log = context.log
         (store, cluster) = try Self.openStore(context, clock: clock)
         documents = DocumentStore(directory: config.storage.directory, shared: cluster?.session.catalog)
+        accounts = Accounts(config, documents: documents, clock: clock, log: log)
         searches = SavedSearchTable(store: documents, clock: clock, log: log)
         resolutions = ErrorResolutionTable(store: documents, log: log)
         audit = context.audit
@@ -71,6 +73,8 @@ final class Services: Sendable {
             removeQuotations: { [rejections = context.rejections] in rejections.removeMessages(of: $0) })
         store.erasure.followDeletes { [deletes] in deletes.follow($0) }
         usage = try UsageKeeper(store: store, documents: documents, tenants: tenants, clock: clock, log: log)
+        // Not earlier: the usage keeper has caused the first reading of the documents.
+        context.access.attach(accounts)
         // Only a single node's catalog is restored beside newer segments.
         do { if cluster == nil { try rewrites.createSeed() } } catch {
             log.warning("cannot store the key for masked lines, the next start tries again", metadata: ["error": "\(error)"])

@@ -2,6 +2,7 @@ import Glibc
 import LogCatalog
 import LogModel
 import LogStorage
+import Logging
 import ObjectStores
 import ServerConfig
 import SharedCatalog
@@ -72,6 +73,10 @@ public struct CatalogRebuild {
         try result.planRestart(of: known, directory: store.directory)
         let (rules, notes) = isCorrupt ? try salvage(store.catalogPath, into: &result.change) : (RuleState(), [])
         var lines = notes
+        if try AccessRecords.isDirectoryMarked(config) || AccessRecords.isMarked(store.prefix) {
+            try AccessRecords.markDirectory(config, log: Logger(label: "sigyn"))
+            lines.append(AccessRecords.rebuildNote)
+        }
         if isCorrupt || isForeign { lines.insert(try setAside(store.catalogPath), at: 0) }
         try store.record(id: id)
         let catalog = try SQLiteCatalog(directory: store.directory)
@@ -189,6 +194,10 @@ public struct CatalogRebuild {
                 wals[node] = nil
                 lines.append("left alone, may hold erased lines (see --include-erased): the WAL objects of node \(node)")
             }
+        }
+        if try AccessRecords.isMarked(store.prefix) {
+            rebuild.put(AccessRecords.emptyRevision)
+            lines.append(AccessRecords.rebuildNote)
         }
         try claim(id)
         let highestNode = max(survey.highestNode, OtherServer.node(ofSegment: result.highestID))

@@ -16,6 +16,7 @@ extension StoreRestore {
         var target = RestoreSummary.Target.empty
         /// If false, the server's first start checks the prefix.
         var isVerified = true
+        var wasClosed = false
     }
 
     func restoreNode() throws {
@@ -31,7 +32,7 @@ extension StoreRestore {
         }
         var destination = try examineDestination()
         try postponeDestruction(in: &destination.plan)
-        if isDryRun { return try state(destination.plan, for: destination.target) }
+        if isDryRun { return try state(destination.plan, for: destination.target, wasClosed: destination.wasClosed) }
         let lock = try DirectoryLock(directory, disk: SystemDisk())
         defer { lock.unlock() }
         try recover(to: destination)
@@ -42,7 +43,10 @@ extension StoreRestore {
     private func recover(to destination: Destination) throws {
         let plan = destination.plan
         try restoring.prepareEmpty(directory)
-        try state(plan, for: destination.target)
+        try state(plan, for: destination.target, wasClosed: destination.wasClosed)
+        if destination.wasClosed || AccessRecords.isClosed(backup.snapshot.rules) {
+            try AccessRecords.markDirectory(config, log: Logger(label: "sigyn"))
+        }
         let needsUndo = mode == .undo && !plan.later.isEmpty
         let entries = needsUndo ? try restoring.entries(for: plan, skipped: warn) : nil
         try RestoreMarker.setUndoing(needsUndo, in: directory)
@@ -107,6 +111,7 @@ extension StoreRestore {
         }
         try destination.plan.adopt(from: reconciler, now: clock.now())
         destination.storeID = destination.storeID ?? owner?.store
+        destination.wasClosed = try AccessRecords.isMarked(store.prefix)
         destination.segments = .bucket(store.objects)
         destination.target = reconciler.isEmpty ? .empty : .usedPrefix
     }

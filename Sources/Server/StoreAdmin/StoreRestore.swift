@@ -70,7 +70,8 @@ public struct StoreRestore {
         plan.restartGracePeriods(now: clock.now())
     }
 
-    func state(_ plan: RestorePlan, for target: RestoreSummary.Target) throws {
+    /// - Parameter wasClosed: the bucket shows that the store has required credentials.
+    func state(_ plan: RestorePlan, for target: RestoreSummary.Target, wasClosed: Bool = false) throws {
         var catalog = plan.catalog
         for record in plan.replaced where mode == .undo && !catalog.segments.contains(id: record.id)
         {
@@ -90,6 +91,8 @@ public struct StoreRestore {
             plan: plan, backup: backup.name, mode: mode, target: target,
             hasSegments: try restoring.hasSegments)
         summary.lines(pending: pending).forEach(report)
+        let staysClosed = wasClosed || config.hasAuthentication || AccessRecords.isDirectoryMarked(config)
+        summary.accessLines(of: backup.snapshot.rules, staysClosed: staysClosed).forEach(report)
     }
 
     func reportRestored(_ plan: RestorePlan, to place: String) {
@@ -114,7 +117,7 @@ public struct StoreRestore {
         }
         if owner == unfinished { try verifyHasOnlyBackup(store) }
         var rebuild = try JournalRebuild(store.journal, store.prefix)
-        let rules = backup.snapshot.rules.restored(at: clock.now())
+        let rules = restoring.restoredRules(at: clock.now())
         rebuild.replaceSalvaged(with: plan.catalog, rules: rules)
         var change = CatalogChange()
         change.lifecycle.storeID = id

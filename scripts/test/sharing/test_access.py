@@ -228,6 +228,8 @@ class AccessTest(SharingTest):
                 "selectors": ['{app="shop"}'],
                 "maxQueryLookbackSeconds": 3600,
                 "expires": None,
+                "manages": False,
+                "changesPassword": False,
                 "audit": False,
             },
         )

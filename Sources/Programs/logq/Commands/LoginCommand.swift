@@ -7,8 +7,9 @@ import LokiAPI
 /// `logq login --addr https://logs.example.org`
 struct LoginCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "login", abstract: "Sign in with single sign-on.",
+        commandName: "login", abstract: "Sign in with a password or single sign-on.",
         discussion: """
+            With --username, or if the server has no single sign-on, it reads a password from the terminal or stdin. \
             The tokens are stored in $XDG_STATE_HOME/logq or ~/.local/state/logq. Later commands for the same server use and refresh them, \
             unless they are given another credential.
             """)
@@ -30,21 +31,36 @@ struct LoginCommand: ParsableCommand {
     @Flag(help: "Only print the URL, and do not open it with $BROWSER or xdg-open.")
     var noBrowser = false
 
+    @Option(help: ArgumentHelp("Setup link or invitation, through which you choose a password.", valueName: "url"))
+    var link: String?
+
     @OptionGroup var server: ServerOptions
 
     func run() throws {
-        let settings = try server.settings()
+        var settings = try server.settings()
+        let link = try link.map(PasswordLogin.parts(ofLink:))
+        if let link, server.addr == nil { settings["addr"] = ServerSettings.Value(text: link.url, place: "--link") }
         let api = try SignOnAPI(settings)
         guard let file = LoginFile(address: api.client.address) else {
             throw CommandFailure(sentence: "cannot store a login: set $HOME or $XDG_STATE_HOME")
         }
-        let login = try signInByCode(api) ?? signInByRedirect(api)
+        let login = try signIn(api, settings, link: link?.secret)
         api.client.authorization = { ServerHeaders.renamed(Authorization.bearer(login.token.revealed), settings) }
         // A user without a role is told now, and no login is stored.
         let session = try answered { () throws(LokiClientError) in try api.client.json(api.client.get("/sigyn/api/v1/session")) }
         try file.withLock { () throws(CommandFailure) in try file.write(login) }
         StandardError.print("Signed in to \(api.client.address) as \(session["name"]?.string ?? "an unnamed user").")
-        server.warn(ServerSettings.identities.compactMap { settings[$0] }.map { "\($0.place) takes precedence over the login" })
+        var later = server
+        later.username = nil
+        let others = try later.settings()
+        server.warn(ServerSettings.identities.compactMap { others[$0] }.map { "\($0.place) takes precedence over the login" })
+    }
+
+    private func signIn(_ api: SignOnAPI, _ settings: ServerSettings.Source, link: String?) throws -> Login {
+        let passwords = PasswordLogin(api: api, settings: settings)
+        if let link { return try passwords.redeem(link: link) }
+        if try flow == .auto && (server.username != nil || answered(api.hasOnlyPasswords)) { return try passwords.signIn() }
+        return try signInByCode(api) ?? signInByRedirect(api)
     }
 
     /// Returns nil if the browser flow should be used.
@@ -87,7 +103,7 @@ struct LoginCommand: ParsableCommand {
 /// `logq logout`
 struct LogoutCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "logout", abstract: "Remove the stored login, and revoke its refresh token.",
+        commandName: "logout", abstract: "Remove the stored login, and revoke it.",
         discussion: "The exit status is 1 if no login is stored for the server.")
 
     @OptionGroup var server: ServerOptions
@@ -102,6 +118,11 @@ struct LogoutCommand: ParsableCommand {
             let login = try file.read()
             try file.remove()
             return login
+        }
+        if let session = login?.token.revealed, session.hasPrefix(PasswordLogin.tokenPrefix) {
+            do { _ = try api.post("sign-out", ["token": session]) } catch {
+                throw CommandFailure(sentence: "the login is removed, but its session is not revoked: \(error.message)")
+            }
         }
         guard let token = login?.refreshToken, !token.isEmpty else { return }
         var problem: String?

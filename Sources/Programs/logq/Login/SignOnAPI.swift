@@ -19,7 +19,13 @@ struct SignOnAPI {
         return try client.json(try client.post("/sigyn/api/v1/sign-on/" + step, form))
     }
 
-    /// Redeems a code or a refresh token.
+    /// False for a release without password sessions, which does not report `open`.
+    func hasOnlyPasswords() throws(LokiClientError) -> Bool {
+        let methods = try client.json(client.get("/sigyn/api/v1/sign-on?client=cli"))
+        return methods["open"] != nil && methods["passwords"] == .boolean(true) && methods["singleSignOn"] == .boolean(false)
+    }
+
+    /// Redeems a code, a refresh token or a password.
     func redeem(_ parameters: KeyValuePairs<String, String>) throws(LokiClientError) -> Login {
         let start = WallClock.system.now()
         guard let login = Login(response: try post("token", parameters), now: start) else { throw missing("token") }

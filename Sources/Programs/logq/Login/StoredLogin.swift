@@ -30,7 +30,7 @@ final class StoredLogin {
     private func current() throws(CommandFailure) -> Result<Login, LokiClientError> {
         guard var stored = try file.read() else { return .failure(ended("no login is stored")) }
         if WallClock.system.now() < stored.refreshAt { return .success(stored) }
-        var failure = ended("the provider has issued no refresh token")
+        var failure = ended("it has no refresh token")
         if !stored.refreshToken.isEmpty {
             switch Result(catching: { () throws(LokiClientError) in try api.redeem(["refresh_token": stored.refreshToken.revealed]) }) {
             case .success(let fresh):

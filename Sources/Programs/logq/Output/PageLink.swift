@@ -6,8 +6,8 @@ import LokiAPI
 ///
 ///     http://127.0.0.1:3100/#q=%7Bapp%3D%22shop%22%7D&from=2026-08-20T10:00:00.000000000Z&to=2026-08-20T11:00:00.000000000Z
 enum PageLink {
-    /// - Parameter range: nil shows lines as they come.
-    static func text(_ settings: ServerSettings.Source, query: String, range: TimeRange?) -> String {
+    /// The server's URL without a final slash.
+    static func base(_ settings: ServerSettings.Source) -> String {
         var address = settings["addr"]?.text ?? "http://127.0.0.1:3100"
         while address.hasSuffix("/") { address.removeLast() }
         // A link is meant to be shared.
@@ -16,6 +16,11 @@ enum PageLink {
         {
             address.removeSubrange(scheme.upperBound...at)
         }
+        return address
+    }
+
+    /// - Parameter range: nil shows lines as they come.
+    static func text(_ settings: ServerSettings.Source, query: String, range: TimeRange?) -> String {
         let utc = TimeOutput(zone: .utc)
         var parts = ["q=" + URLEscape.escaped(query)]
         if let range {
@@ -24,6 +29,6 @@ enum PageLink {
             parts.append("live=1")
         }
         if let tenant = settings["org-id"]?.text { parts.append("org=" + URLEscape.escaped(tenant)) }
-        return address + "/#" + parts.joined(separator: "&")
+        return base(settings) + "/#" + parts.joined(separator: "&")
     }
 }

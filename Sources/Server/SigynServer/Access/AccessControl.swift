@@ -4,54 +4,95 @@ import LogModel
 import Logging
 import ServerConfig
 import ServerSupport
+import StoreAdmin
 import Synchronization
 import TenantData
 
-/// Decides who may do what: nothing is asked of anybody without `auth.credentials_file` or single sign-on.
+/// Decides who may do what: nothing is asked of anybody without credentials or single sign-on.
 final class AccessControl: Sendable {
-    /// Whether credentials are asked for.
-    let isOn: Bool
     let signOn: SignOn
     private let hasFile: Bool
     private let config: Config.Auth
     private let tenantsNeeded: Bool
     private let log: Logger
-    private let passwords = PasswordChecks()
+    let passwords = PasswordChecks()
     private let file: ReloadedFile<(credentials: Credentials, warnings: [String])>
     private let refused = Mutex<[AccessRefusal.Reason: Int]>([:])
-    /// What an unknown user's password is held against, so that the time of the answer does not tell users from others.
-    private let nobody: String
+    private let attached = Mutex<Accounts?>(nil)
+    /// The data directory shows that the store has had managed credentials.
+    private let isMarked: Bool
+    private let isClustered: Bool
 
     /// - Throws: ``ConfigError`` when the file cannot be read or is wrong.
     init(_ config: Config, log: Logger) throws(ConfigError) {
         self.config = config.auth
         self.log = log
         signOn = try SignOn(config, log: log)
-        isOn = config.hasAuthentication
+        isMarked = AccessRecords.isDirectoryMarked(config)
+        isClustered = !config.catalog.store.isEmpty
         hasFile = !config.auth.credentialsFile.isEmpty
         tenantsNeeded = config.authEnabled
         file = ReloadedFile("credentials", log: log) { (Credentials(), []) }
-        nobody = isOn ? SecretHash.bcrypt("nobody") ?? "" : ""
         if hasFile { try file.load(read) }
+    }
+
+    /// Whether credentials are asked for. It turns true with the first managed credential, and never back.
+    var isOn: Bool { hasPasswords || signOn.isOn }
+
+    var hasPasswords: Bool { hasFile || hasAccounts }
+
+    var hasAccounts: Bool { isMarked || accounts?.isClosed == true }
+
+    /// A node with a new disk cannot tell before it has read the shared catalog.
+    var mayHaveAccounts: Bool { isClustered && accounts == nil }
+
+    /// Nil until the store is open.
+    var accounts: Accounts? { attached.withLock { $0 } }
+
+    var fileCredentials: Credentials { file.value.credentials }
+
+    /// Called once the accounts have read the catalog. Blocks.
+    func attach(_ accounts: Accounts) {
+        if isMarked { accounts.keepClosed() }
+        attached.withLock { $0 = accounts }
+        reconcileAccounts(replacing: Credentials())
     }
 
     /// Reads the file again when it is another; keeps what was when the new one is wrong. Blocks on the disk.
     func reload(isForced: Bool) {
         signOn.reload(isForced: isForced)
+        let previous = fileCredentials
         guard hasFile, file.reload(isForced: isForced, read) == .loaded else { return }
-        log.info("credentials loaded", metadata: ["file": "\(config.credentialsFile)", "credentials": "\(count)"])
+        log.info("credentials loaded", metadata: ["file": "\(config.credentialsFile)", "credentials": "\(fileCredentials.count)"])
+        reconcileAccounts(replacing: previous)
     }
 
-    var count: Int { file.value.credentials.count }
+    /// Reports names that the file hides, and removes the sessions of its former users, which would work again if their entries returned.
+    private func reconcileAccounts(replacing previous: Credentials) {
+        guard let accounts else { return }
+        let current = fileCredentials
+        for name in current.names.intersection(accounts.snapshot.accounts.keys).sorted() {
+            log.warning("the credentials file hides a managed credential of the same name", metadata: ["name": "\(name)"])
+        }
+        let former = previous.users.filter { current.users[$0.key]?.secret != $0.value.secret }
+        if former.isEmpty { return }
+        Task { [log] in
+            do { try await accounts.endSessions { former[$0.user].map($0.belongs) ?? false } } catch {
+                log.warning("cannot remove the sessions of former users", metadata: ["error": "\(error)"])
+            }
+        }
+    }
+
+    var count: Int { fileCredentials.count + (accounts?.snapshot.credentials.count ?? 0) }
 
     /// Sentences about entries of the credentials file that are likely mistakes.
     var warnings: [String] { file.value.warnings }
 
-    /// The credentials and roles that are in effect.
+    /// The credentials and roles of the files.
     var grants: [AccessGrant] { file.value.credentials.all.map { AccessGrant($0) } + signOn.grants }
 
     /// Changes whenever the credentials do.
-    var version: Int { file.health.loads + file.health.failures }
+    var version: Int { file.health.loads + file.health.failures + (accounts?.snapshot.version ?? 0) }
 
     private func read() throws(ConfigError) -> (credentials: Credentials, warnings: [String]) {
         let file = try CredentialsFile(
@@ -69,14 +110,14 @@ final class AccessControl: Sendable {
 
     /// Returns who sends a request, if they have the permission that it needs.
     ///
+    /// - Parameter refreshes: false for a request that has been admitted before, which never waits for the catalog.
     /// - Throws: ``AccessRefusal``, counted.
-    func identity(of request: RouteRequest, for requirement: Requirement) async throws(AccessRefusal) -> Identity {
-        guard isOn else { return .trusted }
-        if isOpen(requirement) { return .anonymous }
+    func identity(of request: RouteRequest, for requirement: Requirement, refreshes: Bool) async throws(AccessRefusal) -> Identity {
+        if isOpen(requirement) { return isOn ? .anonymous : .trusted }
         do throws(AccessRefusal) {
-            let identity = try await identify(request, needing: requirement.rights)
+            let identity = try await identify(request, for: requirement, refreshes: refreshes)
             guard identity.permissions.isSuperset(of: requirement.rights ?? []) else {
-                throw .right(identity.name, needs: "\(requirement)")
+                throw .right(identity.name, needs: "\(requirement == .management ? .admin : requirement)")
             }
             return identity
         } catch { throw counted(error) }
@@ -85,7 +126,7 @@ final class AccessControl: Sendable {
     /// Returns the user of a request's Basic authentication. An unknown name may be a mistyped password, so it is not returned.
     func existingUser(namedBy request: RouteRequest) -> String? {
         guard case .basic(let user, _)? = request.headers[.authorization].flatMap(AuthorizationHeader.init) else { return nil }
-        return file.value.credentials.users[user] == nil ? nil : user
+        return self.user(named: user)?.name
     }
 
     /// False while the credentials file cannot be reloaded.
@@ -107,27 +148,28 @@ final class AccessControl: Sendable {
     }
 
     /// Static credentials come first, so that they never depend on the identity provider.
-    private func identify(_ request: RouteRequest, needing rights: Rights?) async throws(AccessRefusal) -> Identity {
+    private func identify(_ request: RouteRequest, for requirement: Requirement, refreshes: Bool) async throws(AccessRefusal) -> Identity {
         let authorization = request.headers[.authorization]
         let header = authorization.flatMap(AuthorizationHeader.init)
-        if let header, let credential = try await credential(header) { return credential.identity }
-        if let identity = try await signOn.identity(of: request, needing: rights) { return identity }
-        throw authorization == nil ? .missing : header == nil ? .malformed : .wrong
+        if requirement == .management || requirement == .link {
+            if let holder = try await linkHolder(header, refreshes: refreshes) { return holder }
+            if requirement == .link { throw .invalidLink }
+        }
+        if !isOn, try await trusts(header, for: requirement) { return .trusted }
+        if let header, let identity = try await identity(header, refreshes: refreshes) { return identity }
+        if let identity = try await signOn.identity(of: request, needing: requirement.rights) { return identity }
+        guard let header else { throw authorization == nil ? .missing : .malformed }
+        throw IssuedSecret(of: header.secret) == .session ? .endedSession : .wrong
     }
 
-    private func credential(_ header: AuthorizationHeader) async throws(AccessRefusal) -> Credential? {
-        switch header {
-        case .bearer(let token): return file.value.credentials.token(token)
-        case .basic(let user, let password):
-            let credentials = file.value.credentials
-            let credential = credentials.users[user]
-            // Many clients can send only a user name and a password.
-            let mayBeToken = credential == nil && !password.isEmpty
-            if mayBeToken, let token = credentials.token(password) { return token }
-            var hash = nobody
-            if let credential, case .bcrypt(let stored) = credential.secret { hash = stored }
-            return try await passwords.isPassword(password, ofBcrypt: hash) ? credential : nil
-        }
+    /// Decides for a node that knows of no authentication. Returns false if another node has just turned it on.
+    private func trusts(_ header: AuthorizationHeader?, for requirement: Requirement) async throws(AccessRefusal) -> Bool {
+        if mayHaveAccounts && requirement == .admin { throw .starting }
+        let isIssued = header.flatMap { IssuedSecret(of: $0.secret) } != nil
+        if isClustered && (requirement == .management || requirement == .credential && isIssued) { try await refresh() }
+        if isOn { return false }
+        if requirement == .management { throw .needsSetup }
+        return true
     }
 
     func write(to page: inout MetricsPage) {

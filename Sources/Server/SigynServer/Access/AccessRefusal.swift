@@ -22,6 +22,15 @@ struct AccessRefusal: Error, Equatable {
     /// One sentence for an unknown user and a wrong password: which it is helps only who guesses.
     static let wrong = AccessRefusal(reason: .wrong, error: APIError(401, "unknown user, wrong password or unknown token\n"))
     static let busy = AccessRefusal(reason: .busy, error: APIError(429, "too many passwords are being checked, try again later\n"))
+    static let endedSession = AccessRefusal(reason: .wrong, error: APIError(401, "the session has ended: sign in again\n"))
+    static let invalidLink = AccessRefusal(
+        reason: .wrong,
+        error: APIError(401, "the link is invalid, used or expired: get a new one from an administrator, or with `sigyn setup-link`\n"))
+    static let needsSetup = AccessRefusal(
+        reason: .right,
+        error: APIError(403, "the server has no administrator yet: run `sigyn init` or `sigyn setup-link` on its host\n"))
+    static let starting = AccessRefusal(reason: .busy, error: APIError(503, "the server is starting\n"))
+    static let noCatalog = AccessRefusal(reason: .busy, error: APIError(503, "cannot verify the credential: the catalog is unavailable\n"))
 
     static func right(_ name: String, needs right: String) -> AccessRefusal {
         AccessRefusal(reason: .right, error: APIError(403, "the credential `\(name)` needs the `\(right)` permission\n"), name: name)

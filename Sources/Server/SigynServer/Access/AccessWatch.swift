@@ -31,7 +31,7 @@ final class AccessWatch: Sendable {
         let hasExpired = trace.scope.identity.expires.map { $0 <= clock.now() } ?? false
         if !hasExpired, let last = checked.withLock({ $0 }), last.version == version, now - last.time < Self.interval { return }
         do {
-            guard try gate.scope(of: await gate.authenticate()).hasSameReach(as: trace.scope) else {
+            guard try gate.scope(of: await gate.authenticate(refreshes: false)).hasSameReach(as: trace.scope) else {
                 throw APIError(403, "the credential's restrictions have changed: send the request again\n")
             }
         } catch let refusal as AccessRefusal {

@@ -5,6 +5,12 @@ enum AuthorizationHeader: Equatable {
     case basic(user: String, password: String)
     case bearer(String)
 
+    var secret: String {
+        switch self {
+        case .basic(_, let text), .bearer(let text): text
+        }
+    }
+
     /// Nil for anything but `Basic` with base64 of user:password (RFC 7617) and `Bearer` with a token (RFC 6750).
     init?(_ text: String) {
         let parts = text.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: true)

@@ -1,6 +1,6 @@
 import TenantData
 
-/// One entry of the credentials file.
+/// A user or token, of the credentials file or the catalog.
 struct Credential: Sendable, Equatable {
     enum Secret: Sendable, Hashable {
         /// `$2y$10$…` as `htpasswd -B` writes it: a user and a password, by HTTP's Basic.

@@ -1,12 +1,14 @@
 import ServerSupport
 import TenantData
 
-/// All credentials of one version of the file.
+/// All credentials of one version of the file or the catalog.
 struct Credentials: Sendable, Equatable {
     private(set) var users: [String: Credential] = [:]
     private(set) var tokens: [Credential] = []
+    let names: Set<String>
 
     init(_ all: [Credential] = []) {
+        names = Set(all.map(\.name))
         for credential in all {
             switch credential.secret {
             case .bcrypt: users[credential.name] = credential

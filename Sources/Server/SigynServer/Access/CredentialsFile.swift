@@ -78,7 +78,7 @@ struct CredentialsFile {
         return try list.list()
     }
 
-    private static func credential(
+    static func credential(
         _ node: ConfigNode, tenantsNeeded: Bool
     ) throws(ConfigError) -> Credential {
         try node.allowKeys(["user", "password_bcrypt", "token", "token_sha256"] + grantKeys)

@@ -21,8 +21,9 @@ struct Gate: Sendable {
     /// The name is reserved whether or not there are tenants.
     private var namesAuditLog: Bool { route.access.takesTenants && namedTenants == Config.Audit.tenant }
 
-    func authenticate() async throws(AccessRefusal) -> Identity {
-        try await server.access.identity(of: request, for: namesAuditLog ? .admin : route.requirement(of: request.method))
+    func authenticate(refreshes: Bool = true) async throws(AccessRefusal) -> Identity {
+        let requirement = namesAuditLog ? .admin : route.requirement(of: request.method)
+        return try await server.access.identity(of: request, for: requirement, refreshes: refreshes)
     }
 
     /// - Throws: ``AccessRefusal``, or ``APIError`` for an invalid tenant, policy or limits header.

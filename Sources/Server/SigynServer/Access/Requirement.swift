@@ -16,11 +16,13 @@ enum Requirement: Sendable, Equatable {
     case admin
     /// An unrestricted administrator, or the holder of the setup link. It applies to an open server too.
     case management
+    /// The holder of the setup link or of an invitation.
+    case link
 
     /// Nil where any credential will do.
     var rights: Rights? {
         switch self {
-        case .nothing, .ready, .credential: nil
+        case .nothing, .ready, .credential, .link: nil
         case .metrics: .metrics
         case .push: .push
         case .read: .read

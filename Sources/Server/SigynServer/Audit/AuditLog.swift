@@ -40,24 +40,31 @@ final class AuditLog: Sendable {
     /// What waits while the store rejects writes.
     private static let queueBytesMax = 4 << 20
 
-    let isOn: Bool
-    private let redactsFilters: Bool
+    private let config: Config.Audit
+    private let hasAuthentication: @Sendable () -> Bool
     private let clock: WallClock
     private let log: Logger
     private let state = Mutex(State())
 
-    init(_ config: Config.Audit, hasAuthentication: Bool, clock: WallClock = .system, log: Logger) {
-        isOn = config.isOn(hasAuthentication: hasAuthentication)
-        redactsFilters = config.redactsFilters
+    init(_ config: Config.Audit, hasAuthentication: @escaping @Sendable () -> Bool, clock: WallClock = .system, log: Logger) {
+        self.config = config
+        self.hasAuthentication = hasAuthentication
         self.clock = clock
         self.log = log
     }
+
+    /// It may turn true while the server runs.
+    var isOn: Bool { config.isOn(hasAuthentication: hasAuthentication()) }
+
+    private var isDisabled: Bool { !config.isOn(hasAuthentication: true) }
+
+    private func records(_ event: AuditRecord.Event) -> Bool { event.isManagement ? !isDisabled : isOn }
 
     /// Records wait in memory until the store is open.
     func attach(_ store: LogStore) { state.withLock { $0.store = store } }
 
     func start() {
-        guard isOn else { return }
+        if isDisabled { return }
         let timer = Task { [self] in
             while (try? await Task.sleep(for: Self.interval)) != nil { await flush(includesOpenFloods: false) }
         }
@@ -84,7 +91,7 @@ final class AuditLog: Sendable {
     ///
     /// - Throws: ``APIError`` 503 if it is not; then the change must not be made.
     func addDurably(_ record: AuditRecord) async throws(APIError) {
-        guard isOn else { return }
+        guard records(record.event) else { return }
         if let failure = await write([line(of: record)]) {
             throw APIError(503, "cannot record the change in the audit log, so it was not made: \(failure.message)\n")
         }
@@ -92,7 +99,7 @@ final class AuditLog: Sendable {
 
     /// Writes the outcome of a change whose start is durable. If that fails, the record is queued.
     func addOutcome(_ record: AuditRecord) async {
-        guard isOn else { return }
+        guard records(record.event) else { return }
         let line = line(of: record)
         if await write([line]) != nil { enqueue(line) }
     }
@@ -100,7 +107,7 @@ final class AuditLog: Sendable {
     /// Writes what is queued, and returns the failure, if any. The records then stay queued.
     @discardableResult
     func flush(includesOpenFloods: Bool) async -> StorageError? {
-        guard isOn else { return nil }
+        if isDisabled { return nil }
         let summaries = state.withLock { $0.floods.takeSummaries(at: clock.monotonic(), includesOpen: includesOpenFloods) }
         for summary in summaries { enqueue(line(of: summary)) }
         let flush = state.withLock { state in
@@ -141,7 +148,7 @@ final class AuditLog: Sendable {
             state.lastTime = (0..<1000).contains(state.lastTime.saturatingSubtract(now)) ? state.lastTime + 1 : now
             return state.lastTime
         }
-        return Line(event: record.event, time: time, text: record.json(redactsFilters: redactsFilters))
+        return Line(event: record.event, time: time, text: record.json(redactsFilters: config.redactsFilters))
     }
 
     private func enqueue(_ line: Line) {
@@ -167,8 +174,8 @@ final class AuditLog: Sendable {
         let batches = entries.map { event, entries in
             StreamBatch(labels: Labels([Label("event", event.rawValue), Label("service_name", "sigyn-audit")]), entries: entries)
         }
-        // These changes free space or silence an alert, so they must work on a full disk.
-        let isRemedy = entries.keys.allSatisfy { [.delete, .silence, .rule].contains($0) }
+        // These changes free space, silence an alert or revoke access, so they must work on a full disk.
+        let isRemedy = entries.keys.allSatisfy { [.delete, .silence, .rule].contains($0) || $0.isManagement && lines.count == 1 }
         do throws(StorageError) { try await store.append(batches, tenant: Config.Audit.tenant, use: isRemedy ? .remedy : .record) } catch {
             let isNew = state.withLock { state in
                 state.failures += 1

@@ -23,6 +23,8 @@ struct AuditRecord: Sendable {
         case credential
         case receiver
         case role
+        /// A sign-in or sign-out with a password.
+        case session
         case refusal
         /// Records were lost.
         case dropped
@@ -99,6 +101,14 @@ struct AuditRecord: Sendable {
         else { return }
         facts = QueryTrace.Facts()
         facts?.describe(form)
+    }
+
+    /// Adds what a credential or role allows.
+    mutating func describe(_ subject: AccessGrant, change: String, hasNewSecret: Bool) {
+        grant = (subject, change)
+        reason = hasNewSecret ? "new secret" : ""
+        selectors = subject.identity.streams.selectors ?? []
+        if case .only(let names) = subject.identity.tenants { tenants = names } else { tenants = ["*"] }
     }
 
     var name: String { identity?.name ?? refusedName }

@@ -54,18 +54,15 @@ final class GrantHistory: Sendable {
         let removed = before.filter { !after.contains($0) }
         let added = after.filter { !before.contains($0) }
         if removed.count == 1 && added.count == 1 {
-            return add(added[0], change: "changed", reason: removed[0].secret == added[0].secret ? "" : "new secret")
+            return add(added[0], change: "changed", hasNewSecret: removed[0].secret != added[0].secret)
         }
         for grant in removed { add(grant, change: "removed") }
         for grant in added { add(grant, change: isStart ? "loaded" : "added") }
     }
 
-    private func add(_ grant: AccessGrant, change: String, reason: String = "") {
+    private func add(_ grant: AccessGrant, change: String, hasNewSecret: Bool = false) {
         var record = AuditRecord(grant.key.event)
-        record.grant = (grant, change)
-        record.reason = reason
-        record.selectors = grant.identity.streams.selectors ?? []
-        if case .only(let names) = grant.identity.tenants { record.tenants = names } else { record.tenants = ["*"] }
+        record.describe(grant, change: change, hasNewSecret: hasNewSecret)
         audit.add(record)
     }
 }

@@ -21,6 +21,7 @@ final class RequestAccount: Sendable {
         /// The audit log has a record of its start.
         var hasStarted = false
         var hasEnded = false
+        var grant: (subject: AccessGrant, change: String, hasNewSecret: Bool)?
         var longReadTimer: Task<Void, Never>?
     }
 
@@ -44,7 +45,8 @@ final class RequestAccount: Sendable {
 
     /// - Throws: ``APIError`` 503 if a change cannot be recorded.
     func begin(_ request: RouteRequest, body: some Collection<UInt8>) async throws(APIError) {
-        let hasForm = event != nil && request.hasForm
+        // curl sends JSON as a form by default, and these bodies have secrets.
+        let hasForm = event?.isManagement == false && request.hasForm
         if event != nil, request.query.utf8.count + (hasForm ? body.count : 0) <= Self.earlyFormBytesMax {
             // The handler reports an invalid form.
             if let form = try? FormValues(query: request.query, body: hasForm ? Array(body) : nil) { describe(form) }
@@ -86,6 +88,9 @@ final class RequestAccount: Sendable {
         }
     }
 
+    /// Notes the credential that the request has changed.
+    func describe(_ grant: AccessGrant, change: String, hasNewSecret: Bool) { state.withLock { $0.grant = (grant, change, hasNewSecret) } }
+
     /// Returns the reply, whose end is accounted for now or when its body has been written.
     func finishing(_ reply: Reply) async -> Reply {
         var reply = reply
@@ -97,7 +102,11 @@ final class RequestAccount: Sendable {
                 break
             }
             state.withLock { $0.hasEnded = true }
-            await server.audit.addOutcome(record.describing(trace, status: status))
+            var outcome = record.describing(trace, status: status)
+            if let grant = state.withLock({ $0.grant }) {
+                outcome.describe(grant.subject, change: grant.change, hasNewSecret: grant.hasNewSecret)
+            }
+            await server.audit.addOutcome(outcome)
         case .stream(let write):
             reply.body = .stream { [self] body in
                 do { try await write(&body) } catch {

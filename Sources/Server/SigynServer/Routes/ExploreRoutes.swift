@@ -120,6 +120,8 @@ enum ExploreRoutes {
             object.null("maxQueryLookbackSeconds")
         }
         object.time("expires", identity.expires)
+        object.bool("manages", call.server.access.isOn && call.scope.mayReadAuditLog)
+        object.bool("changesPassword", call.server.access.isManagedUser(identity))
         object.bool("audit", call.server.audit.isOn && call.scope.mayReadAuditLog)
         return .json(object.closed)
     }

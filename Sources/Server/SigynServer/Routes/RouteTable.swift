@@ -24,6 +24,7 @@ struct RouteTable: Sendable {
         + (PlainSearchRoutes.all + StatsRoutes.all + ErrorRoutes.all + SavedSearchRoutes.all).needing(.read)
         + (RejectionRoutes.all + AlertPageRoutes.all).needing(.read)
         + (DeleteRoutes.all + RewriteRoutes.all + DestructionRoutes.all).needing(.admin)
+        + (AccountRoutes.all + PasswordRoutes.all).needing(.management)
         + (PageRoutes.all + SignOnRoutes.all).needing(.nothing)
 
     init(_ server: ServerContext) {
@@ -49,7 +50,7 @@ struct RouteTable: Sendable {
         do throws(APIError) { parts = try request.pathParts() } catch { return (nil, Reply(error)) }
         let found = find(parts)
         // Before any route, so that none can forget it.
-        if let refusal = foreignPages.refusal(request) ?? server.hosts.rejection(request) {
+        if let refusal = foreignPages.refusal(request) ?? (server.access.isOn ? nil : server.hosts.rejection(request)) {
             if let route = found?.route { audit(refusal, reason: "origin", at: Gate(server: server, route: route, request: request)) }
             return (found?.route, Reply(refusal))
         }
@@ -70,9 +71,11 @@ struct RouteTable: Sendable {
         let gate = Gate(server: server, route: route, request: request)
         var identity: Identity?
         do {
+            // Read first: until the store is open, a closed server may seem open.
+            let isStarting = server.services == nil
             let sender = try await gate.authenticate()
             identity = sender
-            if route.access != .always, server.services == nil {
+            if route.access != .always, isStarting {
                 return Reply(APIError(503, server.notReadyReason ?? "the server is starting"))
             }
             // What frees memory, and what tells of its lack, goes on.

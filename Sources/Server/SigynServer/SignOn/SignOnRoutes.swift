@@ -13,11 +13,11 @@ enum SignOnRoutes {
     private static let pollSecondsDefault: Int64 = 5
 
     static let all = [
-        Route(path, [.get], .status, .always) { methods($0) },
+        Route(path, [.get], .status, .always) { try methods($0) },
         route("authorize") { try await authorize($0) },
         route("device") { try await device($0) },
-        route("token") { try await token($0) },
-        route("sign-out") { try await signOut($0) },
+        route("token", password: PasswordRoutes.signIn) { try await token($0) },
+        route("sign-out", password: PasswordRoutes.signOut) { try await signOut($0) },
     ]
 
     private struct Step {
@@ -34,9 +34,14 @@ enum SignOnRoutes {
         }
     }
 
-    private static func route(_ name: String, _ run: @escaping @Sendable (Step) async throws -> Reply) -> Route {
+    /// - Parameter password: the step of a password session, which returns nil for other forms.
+    private static func route(
+        _ name: String, password: (@Sendable (Call, FormValues) async throws -> Reply?)? = nil,
+        _ run: @escaping @Sendable (Step) async throws -> Reply
+    ) -> Route {
         Route(path + "/" + name, [.post], .status, .always) { call in
             let (signOn, form) = (call.server.access.signOn, try call.form())
+            if let reply = try await password?(call, form) { return reply }
             guard let caller = OAuthClient.Caller(rawValue: form["client"] ?? "web") else {
                 throw APIError(400, "invalid client: expected web or cli\n")
             }
@@ -49,10 +54,12 @@ enum SignOnRoutes {
         }
     }
 
-    private static func methods(_ call: Call) -> Reply {
-        reply {
-            $0.bool("singleSignOn", call.server.access.signOn.client?.serves(.web) ?? false)
-            $0.bool("passwords", !call.server.loaded.config.auth.credentialsFile.isEmpty)
+    private static func methods(_ call: Call) throws -> Reply {
+        let caller = try call.form()["client"].flatMap(OAuthClient.Caller.init) ?? .web
+        return reply {
+            $0.bool("singleSignOn", call.server.access.signOn.client?.serves(caller) ?? false)
+            $0.bool("passwords", call.server.access.hasPasswords)
+            $0.bool("open", !call.server.access.isOn)
         }
     }
 

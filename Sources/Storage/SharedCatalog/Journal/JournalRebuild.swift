@@ -56,6 +56,8 @@ public struct JournalRebuild {
         state = JournalState(catalog, rules: rules)
     }
 
+    public mutating func put(_ record: CatalogRecord) { state.records[record.key] = record }
+
     /// Writes the new catalog. The old entries and checkpoints stay until later checkpoints replace them.
     ///
     /// - Parameters:

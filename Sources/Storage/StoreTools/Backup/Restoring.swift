@@ -104,6 +104,13 @@ public struct Restoring {
         }
     }
 
+    /// Returns the backup's rules and records without its sessions, which may have been revoked since.
+    public func restoredRules(at now: Timestamp) -> RuleState {
+        var rules = backup.snapshot.rules.restored(at: now)
+        rules.records = rules.records.filter { $0.key.kind != RecordKind.session.rawValue }
+        return rules
+    }
+
     /// Restores a single node into an empty, locked data directory.
     ///
     /// - Parameter keepsBackups: later backups of the restored store will not replace the existing ones.
@@ -132,7 +139,7 @@ public struct Restoring {
         if keepsBackups { change.lifecycle.drops = (states.map(\.lifecycle.drops).max() ?? 0) + 1 }
         var snapshot = backup.snapshot
         snapshot.state = plan.catalog
-        snapshot.rules = snapshot.rules.restored(at: now)
+        snapshot.rules = restoredRules(at: now)
         try snapshot.write(to: part + "/" + BackupRepository.catalogFile, then: change)
         for path in [part + "/segments", part + "/wal", part] { try disk.syncDirectory(path) }
         for entry in ["segments", "wal", BackupRepository.catalogFile] {

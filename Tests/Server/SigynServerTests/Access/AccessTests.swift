@@ -71,6 +71,9 @@ import Testing
         "/sigyn/api/v1/queries": .read, "/sigyn/api/v1/queries/*": .read, "/sigyn/api/v1/sign-on": .nothing,
         "/sigyn/api/v1/sign-on/authorize": .nothing, "/sigyn/api/v1/sign-on/device": .nothing, "/sigyn/api/v1/sign-on/token": .nothing,
         "/sigyn/api/v1/sign-on/sign-out": .nothing,
+        "/sigyn/api/v1/users": .management, "/sigyn/api/v1/users/*": .management, "/sigyn/api/v1/users/*/reset": .management,
+        "/sigyn/api/v1/users/*/sessions": .management, "/sigyn/api/v1/tokens": .management, "/sigyn/api/v1/tokens/*": .management,
+        "/sigyn/api/v1/tokens/*/rotate": .management, "/sigyn/api/v1/setup": .link, "/sigyn/api/v1/password": .credential,
     ]
 
     @Test func `every route has a right that it needs, and refuses without it`() async throws {
@@ -86,10 +89,14 @@ import Testing
                 let open = [.nothing, .ready].contains(requirement)
                 #expect((await status(harness, method, path, nil, tenant: "a") == 401) == !open, "\(method) \(path)")
                 #expect((await status(harness, method, path, "wrong", tenant: "a") == 401) == !open, "\(method) \(path)")
+                if requirement == .link {
+                    #expect(await status(harness, method, path, "boss") == 401, "\(method) \(path)")
+                    continue
+                }
                 let allowed: [String: [Requirement]] = [
                     "pusher": [.nothing, .ready, .credential, .push], "reader": [.nothing, .ready, .credential, .read],
                     "scraper": [.nothing, .ready, .credential, .metrics], "writer": [.nothing, .ready, .credential, .rules],
-                    "boss": [.nothing, .ready, .credential, .push, .read, .rules, .metrics, .admin],
+                    "boss": [.nothing, .ready, .credential, .push, .read, .rules, .metrics, .admin, .management],
                 ]
                 for (token, may) in allowed {
                     let refused = await status(harness, method, path, token, tenant: "a") == 403

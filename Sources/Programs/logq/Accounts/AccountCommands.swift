@@ -1,0 +1,140 @@
+import APIClient
+import ArgumentParser
+import LogModel
+import LogqLines
+import LokiAPI
+
+/// What differs between `logq users` and `logq tokens`.
+protocol AccountKind: SendableMetatype {
+    static var noun: String { get }
+    static var defaultRole: String { get }
+    /// What `add` prints.
+    static var secret: String { get }
+    /// The name and abstract of the command that replaces the secret.
+    static var renewal: (name: String, abstract: String) { get }
+    /// The members of a listing that only this kind has.
+    static var columns: [String] { get }
+
+    static func printSecret(in response: JSONValue, _ server: ServerOptions) throws
+}
+
+extension AccountKind {
+    static var commands: [any ParsableCommand.Type] {
+        [
+            ListAccounts<Self>.self, AddAccount<Self>.self, SetAccount<Self>.self,
+            RenewAccount<Self>.self, RemoveAccount<Self>.self,
+        ]
+    }
+
+    static func entries(_ server: ServerOptions) throws -> [JSONValue] {
+        try server.json("/sigyn/api/v1/\(noun)s")["\(noun)s"]?.array ?? []
+    }
+
+    static func path(_ name: String) throws(CommandFailure) -> String {
+        // Such a name would select another route.
+        guard !["", ".", ".."].contains(name), !name.unicodeScalars.contains("/") else {
+            throw CommandFailure(sentence: "invalid name `\(name)`: expected one without slashes")
+        }
+        return "\(noun)s/" + URLEscape.escaped(name)
+    }
+}
+
+extension ServerOptions {
+    /// Sends a change, and prints its warnings.
+    @discardableResult
+    func changeAccount(_ path: String, _ change: LokiClient.AccountChange) throws -> JSONValue {
+        let client = try client()
+        let response = try answered { () throws(LokiClientError) in
+            try client.changeAccount(path, change)
+        }
+        warn(response["warnings"]?.array?.compactMap(\.string) ?? [])
+        return response
+    }
+}
+
+struct ListAccounts<Kind: AccountKind>: ParsableCommand {
+    static var configuration: CommandConfiguration {
+        CommandConfiguration(commandName: "list", abstract: "List the \(Kind.noun)s.")
+    }
+
+    @OptionGroup var table: TableOptions
+    @OptionGroup var server: ServerOptions
+
+    func run() throws {
+        let entries = try Kind.entries(server)
+        let grant = ["role", "rights", "tenants", "selectors", "max_query_lookback"]
+        let all = ["name"] + grant + Kind.columns + ["source", "problem"]
+        let columns = all.filter { column in
+            table.output != .table || entries.contains { $0[column] != nil }
+        }
+        try table.print(columns, entries.map { entry in columns.map { cell(entry[$0]) } })
+    }
+
+    private func cell(_ value: JSONValue?) -> String {
+        guard let value, value != .null else { return "" }
+        return value.string ?? value.array?.map(cell).joined(separator: ",") ?? value.text
+    }
+}
+
+struct AddAccount<Kind: AccountKind>: ParsableCommand {
+    static var configuration: CommandConfiguration {
+        CommandConfiguration(
+            commandName: "add", abstract: "Add a \(Kind.noun), and print \(Kind.secret).",
+            discussion: "The default role is \(Kind.defaultRole).")
+    }
+
+    @Argument(help: "Name of the user or token.") var name: String
+    @OptionGroup var options: GrantOptions
+    @OptionGroup var server: ServerOptions
+
+    func run() throws {
+        let grant = options.grant(over: .members([("role", .text(Kind.defaultRole))]))
+        try Kind.printSecret(in: server.changeAccount(Kind.path(name), .post(grant)), server)
+    }
+}
+
+struct SetAccount<Kind: AccountKind>: ParsableCommand {
+    static var configuration: CommandConfiguration {
+        CommandConfiguration(
+            commandName: "set", abstract: "Change what a \(Kind.noun) may do.",
+            discussion: "What no flag names is kept.")
+    }
+
+    @Argument(help: "Name of the user or token.") var name: String
+    @OptionGroup var options: GrantOptions
+    @OptionGroup var server: ServerOptions
+
+    func run() throws {
+        if options.isEmpty {
+            throw ValidationError("nothing to change: pass a flag such as --role")
+        }
+        guard let entry = try Kind.entries(server).first(where: { $0["name"]?.string == name })
+        else { throw CommandFailure(sentence: "there is no \(Kind.noun) `\(name)`") }
+        try server.changeAccount(Kind.path(name), .put(options.grant(over: entry)))
+    }
+}
+
+struct RenewAccount<Kind: AccountKind>: ParsableCommand {
+    static var configuration: CommandConfiguration {
+        CommandConfiguration(commandName: Kind.renewal.name, abstract: Kind.renewal.abstract)
+    }
+
+    @Argument(help: "Name of the user or token.") var name: String
+    @OptionGroup var server: ServerOptions
+
+    func run() throws {
+        let path = try Kind.path(name) + "/" + Kind.renewal.name
+        try Kind.printSecret(in: server.changeAccount(path, .post(.members([]))), server)
+    }
+}
+
+struct RemoveAccount<Kind: AccountKind>: ParsableCommand {
+    static var configuration: CommandConfiguration {
+        CommandConfiguration(commandName: "remove", abstract: "Remove a \(Kind.noun).")
+    }
+
+    @Argument(help: "Name of the user or token.") var name: String
+    @OptionGroup var server: ServerOptions
+
+    func run() throws { try server.changeAccount(Kind.path(name), .remove) }
+}

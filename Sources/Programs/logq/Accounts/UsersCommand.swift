@@ -1,0 +1,66 @@
+import APIClient
+import ArgumentParser
+import LogModel
+import LogqLines
+
+/// `logq users add ann`
+struct UsersCommand: ParsableCommand, AccountKind {
+    static let configuration = CommandConfiguration(
+        commandName: "users", abstract: "Manage the people who sign in with a password.",
+        subcommands: commands + [SignOut.self, Password.self],
+        defaultSubcommand: ListAccounts<Self>.self)
+
+    static let noun = "user"
+    static let defaultRole = "editor"
+    static let secret = "a link at which they choose a password"
+    static let renewal = (
+        name: "reset", abstract: "Revoke a user's password and sessions, and print a new link."
+    )
+    static let columns = ["invited", "sessions"]
+
+    static func printSecret(in response: JSONValue, _ server: ServerOptions) throws {
+        guard let fragment = response["link"]?.string, let name = response["name"]?.string else {
+            throw CommandFailure(sentence: "the server has returned no link")
+        }
+        let base = PageLink.base(try server.settings())
+        server.warn(["send this link to \(name), who chooses a password there within 7 days"])
+        if base.contains("//127.") || base.contains("//localhost") {
+            server.warn(["on another machine, replace \(base) with the server's URL there"])
+        }
+        var out = OutputBuffer()
+        out.write(line: base + "/" + fragment)
+        out.flush()
+    }
+
+    struct SignOut: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "sign-out", abstract: "End all sessions of a user.")
+
+        @Argument(help: "Name of the user.") var name: String
+        @OptionGroup var server: ServerOptions
+
+        func run() throws { try server.changeAccount(path(name) + "/sessions", .remove) }
+    }
+
+    struct Password: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "password", abstract: "Change your password, and end your other sessions.",
+            discussion: "Without a terminal, stdin has the current and the new one, a line each.")
+
+        @OptionGroup var server: ServerOptions
+
+        func run() throws {
+            let settings = try server.settings()
+            let current = settings["password"]?.text ?? PasswordPrompt.read("Current password")
+            let request = JSONValue.members([
+                ("current_password", .text(current)), ("password", .text(PasswordPrompt.readNew())),
+            ])
+            let response = try server.changeAccount("password", .post(request))
+            guard ServerSettings.identities.allSatisfy({ settings[$0] == nil }),
+                let file = LoginFile(address: try server.client().address)
+            else { return }
+            let login = try PasswordLogin.login(in: response)
+            try file.withLock { () throws(CommandFailure) in try file.write(login) }
+        }
+    }
+}

@@ -1,0 +1,43 @@
+import HTTPServer
+import HTTPTypes
+import LogModel
+import LokiAPI
+import NIOCore
+
+extension Call {
+    private static let accountBytesMax = 8 << 10
+
+    /// Parses the body. Errors quote nothing of it, because it may have a password.
+    func accountRequest(keys: [String]) throws(APIError) -> JSONValue {
+        guard body.readableBytes <= Self.accountBytesMax else {
+            throw APIError(413, "the request exceeds \(Self.accountBytesMax >> 10) KiB\n")
+        }
+        let expected = "a JSON object with no keys other than \(keys.joined(separator: ", "))"
+        let invalid = APIError(400, "invalid request: expected \(expected)\n")
+        let json: JSONValue
+        do { json = try JSONValue(parsing: Array(body.readableBytesView)) } catch { throw invalid }
+        guard let names = json.object?.map(\.name),
+            names.count == Set(names).intersection(keys).count
+        else { throw invalid }
+        return json
+    }
+
+    /// What a first credential would do to the server's clients.
+    var closingWarnings: [String] {
+        if server.access.isOn { return [] }
+        return [
+            "The first administrator turns authentication on, permanently. Agents, Grafana and "
+                + "Prometheus are rejected until they have a token, and some agents drop the lines "
+                + "that they cannot send."
+        ]
+    }
+}
+
+extension Reply {
+    /// A JSON object that may have a secret.
+    static func uncached(_ members: Grant.Members) -> Reply {
+        var reply = Reply.json(Array(JSONValue.members(members).text.utf8))
+        reply.headers[.cacheControl] = "no-store"
+        return reply
+    }
+}

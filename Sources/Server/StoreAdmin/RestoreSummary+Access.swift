@@ -1,0 +1,33 @@
+import LogCatalog
+import LogModel
+
+extension RestoreSummary {
+    /// Says what becomes of the managed users, tokens and receivers.
+    ///
+    /// - Parameter staysClosed: the server needs credentials whatever the backup has.
+    func accessLines(of state: RuleState, staysClosed: Bool) -> [String] {
+        if target == .store { return ["  kept: the current users, tokens, sessions and receivers"] }
+        let ids = state.bodies(of: .credential).keys.map(\.id)
+        let credentials = AccessRecords.Kind.allCases.map { kind in
+            (kind.rawValue, ids.compactMap(kind.name(in:)))
+        }
+        let receivers = ("receiver", state.bodies(of: .receiver).keys.map(\.id))
+        var lines = (credentials + [receivers]).filter { !$1.isEmpty }.map { noun, names in
+            let list = names.sorted().map { GoQuote.quoted($0) }.joined(separator: ", ")
+            return "brought back: \(plural(names.count, noun)): \(list)"
+        }
+        if !lines.isEmpty {
+            lines.append(
+                "to repeat: removals and changes of these since the backup, "
+                    + "because their old secrets and permissions apply again")
+        }
+        lines.append("dropped: all sessions, and users, tokens and receivers added since")
+        if !AccessRecords.isClosed(state) {
+            let result = staysClosed ? "still requires credentials" : "WILL BE OPEN to every client"
+            lines.append(
+                "authentication: the backup has no users or tokens, and the server \(result); "
+                    + "`sigyn setup-link` creates an administrator")
+        }
+        return lines.map { "  " + $0 }
+    }
+}

@@ -61,7 +61,7 @@ Parameters:
   ReceiversSecretArn:
     Type: String
     Default: ""
-    Description: A Secrets Manager secret whose text is a receivers file, for PagerDuty, chats and routing (docs/how-to/on-call.md).
+    Description: A Secrets Manager secret whose text is a receivers file, for PagerDuty, chats and routing (docs/reference/receivers.md).
   ConfigSecretArn:
     Type: String
     Default: ""

@@ -6,16 +6,25 @@ import ServerConfig
 import ServerSupport
 import Synchronization
 
-/// Hands notifications to the receivers' queues, and reloads the receivers file.
+/// Hands notifications to the receivers' queues, and keeps these in step with the receivers file and the stored receivers.
 public final class Notifier: Sendable {
     typealias WriterFactory = @Sendable (ReceiverChannel) throws(DiskError) -> RemoteWriter
+
+    private struct Sources {
+        var isRunning = false
+        /// Those of the settings and the receivers file.
+        var configured: [Receiver] = []
+        var stored: [StoredReceiver] = []
+        /// The queue of a stored receiver could not be opened.
+        var needsRetry = false
+    }
 
     private let config: Config
     private let around: ReceiverChannel.Surroundings
     private let makeWriter: WriterFactory?
     private let members = Mutex(ReceiverSet())
-    /// Held during a reload, which blocks on the disk.
-    private let isRunning = Mutex(false)
+    /// Held during a change of the members, which blocks on the disk.
+    private let sources = Mutex(Sources())
     private let file: ReloadedFile<[Receiver]>
     /// The notifications whose receiver has been removed.
     let unknown = Atomic(0)
@@ -27,6 +36,7 @@ public final class Notifier: Sendable {
         (self.config, self.around, self.makeWriter) = (config, around, makeWriter)
         file = try ReloadedFile("the receivers file", log: around.log) { try receivers ?? [Receiver](config.ruler) }
         _ = try replace(with: file.value)
+        sources.withLock { $0.configured = file.value }
     }
 
     /// Of all receivers, including those of recorded series.
@@ -41,13 +51,16 @@ public final class Notifier: Sendable {
 
     /// Starts the queues, and allows reloads.
     func start() {
-        for member in members.withLock({ $0.active }) { member.start() }
-        isRunning.withLock { $0 = !config.ruler.receiversFile.isEmpty }
+        sources.withLock { sources in
+            for member in members.withLock({ $0.active }) { member.start() }
+            sources.isRunning = true
+            if !sources.stored.isEmpty { applyStored(&sources) }
+        }
     }
 
     /// Blocks for at most about this time, while what waits is sent.
     func stop(within nanoseconds: Int64) {
-        isRunning.withLock { $0 = false }
+        sources.withLock { $0.isRunning = false }
         let end = around.clock.monotonic() + nanoseconds
         let (active, removed) = members.withLock { ($0.active, $0.removed) }
         let queues = (active + removed).compactMap(\.sender?.queue)
@@ -59,17 +72,65 @@ public final class Notifier: Sendable {
 
     /// Applies a changed receivers file; an invalid one changes nothing. Blocks on the disk.
     public func reload(isForced: Bool) {
-        isRunning.withLock { isRunning in
-            guard isRunning else { return }
+        let isRunning = sources.withLock { sources in
+            guard sources.isRunning else { return false }
             prune()
-            let outcome = file.reload(isForced: isForced) {
-                let receivers = try [Receiver](config.ruler, replacing: file.value)
-                for member in try replace(with: receivers) { member.start() }
-                receivers.warnOfMistakes(around.log)
-                return receivers
-            }
-            if outcome == .loaded { around.log.info("reloaded the receivers file", metadata: ["receivers": "\(channels.count)"]) }
+            if sources.needsRetry { applyStored(&sources) }
+            return true
         }
+        guard isRunning, !config.ruler.receiversFile.isEmpty else { return }
+        // The file is read without the lock, for which readings of the catalog wait.
+        let outcome = file.reload(isForced: isForced) {
+            let receivers = try [Receiver](config.ruler, replacing: file.value)
+            try sources.withLock { try apply(configured: receivers, &$0) }
+            receivers.warnOfMistakes(around.log)
+            return receivers
+        }
+        if outcome == .loaded { around.log.info("reloaded the receivers file", metadata: ["receivers": "\(channels.count)"]) }
+    }
+
+    /// Whether the settings or the receivers file have this name. It hides a stored receiver of the same name.
+    func isConfigured(_ name: String) -> Bool { file.value.contains { $0.isPart(of: name) } }
+
+    /// Blocks on the disk.
+    func setStored(_ stored: [StoredReceiver]) {
+        sources.withLock { sources in
+            if sources.stored.map(\.revision) == stored.map(\.revision) { return }
+            sources.stored = stored
+            applyStored(&sources)
+        }
+    }
+
+    private func applyStored(_ sources: inout Sources) {
+        do throws(DiskError) { try apply(configured: sources.configured, &sources) } catch {
+            sources.needsRetry = true
+            around.log.error("cannot apply the stored receivers, retrying", metadata: ["error": "\(error)"])
+        }
+    }
+
+    private func apply(configured: [Receiver], _ sources: inout Sources) throws(DiskError) {
+        guard sources.isRunning else { return }
+        var stored: [Receiver] = []
+        for entry in sources.stored {
+            if configured.contains(where: { $0.isPart(of: entry.name) }) {
+                around.log.warning(
+                    "a stored receiver is not in use: the configuration has one of the same name", metadata: ["receiver": "\(entry.name)"])
+            } else {
+                stored += entry.receiver.perRecipient
+            }
+        }
+        do throws(DiskError) {
+            for member in try replace(with: configured + stored) { member.start() }
+            sources.needsRetry = false
+        } catch {
+            // A queue of series that cannot be opened must not keep a pager out.
+            let open = writers.map(\.channel.receiver.queuePath)
+            stored.removeAll { $0.hasDiskQueue && !open.contains($0.queuePath) }
+            for member in try replace(with: configured + stored) { member.start() }
+            if !sources.needsRetry { around.log.error("cannot open a stored receiver's queue, retrying", metadata: ["error": "\(error)"]) }
+            sources.needsRetry = true
+        }
+        sources.configured = configured
     }
 
     /// Returns the new members, which have not been started. Calls must not overlap.
@@ -136,11 +197,13 @@ public final class Notifier: Sendable {
     }
 
     /// Makes one attempt to send a test notification, past the queue. Blocks. Returns nil if the tenant has no such receiver.
-    public func test(_ name: String, tenant: String) -> ReceiverResponse? {
-        let endpoints = channels.map(\.endpoint).filter { $0.receiver.isPart(of: name) && $0.receiver.isFor(tenant) }
+    ///
+    /// - Parameter tenant: nil: any that the receiver serves.
+    func test(_ name: String, tenant: String?) -> ReceiverResponse? {
+        let endpoints = channels.map(\.endpoint).filter { $0.receiver.isPart(of: name) && tenant.map($0.receiver.isFor) != false }
         var last: ReceiverResponse?
         for endpoint in endpoints {
-            var response = test(endpoint, tenant: tenant)
+            var response = test(endpoint, tenant: tenant ?? endpoint.receiver.tenants.first ?? TenantHeader.withoutAuthentication)
             if endpoint.receiver.name != name { response.reason = "\(endpoint.receiver.name): \(response.reason)" }
             guard response.kind == .accepted else { return response }
             last = response

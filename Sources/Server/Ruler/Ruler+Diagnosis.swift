@@ -12,6 +12,12 @@ extension Ruler {
         try SelfAlertMonitor.firing(in: state)
     }
 
+    /// Returns the receivers that were added through the API.
+    public static func storedReceivers(in state: RuleState) throws -> [Receiver] {
+        let bodies = state.bodies(of: .receiver).sorted { $0.key.id < $1.key.id }
+        return try bodies.map { try StoredReceiver(id: $0.key.id, stored: $0.value).receiver }
+    }
+
     /// Returns the number of active mutes whose fingerprints an upgrade may have changed.
     public static func earlierMutes(in state: RuleState, at time: Timestamp) throws -> Int {
         let stored = state.bodies(of: .silence)

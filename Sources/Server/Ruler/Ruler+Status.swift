@@ -24,6 +24,7 @@ extension Ruler {
             if let selector = channel.receiver.route.selector { object.string("matchers", selector) }
             if let names = channel.receiver.groupBy { object.strings("groupBy", names) }
             if channel.receiver.route.isDefault { object.bool("default", true) }
+            if channel.receiver.isStored { object.bool("stored", true) }
         }
         let unrouted = unrouted(shown.map(\.run), tenant: tenant, at: notifier.now)
         if !unrouted.isEmpty { object.objects("unrouted", unrouted) { $1.labels("labels", $0) } }

@@ -43,6 +43,7 @@ public final class Ruler: Sendable {
     public let documents: DocumentStore
     let stateWriter: RuleStateWriter
     public let notifier: Notifier
+    public let receivers: ReceiverTable
     var writers: [RemoteWriter] { notifier.writers }
     public let silences: SilenceTable
     let selfAlerts: SelfAlertMonitor
@@ -93,11 +94,12 @@ public final class Ruler: Sendable {
         let notifier: Notifier
         do {
             notifier = try Notifier(nil, config, ReceiverChannel.Surroundings(clock: clock, log: log)) { channel throws(DiskError) in
-                let directory = Self.queueDirectory(config) + "/" + channel.receiver.name
+                let directory = Self.queueDirectory(config) + "/" + channel.receiver.queuePath
                 return try RemoteWriter(channel, disk: SystemDisk(), plan: diskPlan, directory: directory, bytesMax: config.ruler.queueMax)
             }
         } catch { throw StorageError(.cannotOpen, error is DiskError ? "cannot open the queue of recorded series: \(error)" : "\(error)") }
         (self.documents, self.silences, self.notifier) = (documents, silences, notifier)
+        receivers = ReceiverTable(store: documents, notifier: notifier, log: log)
         context = GroupState.Context(
             silences: { silences.all(of: $0) }, otherAlerts: { [reference] in reference.ruler?.alerts(beside: $0) ?? [] })
         stateWriter = RuleStateWriter(notifier.writers, interval: config.ruler.batchSendDeadline, log: log) {

@@ -4,6 +4,8 @@ import LokiAPI
 
 /// Silences and receivers, which only Sigyn has.
 extension LokiClient {
+    private static let receiversPath = "/sigyn/api/v1/admin/receivers"
+
     public func silences() throws(LokiClientError) -> [JSONValue] { try json(get("/sigyn/api/v1/silences"))["silences"]?.array ?? [] }
 
     /// Returns its id.
@@ -21,6 +23,25 @@ extension LokiClient {
 
     public func testReceiver(_ name: String) throws(LokiClientError) {
         _ = try call(.post, "/sigyn/api/v1/receivers/\(URLEscape.escaped(name))/test")
+    }
+
+    /// Returns the receivers of all tenants, with their settings.
+    public func receiverEntries() throws(LokiClientError) -> [JSONValue] { try json(get(Self.receiversPath))["receivers"]?.array ?? [] }
+
+    /// Returns the new entry.
+    public func addReceiver(_ name: String, _ entry: JSONValue) throws(LokiClientError) -> JSONValue {
+        let path = Self.receiversPath + "/" + URLEscape.escaped(name)
+        return try json(call(.post, path, body: Array(entry.text.utf8), contentType: "application/json"))
+    }
+
+    /// Returns the changed entry.
+    public func changeReceiver(_ name: String, _ patch: JSONValue) throws(LokiClientError) -> JSONValue {
+        let path = Self.receiversPath + "/" + URLEscape.escaped(name)
+        return try json(call(.put, path, body: Array(patch.text.utf8), contentType: "application/json"))
+    }
+
+    public func removeReceiver(_ name: String) throws(LokiClientError) {
+        _ = try call(.delete, Self.receiversPath + "/" + URLEscape.escaped(name))
     }
 
     /// Parses the body of a response.

@@ -28,6 +28,8 @@ EXEMPT = {
     "`sigyn retention status` has the details": "a self-alert; the command changes nothing",
     "A delete request is stuck;": "a Prometheus rule; health.test_cluster runs doctor on a stuck request",
     "Run `logq receivers unrouted`": "a Prometheus rule; monitoring.test_receivers runs the command",
+    "add one with `logq receivers add": "it needs the user's webhook; monitoring.test_stored_receivers runs the commands",
+    "Test it: logq receivers test": "monitoring.test_stored_receivers runs the printed command",
     "was NOT copied; repeat it with `logq redact`": "only the user has the text; manual.test_deletion runs the command",
     "the response has no request ID": "no Sigyn server responds so; the command changes nothing",
     "run `logq delete cancel ": "erasure.test_pending runs the command of a notification",

@@ -108,11 +108,13 @@ class TaskTests(ManualTest):
     def test_send_an_alert_to_a_chat(self):
         chat = self.closing(Receiver())
         self.environment["SIGYN_RULER_EVALUATION_INTERVAL"] = "1s"
-        self.start(block("how-to/alerting.md", "yaml").replace("https://hooks.example/…", chat.url))
+        self.start()
+        secret = re.search(r"#setup=(\S+)", self.shell(f"sigyn setup-link --config sigyn.yaml --data {self.data}"))[1]
+        self.shell(f"logq receivers add slack --bearer-token {secret} <<< {chat.url}")
         rules = block("how-to/alerting.md", "yaml", "groups:")
         self.write("orders.yaml", rules)
         self.write("orders.test.yaml", block("how-to/alerting.md", "yaml", "tests:"))
-        self.shell("logq rules test orders.test.yaml; logq receivers test chat")
+        self.shell("logq rules test orders.test.yaml; logq receivers test")
         self.write("orders.yaml", rules.replace("for: 2m", "for: 1s"))
         self.push_lines(line="level=error", app="orders", shop="north").checked("the push")
         self.shell("logq rules load orders.yaml")

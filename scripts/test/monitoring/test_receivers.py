@@ -1,4 +1,4 @@
-"""Routing, PagerDuty, e-mail, templated webhooks and reloading, with a real SMTP server; and docs/how-to/on-call.md."""
+"""Routing, PagerDuty, e-mail, templated webhooks and reloading, with a real SMTP server."""
 import email
 import email.policy
 import hmac
@@ -266,29 +266,8 @@ class MailTests(ReceiverTest):
 
 
 class ManualTests(ManualTest):
-    def test_set_up_on_call(self):
-        page, endpoint = "how-to/on-call.md", self.closing(Endpoint())
-        receivers = block(page, "yaml", "pagerduty:").replace("https://hooks.example/…", endpoint.url + "team")
-        heartbeat = self.closing(Receiver())
-        receivers = receivers.replace("https://checks.example/…", heartbeat.url)
-        self.write("receivers.yaml", receivers.replace("    routing_key:", f"    url: {endpoint.url}pager\n    routing_key:"))
-        self.environment["SIGYN_RULER_EVALUATION_INTERVAL"] = "500ms"
-        self.start(block(page, "yaml", "ruler:"))
-        self.shell(block(page, "sh", "receivers test"))
-        self.assertEqual(endpoint.attempts, ["pager", "team"])
-        self.until(lambda: len(heartbeat.received) >= 2, "the test and the first heartbeat arrive")
-        self.write("on-call.yaml", block(page, "yaml", "groups:"))
-        self.assertRegex(self.shell(block(page, "sh", "rules load")), r"(?s)pager +pagerduty\n.*team +slack\n")
-        self.shell(block(page, "sh", "drill"))
-        self.until(lambda: len(endpoint.received) == 4)
-        self.assertEqual(endpoint.bodies("pager")[1]["payload"]["summary"], "Errors: drill: 6 errors in 5 minutes")
-        for text in ["drill: 6 warnings in 5 minutes", "level=warn drill", "|lines>", "|silence>"]:
-            self.assertIn(text, endpoint.bodies("team")[1]["text"])
-
     def test_the_reference_example_is_valid(self):
         secret = self.write("secret", f"http://{LOOPBACK}:1")
-        example = block("reference/receivers.md", "yaml")
-        for name in ["pagerduty", "mail", "chat", "metrics"]:
-            example = example.replace("/run/secrets/" + name, secret)
+        example = block("reference/receivers.md", "yaml").replace("/run/secrets/pagerduty", secret)
         self.write("sigyn.yaml", {"ruler": {"receivers_file": self.write("receivers.yaml", example)}})
         self.shell("sigyn check --config sigyn.yaml --data data")

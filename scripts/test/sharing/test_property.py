@@ -97,6 +97,7 @@ FORBIDDEN = [
     "/services",
     "/log_level",
     "/memberlist",
+    SIGYN + "admin/receivers",
     "/ring",
     "/distributor/ring",
     "/ingester/ring",
@@ -121,6 +122,8 @@ CHANGING = [
     SIGYN + "searches/*",
     SIGYN + "dashboards/*",
     SIGYN + "receivers/*/test",
+    SIGYN + "admin/receivers/*",
+    SIGYN + "admin/receivers/*/test",
     SIGYN + "queries/*",
     *(SIGYN + "sign-on/" + step for step in ("authorize", "device", "token", "sign-out")),
 ]

@@ -48,7 +48,7 @@ public struct WebhookTemplate: Equatable, Sendable {
     }
 
     public let contentType: String
-    private let text: String
+    public let text: String
     private let syntax: Syntax
     private let template: Template
 

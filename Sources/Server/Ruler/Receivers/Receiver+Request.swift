@@ -13,7 +13,7 @@ extension Receiver {
     /// Returns nil if relabeling leaves nothing to send.
     func request(_ message: NotificationSender.Message, pageURL: String, at now: Timestamp) -> Rendering? {
         do { return try render(message, pageURL: pageURL, at: now).map(Rendering.request) } catch let error as TemplateMistake {
-            return .failure(ReceiverResponse(kind: .rejected, reason: "cannot render the body: \(error.message.cut(to: 300))"))
+            return .failure(ReceiverResponse(kind: .rejected, reason: "cannot render the body: \(masking(error.message).cut(to: 300))"))
         } catch { return .failure(ReceiverResponse(kind: .failed, reason: "\(error)")) }
     }
 

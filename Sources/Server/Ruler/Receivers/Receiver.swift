@@ -43,6 +43,8 @@ public struct Receiver: Sendable {
     var groupBy: [String]?
     /// False if its name comes from its position in the file.
     public internal(set) var isNamed = true
+    /// It comes from the catalog, not from the configuration.
+    var isStored = false
     /// Its file has the key `tenants` without any, which is likely a mistake.
     var hasEmptyTenants = false
 

@@ -53,7 +53,7 @@ final class ReceiverConnection: Sendable {
         } catch {
             // libcurl caches the authorities that it has loaded.
             if (error as? HTTPFailure)?.kind == .untrusted { client.withLock { $0 = HTTPClient(connectionsMax: 2, tls: tls) } }
-            return ReceiverResponse(kind: .failed, reason: "\(error)")
+            return ReceiverResponse(kind: .failed, reason: receiver.masking("\(error)"))
         }
     }
 
@@ -63,22 +63,16 @@ final class ReceiverConnection: Sendable {
         submission.requiresTLS = requiresTLS
         if case .basic(let user, let password) = receiver.authorization { submission.login = (user, Secret(try password.read())) }
         do throws(SMTPSubmission.Failure) { try submission.send(tls: tls, timeoutSeconds: receiver.timeoutSeconds) } catch {
-            return ReceiverResponse(kind: error.isAboutContent ? .rejected : .failed, status: error.code, reason: error.reason)
+            let reason = receiver.masking(error.reason)
+            return ReceiverResponse(kind: error.isAboutContent ? .rejected : .failed, status: error.code, reason: reason)
         }
         return ReceiverResponse(kind: .accepted)
     }
 
     func http(_ request: ReceiverRequest) throws(ConfigError) -> HTTPRequest {
-        var (url, headers) = (try receiver.url.read(), request.headers + receiver.headers)
-        var authorization = receiver.authorization
-        var host = url[(url.firstRange(of: "://")?.upperBound ?? url.startIndex)...].prefix { $0 != "/" && $0 != "?" }
-        if let at = host.lastIndex(of: "@") {
-            let words = host[..<at].split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(Self.unescaped)
-            authorization = authorization ?? .basic(user: words[0], password: .text(Secret(words.dropFirst().first ?? "")))
-            url = String(url[..<host.startIndex] + url[at...].dropFirst())
-            host = host[at...].dropFirst()
-        }
-        switch authorization {
+        let parts = ReceiverURL(try receiver.url.read())
+        var (url, headers) = (parts.withoutCredentials, request.headers + receiver.headers)
+        switch receiver.authorization ?? parts.login {
         case .basic(let user, let password):
             headers += [HTTPHeader(line: LokiAPI.Authorization.basic(username: user, password: try password.read()))].compactMap(\.self)
         case .bearer(let token): headers.append(HTTPHeader("Authorization", "Bearer " + (try token.read())))
@@ -97,11 +91,6 @@ final class ReceiverConnection: Sendable {
         return http
     }
 
-    /// A `%` that begins no escape stands for itself.
-    private static func unescaped(_ part: Substring) -> String {
-        do { return try URLEscape.unescaped(path: part) } catch { return String(part) }
-    }
-
     private func classify(_ http: HTTPResponse) -> ReceiverResponse {
         let body = String(decoding: http.body.prefix(2000), as: UTF8.self)
         var response = ReceiverResponse(kind: ResponseClass(status: http.status, body: body), status: http.status)
@@ -111,7 +100,7 @@ final class ReceiverConnection: Sendable {
         case .sns: response.kind = body.contains("<MessageId>") ? .accepted : body.contains("InvalidParameter") ? .rejected : .failed
         case .alertmanager, .remoteWrite, .pagerDuty, .mail: break
         }
-        let text = body.split(whereSeparator: \.isWhitespace).joined(separator: " ").cut(to: 300)
+        let text = receiver.masking(body).split(whereSeparator: \.isWhitespace).joined(separator: " ").cut(to: 300)
         response.reason = Secret.redactingURLs(in: "HTTP \(http.status): \(text)")
         response.retryAfterSeconds = RetryAfter.seconds(http.headers["retry-after"])
         return response

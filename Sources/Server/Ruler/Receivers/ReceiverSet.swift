@@ -81,8 +81,7 @@ private enum Succession: CaseIterable {
 
     func holds(from old: Receiver, to new: Receiver) -> Bool {
         if old.kind.isHeartbeat != new.kind.isHeartbeat { return false }
-        // The name is that of its directory.
-        if old.hasDiskQueue || new.hasDiskQueue { return old.kind == new.kind && old.name == new.name }
+        if old.hasDiskQueue || new.hasDiskQueue { return old.kind == new.kind && old.queuePath == new.queuePath }
         // A tenant's waiting notifications must not reach a receiver that is not for it.
         guard new.tenants.isEmpty || !old.tenants.isEmpty && old.tenants.allSatisfy(new.isFor) else { return false }
         let isSameDestination = old.kind == new.kind && old.url == new.url

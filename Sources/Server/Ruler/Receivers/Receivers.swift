@@ -38,7 +38,7 @@ extension [Receiver] {
         }
         for (place, receiver) in enumerated() {
             let url = try receiver.url.read()
-            guard receiver.kind.isMail || url.hasPrefix("http://") || url.hasPrefix("https://") else {
+            guard receiver.kind.isMail || ReceiverURL(url).isHTTP else {
                 throw ConfigError(
                     "ruler",
                     "the URL of the receiver `\(receiver.name)` must begin with http:// or https://: check ruler.*_url and the receivers file"

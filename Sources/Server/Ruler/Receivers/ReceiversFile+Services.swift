@@ -64,7 +64,7 @@ extension ReceiversFile {
         if let value = node["routing_key"] { key = .text(Secret(try value.text())) }
         if let value = node["routing_key_file"] { key = try secretFile(value) }
         if try key.read().isEmpty {
-            throw node.error("a PagerDuty receiver needs routing_key or routing_key_file")
+            throw node.error("a PagerDuty receiver needs \(spellings(of: "routing_key"))")
         }
         return .pagerDuty(routingKey: key)
     }
@@ -91,7 +91,9 @@ extension ReceiversFile {
         do throws(TemplateMistake) {
             return .webhook(try WebhookTemplate(parsing: source, contentType: contentType))
         } catch {
-            throw body.error("invalid body: \(error.message)")
+            var mask = SecretMask()
+            mask.add(template: source)
+            throw body.error("invalid body: \(mask.apply(to: error.message))")
         }
     }
 

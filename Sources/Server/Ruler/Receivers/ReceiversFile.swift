@@ -26,7 +26,7 @@ import ServerConfig
 ///
 /// What is wrong is said with its place and never with its value: it may be a secret.
 struct ReceiversFile {
-    private enum Section: String, CaseIterable {
+    enum Section: String, CaseIterable {
         case alertmanagers, chats, sns, pagerduty, email, webhooks, heartbeats
         case remoteWrite = "remote_write"
 
@@ -59,6 +59,8 @@ struct ReceiversFile {
     }
 
     let name: String
+    /// Whether keys such as `url_file` are valid.
+    var allowsFiles = true
 
     func read(_ yaml: String) throws(ConfigError) -> (
         receivers: [Receiver], alertRelabeling: [Relabeling]
@@ -112,10 +114,11 @@ struct ReceiversFile {
         return receiver
     }
 
-    private func receiver(_ node: ConfigNode, _ standardName: String, _ section: Section)
+    func receiver(_ node: ConfigNode, _ standardName: String, _ section: Section)
         throws(ConfigError) -> Receiver
     {
-        let fields = try node.allowKeys(section.keys)
+        let keys = section.keys.filter { allowsFiles || !$0.hasSuffix("_file") }
+        let fields = try node.allowKeys(keys)
         var receiver = try initial(node, standardName, section)
         let (isChat, isTopic, isMail) = (section == .chats, section == .sns, section == .email)
         if ["basic_auth", "bearer_token", "bearer_token_file"].count(where: { node[$0] != nil }) > 0
@@ -167,7 +170,7 @@ struct ReceiversFile {
             }
         }
         let url = try receiver.url.read()
-        if url.isEmpty { throw node.error("a receiver needs url or url_file") }
+        if url.isEmpty { throw node.error("a receiver needs \(spellings(of: "url"))") }
         if isMail && (url.contains("@") || !url.hasPrefix("smtp://") && !url.hasPrefix("smtps://"))
         {
             throw node.error(
@@ -262,6 +265,8 @@ struct ReceiversFile {
         }
         return rule
     }
+
+    func spellings(of key: String) -> String { allowsFiles ? "\(key) or \(key)_file" : key }
 
     /// It has to be readable now, too.
     func secretFile(_ node: ConfigNode) throws(ConfigError) -> SecretSource {

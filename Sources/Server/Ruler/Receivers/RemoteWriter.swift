@@ -110,4 +110,7 @@ final class RemoteWriter: Sendable {
 extension Receiver {
     /// Whether it has a queue of up to `ruler.queue_max` in the data directory.
     public var hasDiskQueue: Bool { kind == .remoteWrite }
+
+    /// The queue's directory below `ruler/`. Those of stored receivers are apart, so that checks of the configuration do not call them orphans.
+    var queuePath: String { isStored ? ".stored/" + name : name }
 }

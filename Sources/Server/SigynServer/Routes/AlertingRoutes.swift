@@ -1,4 +1,3 @@
-import Delivery
 import Documents
 import HTTPServer
 import HTTPTypes
@@ -50,13 +49,7 @@ enum AlertingRoutes {
         },
         Route("/sigyn/api/v1/receivers/*/test", [.post], .admin, toChange: .rules) { call in
             let ((ruler, tenant), name) = (try await ruler(call), try URLEscape.unescaped(path: call.name[...]))
-            guard let response = await Blocking.runDedicated({ () throws(Never) in ruler.notifier.test(name, tenant: tenant) }).get() else {
-                let known = ruler.notifier.channels.map(\.receiver).filter { $0.isFor(tenant) }.map(\.name)
-                let remedy =
-                    known.isEmpty ? "none is configured (docs/how-to/alerting.md)" : "expected one of " + known.joined(separator: ", ")
-                throw APIError(404, "there is no receiver \(GoQuote.quoted(name)): \(remedy)\n")
-            }
-            guard response.kind == .accepted else { throw APIError(502, "cannot send to \(name): \(response.reason)\n") }
+            try await ruler.receivers.test(name, tenant: tenant)
             return Reply(.noContent)
         },
     ]

@@ -57,7 +57,8 @@ import Testing
         "/loki/api/v1/rules/*/*": .read, "/api/prom/rules": .read, "/api/prom/rules/*": .read, "/api/prom/rules/*/*": .read,
         "/prometheus/api/v1/rules": .read, "/prometheus/api/v1/alerts": .read, "/explore": .nothing, "/sigyn/api/v1/silences": .read,
         "/sigyn/api/v1/silences/*": .read, "/sigyn/api/v1/receivers": .read, "/sigyn/api/v1/receivers/*/test": .read,
-        "/sigyn/api/v1/receivers/route": .read,
+        "/sigyn/api/v1/receivers/route": .read, "/sigyn/api/v1/admin/receivers": .management,
+        "/sigyn/api/v1/admin/receivers/*": .management, "/sigyn/api/v1/admin/receivers/*/test": .management,
         "/sigyn/api/v1/translate": .read, "/sigyn/api/v1/searches": .read, "/sigyn/api/v1/searches/*": .read,
         "/sigyn/api/v1/ingest_rules/preview": .read, "/sigyn/api/v1/errors": .read, "/sigyn/api/v1/errors/resolution": .read,
         "/sigyn/api/v1/rules/blindness": .read, "/prometheus/api/v1/query": .read, "/sigyn/api/v1/alerts": .read,
@@ -100,7 +101,7 @@ import Testing
                 ]
                 for (token, may) in allowed {
                     let refused = await status(harness, method, path, token, tenant: "a") == 403
-                    let changed = ["/rules/", "/alerts/rule", "/silences", "/receivers", "/searches", "/dashboards", "/resolution"]
+                    let changed = ["/rules/", "/alerts/rule", "/silences", "v1/receivers", "/searches", "/dashboards", "/resolution"]
                     let isChange = method != .get && changed.contains { path.contains($0) } && !path.hasSuffix("/blindness")
                     let needed = isChange ? .rules : requirement
                     #expect(refused == !may.contains(needed), "\(method) \(path) as \(token)")

@@ -37,6 +37,15 @@ static const struct {
     {"admin/parts.js", (const unsigned char[]){
 #embed "page/admin/parts.js" suffix(, 0)
     }},
+    {"admin/receiver-form.js", (const unsigned char[]){
+#embed "page/admin/receiver-form.js" suffix(, 0)
+    }},
+    {"admin/receiver-kinds.js", (const unsigned char[]){
+#embed "page/admin/receiver-kinds.js" suffix(, 0)
+    }},
+    {"admin/receivers.js", (const unsigned char[]){
+#embed "page/admin/receivers.js" suffix(, 0)
+    }},
     {"alerts/alerts.css", (const unsigned char[]){
 #embed "page/alerts/alerts.css" suffix(, 0)
     }},

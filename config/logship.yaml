@@ -2,6 +2,7 @@
 # ${NAME} and ${NAME:-default} expand environment variables.
 
 state_dir: /var/lib/logship        # read positions and disk buffers
+service_names: auto                # each program is a service; an installation from before 0.7.0 keeps its names
 line_bytes_max: 256KiB             # longer lines are truncated, and get the metadata truncated="true"
 shutdown_timeout: 30s              # for delivering pending batches after SIGTERM
 

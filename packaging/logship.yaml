@@ -2,6 +2,7 @@
 # `systemctl reload logship` applies it. ${NAME} and ${NAME:-default} expand environment variables.
 
 state_dir: /var/lib/logship        # read positions and disk buffers
+service_names: auto                # each program is a service; an installation from before 0.7.0 keeps its names
 
 server:
   listen: 127.0.0.1:9080           # /metrics and /ready
@@ -12,7 +13,7 @@ labels:                            # added to every line
 targets:
   - name: main
     url: http://127.0.0.1:3100
-    # basic_auth: {username: shipper, password_file: /etc/logship/password}
+    override_file: target.yaml     # `sigyn init` writes the address and the token there
 
 sources:
   - name: journal

@@ -11,7 +11,8 @@ struct ConfigFile: ParsableArguments {
     /// - Throws: a sentence with file and line.
     func read() throws -> ShipConfig {
         guard let bytes = Self.bytes(config) else { throw CommandFailure("cannot read \(config): \(String(cString: strerror(errno)))") }
-        let reader = ConfigReader(variable: Self.variable, file: Self.bytes)
+        var reader = ConfigReader(variable: Self.variable, file: Self.bytes)
+        if let slash = config.lastIndex(of: "/") { reader.directory = String(config[...slash]) }
         do { return try reader.read(bytes) } catch { throw CommandFailure("\(config): \(error)") }
     }
 

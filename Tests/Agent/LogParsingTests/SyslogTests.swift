@@ -30,10 +30,11 @@ import Testing
             ("<86>Jul  1 10:00:01 web-1 sshd[2345]: Accepted", "Accepted", "info", "authpriv", "sshd", "web-1"),
             ("<86>Jul  1 10:00:01 sshd[2345]: no host", "no host", "info", "authpriv", "sshd", nil),
             ("<189>2026-07-01T10:00:03Z web-1 app[1]: stamp", "stamp", "notice", "local7", "app", "web-1"),
-            ("<14>just a message", "just a message", "info", "user", nil, nil), ("no priority", "no priority", "notice", "user", nil, nil),
-            ("<999>x", "<999>x", "notice", "user", nil, nil),
-        ] as [(String, String, String, String, String?, String?)])
-    func `messages of both kinds are read`(message: String, line: String, severity: String, facility: String, app: String?, host: String?) {
+            ("<14>just a message", "just a message", "info", "user", nil, nil), ("no priority", "no priority", nil, nil, nil, nil),
+            ("<999>x", "<999>x", nil, nil, nil, nil),
+        ] as [(String, String, String?, String?, String?, String?)])
+    func `messages of both kinds are read`(message: String, line: String, severity: String?, facility: String?, app: String?, host: String?)
+    {
         let (record, outcome) = Self.parse(message)
         #expect(outcome == .record)
         #expect(String(decoding: record.line, as: UTF8.self) == line)
@@ -41,6 +42,19 @@ import Testing
         #expect(record.labels["facility"] == facility)
         #expect(record.labels["app"] == app)
         #expect(record.metadata["host"] == host)
+    }
+
+    @Test(arguments: [
+        "first line\nsecond line", "failed: \n\tat Shop.pay(Shop.java:2)", "\tat Shop.pay(Shop.java:2)", "a\r\nb",
+        "Error: /price/7\nTraceback (most recent call last):\n  File \"a.py\"\nKeyError: 'order #0123 or #012'",
+        "Stack trace:\n#0 /a.php(3): pay()\n#1 {main}", "INFO\tmain.go:7\t12 orders", "\u{1B}[31mred\u{1B}[0m",
+        // These have no control character.
+        "order #012 shipped", "invoice#0123 and #011", "color:#012abc #011f4b", "GET /docs#012intro", "size#012XL", "#012", "#011 won",
+        "row #012  paid", #"{"note":"a#012second"}"#, "code=#012ready", "item#012, item#011.",
+    ])
+    func `rsyslog's escapes are decoded, and other text is not`(message: String) {
+        let escaped = message.unicodeScalars.map { $0.value < 0x20 ? "#0" + String($0.value, radix: 8) : String($0) }.joined()
+        #expect(String(decoding: Self.parse("<11>Jul  1 10:00:01 web shop: " + escaped).0.line, as: UTF8.self) == message)
     }
 
     /// As public forums and vendors' manuals have them; names and addresses are made up.

@@ -12,6 +12,17 @@ public struct Record: Sendable {
     public var time: Timestamp = 0
     /// The time that the source gave it, which no other line of the source has; ``time`` may become another.
     public var givenTime: Timestamp = 0
+    /// When it was written, if ``givenTime`` is only its read time.
+    public var window = WriteWindow()
+    /// Whether it was parsed as a syslog message.
+    public var isFromSyslog = false
+    /// Whether ``time`` is from a syslog header without a zone, read as UTC.
+    public var hasZonelessTime = false
+    /// Whether its `severity` is one that senders give to all lines by default.
+    public var hasDefaultPriority = false
+    /// The machine and the program that wrote it, if its transport names them.
+    public var senderHost: String?
+    public var program: String?
     public var line: [UInt8] = []
     /// Whether stages see a line feed at its end, which is not sent.
     public var hasLineFeed = false
@@ -40,6 +51,9 @@ public struct Record: Sendable {
         if !tenant.isEmpty { tenant = "" }
         self.time = time
         givenTime = time
+        window = WriteWindow()
+        (isFromSyslog, hasZonelessTime, hasDefaultPriority) = (false, false, false)
+        (senderHost, program) = (nil, nil)
         line.removeAll(keepingCapacity: true)
         self.labels = labels
         givenLabels = labels

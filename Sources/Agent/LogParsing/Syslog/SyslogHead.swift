@@ -7,6 +7,7 @@ import LogModel
 ///     Dec 17 02:43:45 198.51.100.2 1663330: Dec 17 02:43:44.173: %SEC-6-IPACCESSLOGP: list 150 denied
 struct SyslogHead {
     var time: Timestamp?
+    var hasZone = true
     var host: Range<Int>?
     /// The program, or the part of a device's system that speaks.
     var program: Range<Int>?
@@ -36,7 +37,7 @@ struct SyslogHead {
             guard time != nil || number != nil && at < text.count && text[at] == UInt8(ascii: "%") else { break }
             sequence = number ?? sequence
             host = named ?? host
-            self.time = time?.time ?? self.time
+            if let time, time.time != nil { (self.time, hasZone) = (time.time, time.hasZone) }
             end = time?.end ?? at
             if round == 0 && number == nil { readHost(text) }
         }

@@ -10,6 +10,8 @@ public struct SyslogParser: Sendable {
     private let usesMessageTime: Bool
 
     private let extracts: Bool
+    /// Whether rsyslog's `#012` becomes a line feed again.
+    public var decodesEscapes = true
 
     /// - Parameter extracts: also provides Promtail's `__syslog_message_*` as extracted values.
     public init(zoneSeconds: Int = 0, usesMessageTime: Bool = false, extracts: Bool = false) {
@@ -27,6 +29,9 @@ public struct SyslogParser: Sendable {
     /// - Parameter now: stands in the record already, as the time of receipt; a message's own time replaces it where that is wanted.
     public func parse(_ message: UnsafeRawBufferPointer, into record: inout Record, now: Timestamp) -> LineOutcome {
         let outcome = read(message, into: &record, now: now)
+        record.isFromSyslog = true
+        record.senderHost = record.metadata["host"]
+        if decodesEscapes { SyslogEscapes.decode(&record.line) }
         guard extracts else { return outcome }
         for (ours, name) in [("host", "hostname"), ("proc", "proc_id"), ("msgid", "msg_id")] {
             if let value = record.metadata[ours] { record.extracted.set("__syslog_message_" + name, value) }
@@ -44,8 +49,7 @@ public struct SyslogParser: Sendable {
         var text = message
         while let last = text.last, last == 0x0A || last == 0x0D || last == 0 { text = UnsafeRawBufferPointer(rebasing: text.dropLast()) }
         guard let (priority, at) = Self.priority(text) else {
-            // RFC 3164, 4.3.3: without a priority it is user.notice, and the whole is the message.
-            label(13, &record)
+            // RFC 3164 would assume user.notice, which would hide the level in the text.
             bsd(text, from: 0, into: &record, now: now)
             return .record
         }
@@ -72,7 +76,12 @@ public struct SyslogParser: Sendable {
         return (value, close + 1)
     }
 
+    /// The user.notice of `logger`, the daemon.info of a systemd service's output, the local0.notice of rsyslog's
+    /// `imfile`, and the local7.info of nginx's access log.
+    private static let defaultPriorities = [13, 30, 133, 190]
+
     private func label(_ priority: Int, _ record: inout Record) {
+        record.hasDefaultPriority = Self.defaultPriorities.contains(priority)
         record.labels.set("severity", Self.severities[priority & 7])
         record.labels.set("facility", Self.facilities[priority >> 3])
         guard extracts else { return }
@@ -150,7 +159,10 @@ public struct SyslogParser: Sendable {
 
     private func bsd(_ text: UnsafeRawBufferPointer, from start: Int, into record: inout Record, now: Timestamp) {
         let head = SyslogHead(text, from: start, now: now, zoneSeconds: zoneSeconds)
-        if usesMessageTime, let time = head.time { record.time = time }
+        if usesMessageTime, let time = head.time {
+            record.time = time
+            record.hasZonelessTime = !head.hasZone && zoneSeconds == 0
+        }
         func set(_ name: String, _ range: Range<Int>?) {
             if let range, !range.isEmpty { record.metadata.set(name, UnsafeRawBufferPointer(rebasing: text[range])) }
         }

@@ -11,6 +11,7 @@ struct SyslogTime {
     var time: Timestamp?
     /// Behind it and the blanks that follow.
     var end: Int
+    var hasZone = true
 
     /// - Parameter zoneSeconds: east of UTC, of times that name no zone.
     /// - Returns: nil when no time stands there.
@@ -42,16 +43,18 @@ struct SyslogTime {
         else { return nil }
         at += 2
         let nanoseconds = fraction(text, &at)
-        let zone = zone(text, &at, configured: zoneSeconds) ?? zoneSeconds
+        let zone = zone(text, &at, configured: zoneSeconds)
         if at < text.count, text[at] == UInt8(ascii: ":") { at += 1 }
         guard at == text.count || text[at] == 0x20 else { return nil }
         // No year: the one in which it is not more than a day ahead; in the east the new one begins earlier.
         let current = TimeText.year(of: now)
         for candidate in year.map({ [$0] }) ?? [current + 1, current, current - 1] {
             guard let seconds = TimeText.seconds(candidate, month + 1, day, hour, minute, second),
-                let time = Timestamp(unixSeconds: seconds - Int64(zone), nanoseconds: Int64(nanoseconds))
+                let time = Timestamp(unixSeconds: seconds - Int64(zone ?? zoneSeconds), nanoseconds: Int64(nanoseconds))
             else { continue }
-            if year != nil || time <= now + UTCDay.nanoseconds { return SyslogTime(time: time, end: behind(text, at)) }
+            if year != nil || time <= now + UTCDay.nanoseconds {
+                return SyslogTime(time: time, end: behind(text, at), hasZone: zone != nil)
+            }
         }
         return nil
     }

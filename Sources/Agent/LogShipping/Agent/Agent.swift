@@ -40,6 +40,8 @@ public final class Agent: Sendable {
         (self.config, self.world, self.show, self.resources) = (config, world, show, resources)
         do {
             if show == nil { try resources.lock(directory: config.stateFolder, "state_dir", on: world.disk) }
+            let namesPrograms = try config.serviceNaming.namesPrograms(
+                stateFolder: config.stateFolder, on: world.disk, records: show == nil)
             let delivery = try Delivery(config.targets, world: world, metrics: metrics, resources: resources)
             self.delivery = delivery
             sources = try config.sources.map { [control] source in
@@ -51,6 +53,7 @@ public final class Agent: Sendable {
                     source, delivery: delivery, limits: config.batch, lineBytesMax: config.lineBytesMax,
                     isStopping: { control.isStopping.load(ordering: .acquiring) })
                 flow.show = show
+                if namesPrograms { flow.serviceNames = ServiceNames() }
                 let place = SourcePlace(
                     flow: flow, stateFolder: config.stateFolder, lineBytesMax: flow.readBytesMax,
                     isDelivered: { control.isDelivered.load(ordering: .acquiring) },

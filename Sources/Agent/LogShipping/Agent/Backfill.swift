@@ -38,6 +38,13 @@ public final class Backfill {
     ) {
         var flow = SourceFlow(source, delivery: delivery, limits: config.batch, lineBytesMax: config.lineBytesMax, isStopping: isStopping)
         flow.show = show
+        do throws(DiskError) {
+            if source.kind.followsFiles,
+                try config.serviceNaming.namesPrograms(stateFolder: config.stateFolder, on: delivery.world.disk, records: false)
+            {
+                flow.serviceNames = ServiceNames()
+            }
+        } catch { delivery.world.say("\(error); service names may differ from those of the running agent") }
         ledger = flow.batcher.ledger
         isOver = isStopping
         world = delivery.world

@@ -5,7 +5,7 @@ import LokiAPI
 /// which is the same for all groups.
 struct LogGroupService {
     /// The labels that a server with default settings prefers to `job` as the service's name.
-    private static let namingLabels =
+    static let namingLabels =
         ["service_name"] + PushLimits().discoverServiceName.prefix { $0 != "job" }
 
     /// The start of a group's name, which the database's name follows, and the service's prefix.

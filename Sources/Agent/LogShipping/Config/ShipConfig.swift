@@ -8,6 +8,7 @@ public struct ShipConfig: Sendable {
     public var listen: String?
     /// Of every line.
     package var labels: [Label] = []
+    package var serviceNaming = ServiceNaming.labels
     public var targets: [TargetOptions] = []
     public var sources: [SourceOptions] = []
     public var batch = BatchLimits()

@@ -7,6 +7,8 @@ public struct SourceOptions: Sendable {
     public var name: String
     /// Of every line, the agent's own included.
     public var labels: [Label] = []
+    /// The label `host`, if it is the agent's and not the source's own.
+    private(set) var agentHost: String?
     var stages: [any Stage] = []
     var kind: any SourceType
     /// The words in the settings of its stages, among which are the labels that they read.
@@ -31,7 +33,9 @@ public struct SourceOptions: Sendable {
             }
         },
         Setting("labels", as: "map of strings", "Labels added to this source's lines.") { (section, source) throws(ConfigError) in
-            source.labels = Labels(source.labels + (try section.labels("labels"))).pairs
+            let own = try section.labels("labels")
+            if !own.contains(where: { $0.name == "host" }) { source.agentHost = source.labels.first { $0.name == "host" }?.value }
+            source.labels = Labels(source.labels + own).pairs
         },
         Setting("stages", as: "list of [stages](#stages)", "Pipeline stages, applied in order.") {
             (section, source) throws(ConfigError) in

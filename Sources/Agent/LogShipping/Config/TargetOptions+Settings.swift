@@ -6,6 +6,20 @@ extension TargetOptions {
     /// Reads one element of `targets`.
     package init(_ section: Section, _ index: Int, stateFolder: String) throws(ConfigError) {
         self.init(name: index == 0 ? "main" : "target\(index)", url: "")
+        try read(section, stateFolder: stateFolder)
+    }
+
+    /// Applies the content of `override_file`. It may name another server, which must not get this one's credential.
+    package mutating func override(with section: Section, stateFolder: String) throws(ConfigError) {
+        for key in ["name", "override_file"] where section.names.contains(key) { throw section.error(key, "cannot be overridden") }
+        let earlier = exchange(&headers, with: []).filter { $0.name.lowercased() != "authorization" }
+        credentialFile = nil
+        try read(section, stateFolder: stateFolder)
+        let names = headers.map { $0.name.lowercased() }
+        headers += earlier.filter { !names.contains($0.name.lowercased()) }
+    }
+
+    private mutating func read(_ section: Section, stateFolder: String) throws(ConfigError) {
         try Self.settings.read(section, into: &self)
         try section.finish()
         if let bufferFolder, bufferFolder.isEmpty { self.bufferFolder = "\(stateFolder)/buffer-\(name)" }
@@ -29,6 +43,9 @@ extension TargetOptions {
                 throw section.error("name", "must contain only letters, digits and `-`, not `\(target.name)`")
             }
         },
+        Setting(
+            "override_file", .text, \.overrideFile,
+            "YAML file, relative to this one, with a `url`, a credential and other keys that replace the target's. It need not exist."),
         Setting("tenant", as: "string", "Tenant ID, sent as `X-Scope-OrgID`.") { (section, target) throws(ConfigError) in
             if let tenant = try section.string("tenant"), !tenant.isEmpty { target.headers.append(HTTPHeader("X-Scope-OrgID", tenant)) }
         },

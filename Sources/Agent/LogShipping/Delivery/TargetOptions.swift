@@ -13,6 +13,7 @@ public struct TargetOptions: Sendable, Equatable {
     var credentialFile: CredentialFile?
     /// The source of that header, if it is stored in AWS.
     package var credentialSecret: CredentialSecret?
+    package var overrideFile: String?
     public var tls = TLSOptions()
     var proxy: Secret?
     /// Added to streams that lack them.

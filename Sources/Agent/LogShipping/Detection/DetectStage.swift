@@ -49,8 +49,8 @@ struct DetectStage: Stage {
         Setting("location", as: "time zone", "Time zone of timestamps without one, such as `Europe/Berlin`.", standard: "Local") {
             (section, stage) throws(ConfigError) in
             guard let name = try section.string("location") else { return }
-            stage.times.location = name == "Local" ? WallClockZone() : WallClockZone(named: name)
-            if stage.times.location == nil { throw section.error("location", WallClockZone.unknown(name)) }
+            stage.times.zones.location = name == "Local" ? WallClockZone() : WallClockZone(named: name)
+            if stage.times.zones.location == nil { throw section.error("location", WallClockZone.unknown(name)) }
         },
         Setting("max_wait_time", .nanoseconds, \.waitNanoseconds, "Timeout after which an entry is sent without waiting for more lines."),
         Setting("max_lines", .count, \.linesMax, "Maximum lines per entry; longer entries are split."),
@@ -80,6 +80,7 @@ struct DetectStage: Stage {
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         if record.isOfAWS { return .keep }
+        record.readSyslogFileHeader()
         let (header, kind, body) = examine(&record)
         let writer = Writer(sender: record.sender, isStandardError: record.labels.valueBytes(of: "stream")?.last == UInt8(ascii: "r"))
         // Taken out of the table, so that appending to a line does not copy it.
@@ -185,7 +186,7 @@ struct DetectStage: Stage {
     private mutating func finish(_ record: inout Record, _ shape: EntryShape, lines: Int) {
         if lines > 1 { counts.multilineEntries += 1 }
         if record.metadata.index(of: "trace_id") != nil { counts.traceIDs += 1 }
-        guard let level = shape.level else { return }
+        guard let level = shape.level ?? record.levelAboveDefaultPriority else { return }
         counts.levels += 1
         if record.metadata.index(of: "detected_level") == nil { record.metadata.append("detected_level", level.name) }
     }

@@ -51,6 +51,9 @@ struct FileMemory {
     /// Entries of files that are closed, those first that were closed last.
     var closed: KnownFiles { KnownFiles(closing.sorted { $0.key > $1.key }.map(\.value.entry) + known.reversed()) }
 
+    /// The same in no order, and without an index.
+    var closedEntries: some Sequence<Positions.Entry> { [known, closing.values.map(\.entry)].joined() }
+
     /// The closed file of a name that was read last, and how far it was read.
     func latest(named name: String) -> (entry: Positions.Entry, end: Int64)? {
         func readTime(_ entry: Positions.Entry) -> Timestamp { entry.marks.marks.last?.time ?? .min }

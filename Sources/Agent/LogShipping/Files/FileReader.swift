@@ -79,6 +79,7 @@ final class FileReader {
         var room = Int64(buffer.count - before)
         let known = file.marks.known(at: file.readOffset)
         if let known { room = min(room, known) }
+        let readAt = now
         let got = pread(file.descriptor, &buffer, Int(room) + before, off_t(file.readOffset) - off_t(before))
         if got < 0 {
             access.report(file.path, "cannot be read: \(String(cString: strerror(errno)))")
@@ -90,6 +91,7 @@ final class FileReader {
             return 0
         }
         let count = got - before
+        defer { if count < room { file.writes.sawEnd(at: readAt) } }
         if count == 0 { return 0 }
         if file.readOffset == 0 && Packing(buffer[..<got]) != nil {
             reading.event = .compressed
@@ -106,13 +108,21 @@ final class FileReader {
             file.identity.setHead(head)
             file.parser.prepare(head: head)
         }
-        if known == nil { file.marks.append(start: file.readOffset, end: file.readOffset + Int64(count), time: now) }
+        if known == nil { buffer.withUnsafeBytes { mark($0[before..<got], of: file) } }
         file.readOffset += Int64(count)
         file.last = Array(buffer[max(0, got - FileTail.bytesMax)..<got])
         if file.identity.headCount < FileIdentity.headBytesMax { file.identity.grow(file.descriptor, to: file.readOffset) }
         buffer.withUnsafeBytes { take(UnsafeRawBufferPointer(rebasing: $0[before..<got]), of: file) }
         if file.marks.isCut(file.readOffset) { endLine(of: file) }
         return count
+    }
+
+    /// Records when bytes that are read for the first time were read and written.
+    private func mark(_ part: Slice<UnsafeRawBufferPointer>, of file: TailedFile) {
+        let start = file.readOffset
+        let lines = UnsafeRawBufferPointer(rebasing: file.text.pendingBytes > 0 ? part.drop { $0 != 0x0A } : part)
+        let window = flow.observe(lines, as: file.parser.current, isFirst: start == 0, by: &file.writes)
+        file.marks.append(start: start, end: start + Int64(part.count), time: now, window: window)
     }
 
     private func readPackedPart(_ file: TailedFile, _ reading: inout Reading) -> Int {
@@ -133,7 +143,7 @@ final class FileReader {
                     if rest.isEmpty { return true }
                     let start = file.text.position + Int64(file.text.pendingBytes)
                     if file.marks.known(at: start) == nil {
-                        file.marks.append(start: start, end: start + Int64(rest.count), time: now)
+                        file.marks.append(start: start, end: start + Int64(rest.count), time: now, window: file.writes.next)
                     }
                     take(rest, of: file)
                     return true
@@ -178,6 +188,7 @@ final class FileReader {
         flow.begin(
             &record, labels: file.labels, time: file.marks.time(of: start) ?? flow.world.clock.now(),
             origin: flow.hasStages ? file.origin : Fields())
+        if flow.mayChangeTimes, let window = file.marks.window(of: start) { record.window = window }
         record.slot = file.slot
         record.start = start
         record.end = start

@@ -11,6 +11,7 @@ package final class FileSource: Source {
     private let scanner: FileScanner
     private var scannedAt: Timestamp = .min
     private var sweptAt: Timestamp = .min
+    private var lookedAt: Timestamp = .min
 
     /// All files and folders are checked this often, even if the kernel reports no change.
     private static let sweepNanoseconds = 60 * Timestamp.nanosecondsPerSecond
@@ -62,6 +63,8 @@ package final class FileSource: Source {
     /// Scans if that is due, and reads the files that have changed. Returns false if there was nothing to read.
     private func look() -> Bool {
         tracker.policy.noteLook(at: now)
+        let time = now
+        let previousLook = exchange(&lookedAt, with: time)
         let changes = followed.watch.takeChanges()
         let isSweep = changes.missed || sweptAt == .min || now - sweptAt >= Self.sweepNanoseconds
         if isSweep { sweptAt = now }
@@ -75,6 +78,8 @@ package final class FileSource: Source {
         var behind: Set<String> = []
         // New files may join while one is read.
         for file in followed.files where !reader.flow.isOver {
+            // The kernel had reported no change until then.
+            if file.isWatched && !file.isReady && !file.isPacked { file.writes.sawEnd(at: previousLook) }
             if isSweep || !file.isWatched || changes.files.contains(file.slot) { file.isReady = true }
             if file.isReady, behind.isEmpty || !behind.contains(file.name), read(file) { hasRead = true }
             if file.isReady && !file.isClosed && file.rotatedAt != nil { behind.insert(file.name) }

@@ -16,6 +16,7 @@ final class FollowedFiles {
     private let lineBytesMax: Int
     private let clock: WallClock
     private let ledger: Ledger
+    private let startedAt: Timestamp
     private var lastSlot = 0
 
     /// - Throws: if the positions file exists and cannot be read.
@@ -24,6 +25,7 @@ final class FollowedFiles {
         self.reader = reader
         lineBytesMax = place.lineBytesMax
         clock = place.flow.world.clock
+        startedAt = clock.now()
         ledger = place.flow.batcher.ledger
         memory = try FileMemory(place.flow, path: "\(place.stateFolder)/\(place.flow.name).positions.json")
     }
@@ -58,11 +60,29 @@ final class FollowedFiles {
             let count = min(Int64(FileTail.bytesMax), from.position)
             file.last = file.bytes(Int(count), at: from.position - count)
         }
+        if reader.flow.mayChangeTimes { file.writes = observer(of: file, view) }
         file.isWatched = watch.watch(file: file.descriptor, slot: file.slot)
         reader.flow.begin(slot: file.slot, at: from.place)
         files.append(file)
         isIdle = false
         return file
+    }
+
+    /// Continues what was observed of a file, or of the one that it follows.
+    private func observer(of file: TailedFile, _ view: FileView) -> WriteObserver {
+        if let last = file.marks.marks.last { return WriteObserver(zones: last.window.zones, start: last.window.start) }
+        let folder = Rotation.folder(file.name)
+        func earlierMark(_ name: String, _ marks: TimeMarks) -> TimeMarks.Mark? {
+            guard let mark = marks.marks.last, !mark.window.zones.isEmpty, Rotation.folder(name) == folder else { return nil }
+            return Rotation.areRelated(name, file.name) ? mark : nil
+        }
+        let marks = files.compactMap { earlierMark($0.name, $0.marks) } + memory.closedEntries.compactMap { earlierMark($0.name, $0.marks) }
+        let earlier = marks.max { $0.time < $1.time }?.window
+        var observer = WriteObserver(zones: earlier?.zones ?? [], start: earlier?.start)
+        // A file that was moved here, or copied with its times, is older.
+        let created = min(view.born ?? .max, view.modified)
+        if created > startedAt && !view.isPacked { observer.sawEnd(at: created) }
+        return observer
     }
 
     func relabel(_ file: TailedFile, target: Fields) {

@@ -1,4 +1,5 @@
 import LogModel
+import LogParsing
 
 /// How far the files of a source are stored, on disk: one JSON file that is replaced whole (docs/format/logship.md).
 struct Positions: Equatable, Sendable {
@@ -75,7 +76,7 @@ extension Positions.Entry {
         }
         let marks = (file["marks"]?.array ?? []).compactMap { mark -> TimeMarks.Mark? in
             guard let start = mark[0]?.integer, let end = mark[1]?.integer, let time = mark[2]?.integer else { return nil }
-            return TimeMarks.Mark(start: start, end: end, time: time)
+            return TimeMarks.Mark(start: start, end: end, time: time, window: WriteWindow(mark[3]))
         }
         let cuts = (file["cuts"]?.array ?? []).compactMap(\.integer)
         self.init(path: path, name: name, identity: identity, offset: offset, marks: TimeMarks(marks: marks, cuts: cuts), seenAt: seen)
@@ -97,13 +98,19 @@ extension Positions.Entry {
             && marks.marks.allSatisfy { $0.start >= 0 && $0.start <= $0.end }
     }
 
+    private static func json(of mark: TimeMarks.Mark) -> JSONValue {
+        var values = [mark.start, mark.end, mark.time].map { JSONValue.number("\($0)") }
+        if let window = mark.window.json { values.append(window) }
+        return .array(values)
+    }
+
     var bytes: [UInt8] {
         func numbers(_ values: Int64...) -> JSONValue { .array(values.map { .number("\($0)") }) }
         var members: [(String, JSONValue)] = [
             ("path", .text(path)), ("name", .text(name)), ("device", .text("\(identity.device)")), ("inode", .text("\(identity.inode)")),
             ("head_bytes", .number("\(identity.headCount)")), ("head_crc32c", .number("\(identity.headChecksum)")),
             ("offset", .number("\(offset)")), ("seen", .number("\(seenAt)")),
-            ("marks", .array(marks.marks.map { numbers($0.start, $0.end, $0.time) })),
+            ("marks", .array(marks.marks.map(Self.json))),
             ("cuts", .array(marks.cuts.map { .number("\($0)") })),
         ]
         if let tail { members.append(("tail", numbers(tail.end, Int64(tail.count), Int64(tail.checksum)))) }

@@ -75,7 +75,9 @@ final class RotationTracker {
             let from = Reached(position: past.offset, place: followed.reader.flow.place(slot: file.slot, at: past.offset))
             followed.leave(file)
             followed.memory.supersede(slot: file.slot)
-            add(copy, at: path, name: file.name, labels: file.targetLabels, from: from, marks: file.marks).rotatedAt = now
+            let rest = add(copy, at: path, name: file.name, labels: file.targetLabels, from: from, marks: file.marks)
+            rest.rotatedAt = now
+            if !rest.isPacked { rest.writes = file.writes }
         } else {
             followed.close(file)
         }
@@ -85,6 +87,7 @@ final class RotationTracker {
         guard let view = access.duplicate(file.descriptor, path: file.path) else { return }
         let again = add(view, at: file.path, name: file.name, labels: file.targetLabels, from: Reached(position: 0), marks: TimeMarks())
         again.rotatedAt = file.rotatedAt
+        again.writes = file.writes
     }
 
     /// After a start: opens the files that were renamed, moved, copied or compressed meanwhile, and that no glob may name.

@@ -27,6 +27,7 @@ final class TailedFile: FollowedFile {
     /// Everything before is stored.
     var stored: Reached { didSet { isChanged = true } }
     var marks: TimeMarks { didSet { isChanged = true } }
+    var writes = WriteObserver()
     var text: TextLines
     var parser: LineParser
     /// Of a packed file.

@@ -1,4 +1,5 @@
 import LogModel
+import LogParsing
 
 /// Which time the lines of a file get that have none of their own: that at which their bytes were read, plus a nanosecond per byte.
 ///
@@ -11,6 +12,7 @@ struct TimeMarks: Equatable, Sendable {
         var start: Int64
         var end: Int64
         var time: Timestamp
+        var window = WriteWindow()
     }
 
     private(set) var marks: [Mark] = []
@@ -30,17 +32,19 @@ struct TimeMarks: Equatable, Sendable {
         return (cuts.first { $0 > offset } ?? mark.end).clamped(to: offset + 1...mark.end) - offset
     }
 
-    mutating func append(start: Int64, end: Int64, time: Timestamp) {
+    mutating func append(start: Int64, end: Int64, time: Timestamp, window: WriteWindow = WriteWindow()) {
         var time = time
         // Times of a file never go back.
         if let last = marks.last { time = max(time, last.time.saturatingAdd(last.end - last.start)) }
-        marks.append(Mark(start: start, end: end, time: time))
+        marks.append(Mark(start: start, end: end, time: time, window: window))
     }
 
     func time(of offset: Int64) -> Timestamp? {
         guard let mark = marks.last(where: { $0.start <= offset }) else { return nil }
         return mark.time.saturatingAdd(offset - mark.start)
     }
+
+    func window(of offset: Int64) -> WriteWindow? { marks.last { $0.start <= offset }?.window }
 
     func isCut(_ offset: Int64) -> Bool { cuts.contains(offset) }
 

@@ -10,6 +10,8 @@ final class StdinSource: Source {
         var text: TextLines
         var parser: LineParser
         var lastTime: Timestamp = 0
+        var writes = WriteObserver()
+        var window = WriteWindow()
 
         init(_ text: TextLines, _ parser: LineParser) { (self.text, self.parser) = (text, parser) }
         func close() {}
@@ -43,15 +45,19 @@ final class StdinSource: Source {
         }
         var buffer = [UInt8](repeating: 0, count: 64 << 10)
         var hasEnded = false
+        if hasRunningWriter { input.writes.sawEnd(at: world.clock.now()) }
         while !flow.isOver {
             var polled = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
+            if poll(&polled, 1, 0) == 0 { input.writes.sawEnd(at: world.clock.now()) }
             if poll(&polled, 1, 200) > 0 {
                 let count = read(descriptor, &buffer, buffer.count)
                 if count < 0 && errno == EINTR { continue }
                 hasEnded = count <= 0
                 if hasEnded { break }
                 buffer.withUnsafeBytes { bytes in
-                    _ = input.text.take(UnsafeRawBufferPointer(rebasing: bytes[..<count])) { line, start, end in
+                    let part = UnsafeRawBufferPointer(rebasing: bytes[..<count])
+                    input.window = flow.observe(part, as: input.parser.current, isFirst: input.text.position == 0, by: &input.writes)
+                    _ = input.text.take(part) { line, start, end in
                         give(line, start, end)
                         return true
                     }
@@ -69,6 +75,13 @@ final class StdinSource: Source {
         flow.finish()
     }
 
+    /// Whether the input is a pipe from a program that has not ended.
+    private var hasRunningWriter: Bool {
+        var info = stat()
+        var hangUp = pollfd(fd: descriptor, events: 0, revents: 0)
+        return fstat(descriptor, &info) == 0 && info.st_mode & S_IFMT == S_IFIFO && poll(&hangUp, 1, 0) == 0
+    }
+
     private func takeHeld(all: Bool) {
         let position = record.end
         begin(position)
@@ -81,6 +94,7 @@ final class StdinSource: Source {
     private func begin(_ start: Int64) {
         input.lastTime = max(world.clock.now(), input.lastTime + 1)
         flow.begin(&record, labels: flow.baseLabels, time: input.lastTime)
+        record.window = input.window
         record.start = start
         record.end = start
     }

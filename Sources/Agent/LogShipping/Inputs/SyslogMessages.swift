@@ -4,15 +4,14 @@ import LogParsing
 /// Makes records of syslog messages, with the labels and rules of a `syslog` source.
 struct SyslogMessages {
     private let options: SyslogOptions
-    private let parser: SyslogParser
+    private var parser: SyslogParser
     private let baseLabels: Fields
     private let hasInternalLabels: Bool
     /// Names of senders, if a rule needs them.
     private var hostNames: RecentlyUsed<String, String>?
-    private var programs: Set<String> = []
+    /// Values of the label `app`; further ones are metadata.
+    private var programs = BoundedNames()
 
-    /// Values that the label `app` may have; what comes beyond is metadata. Whoever sends may write anything there.
-    private static let programsMax = 1000
     private static let hostNameLabel = "__syslog_connection_hostname"
 
     init(_ options: SyslogOptions, flow: SourceFlow) {
@@ -20,6 +19,8 @@ struct SyslogMessages {
         baseLabels = flow.baseLabels
         hasInternalLabels = flow.hasStages || !options.relabeling.rules.isEmpty
         parser = SyslogParser(zoneSeconds: options.zoneSeconds, usesMessageTime: options.usesMessageTime, extracts: hasInternalLabels)
+        // A converted Promtail configuration ships the same lines as Promtail.
+        parser.decodesEscapes = options.relabeling.hasBuiltinLabels
         if options.relabeling.uses(Self.hostNameLabel) { hostNames = RecentlyUsed(bytesMax: 1 << 20) }
     }
 
@@ -35,6 +36,7 @@ struct SyslogMessages {
         if hasInternalLabels { addInternalLabels(sender, to: &record) }
         if options.relabeling.hasBuiltinLabels {
             limitPrograms(&record)
+            if record.senderHost == nil && !sender.isEmpty { record.senderHost = sender }
         } else {
             record.labels = baseLabels
             record.metadata.removeAll()
@@ -57,12 +59,8 @@ struct SyslogMessages {
     }
 
     private mutating func limitPrograms(_ record: inout Record) {
-        guard let program = record.labels["app"], !programs.contains(program) else { return }
-        if programs.count < Self.programsMax {
-            programs.insert(program)
-        } else {
-            record.labels.remove("app")
-            record.metadata.set("app", program)
-        }
+        guard let program = record.labels["app"], !programs.admits(program) else { return }
+        record.labels.remove("app")
+        record.metadata.set("app", program)
     }
 }

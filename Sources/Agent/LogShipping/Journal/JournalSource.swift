@@ -131,11 +131,15 @@ final class JournalSource: Source {
         var fields: [(name: String, value: JSONValue)] = []
         var data: UnsafeRawPointer?
         var length = 0
+        var origin = JournalOrigin()
         library.restartData(journal)
         while library.enumerateData(journal, &data, &length) > 0, let data {
             let bytes = UnsafeRawBufferPointer(start: data, count: length)
             guard let equals = bytes.firstIndex(of: UInt8(ascii: "=")) else { continue }
-            take(String(decoding: bytes[..<equals], as: UTF8.self), UnsafeRawBufferPointer(rebasing: bytes[(equals + 1)...]), &fields)
+            let field = String(decoding: bytes[..<equals], as: UTF8.self)
+            let value = UnsafeRawBufferPointer(rebasing: bytes[(equals + 1)...])
+            take(field, value, &fields)
+            origin.take(field, value)
         }
         var text: UnsafeMutablePointer<CChar>?
         let cursor = library.cursor(journal, &text) >= 0 ? text.map { String(cString: $0) } : nil
@@ -145,6 +149,11 @@ final class JournalSource: Source {
             return false
         }
         last = cursor ?? last
+        if origin.isPriorityUnstated { record.labels.remove("severity") }
+        record.hasDefaultPriority = origin.hasDefaultPriority
+        record.program = origin.program
+        // This machine's own journal may have its former names.
+        if options.path != nil { record.senderHost = record.metadata["host"] }
         var hasher = Hasher()
         for name in ["host", "proc"] { hasher.combine(record.metadata.valueBytes(of: name)) }
         record.sender = hasher.finalize()

@@ -50,6 +50,10 @@ struct ObjectLines {
     private var internals = Fields()
     /// Whether the lines are labelled as those of a followed file are: by their source alone.
     private var isFollowedFile = false
+    private var window = WriteWindow()
+
+    /// The usual time for which Firehose and the producers of Kinesis buffer a record.
+    private static let streamDelayNanoseconds = 5 * 60 * Timestamp.nanosecondsPerSecond
 
     init(_ format: FormatOptions, flow: SourceFlow, lineBytesMax: Int) {
         self.flow = flow
@@ -68,6 +72,9 @@ struct ObjectLines {
         for label in about.labels { labels.set(label.name, label.value) }
         for (name, value) in common { labels.set(name, value) }
         fallback = about.time ?? time
+        // Only the records of a stream have no key, and `time` is their arrival.
+        window.isLive = key.isEmpty
+        window.start = key.isEmpty ? time.saturatingSubtract(Self.streamDelayNanoseconds) : nil
         parser = LineParser(options.format, options: options.records, lineBytesMax: lineBytesMax, key: key)
         (self.key, objectLabels, internals) = (key, labels, Fields())
         counts = Counts()
@@ -192,6 +199,7 @@ struct ObjectLines {
         let base = earlierRuns.first?.time ?? fallback
         flow.begin(&record, labels: labels, time: base.saturatingAdd(Int64(counts.lines)), origin: origin)
         if !internals.isEmpty && !options.hasAWSLabels { record.extracted = internals }
+        record.window = window
         record.slot = slot
         record.start = start
         record.end = start

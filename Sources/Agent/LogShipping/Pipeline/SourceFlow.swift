@@ -28,6 +28,11 @@ package struct SourceFlow {
     private(set) var givenTimeCount = 0
     /// Set for events of CloudWatch Logs. It follows the stages, which may name the service or mask the group.
     var logGroupService: LogGroupService?
+    /// These follow the stages too, so that a stage's selector matches the configured labels.
+    var serviceNames: ServiceNames?
+    private var senderHosts: SenderHosts?
+    /// Nil without detection.
+    private var zones: TimeZones?
     /// Shows what comes out instead of sending it (`--dry-run`, `logship test`).
     package var show: ((Record) -> Void)?
 
@@ -37,6 +42,8 @@ package struct SourceFlow {
         name = options.name
         baseLabels = Fields(options.labels.map { ($0.name, $0.value) })
         pipeline = Pipeline(options.stages)
+        senderHosts = options.agentHost.map(SenderHosts.init)
+        zones = options.stages.lazy.compactMap { $0 as? DetectStage }.first?.times.zones
         batcher = Batcher(limits, delivery: delivery, lane: options.name, comesAgain: options.kind.comesAgain)
         self.delivery = delivery
         self.lineBytesMax = lineBytesMax
@@ -72,7 +79,19 @@ package struct SourceFlow {
     var readBytesMax: Int { hasStages ? max(lineBytesMax, 16 << 20) : lineBytesMax }
 
     /// Begins with a file or an object, or goes on behind what is stored of it.
-    mutating func begin(slot: Int, at place: LinePlaces.Place? = nil) { places.begin(slot, at: place) }
+    mutating func begin(slot: Int, at place: LinePlaces.Place? = nil) {
+        places.begin(slot, at: place)
+        if let place { _ = pipeline.withDetection { $0.times.resume(slot: slot, after: place.time) } }
+    }
+
+    /// Returns the window in which newly read text was written, if detection needs it.
+    mutating func observe(_ text: UnsafeRawBufferPointer, as format: LineFormat, isFirst: Bool, by observer: inout WriteObserver)
+        -> WriteWindow
+    {
+        guard var zones, format == .raw || format == .auto || format == .syslog else { return WriteWindow() }
+        defer { self.zones = zones }
+        return observer.observe(text, isFirst: isFirst, now: world.clock.now(), &zones)
+    }
 
     /// What lines behind a position need to go on.
     mutating func place(slot: Int, at position: Int64) -> LinePlaces.Place? { places.settle(slot, at: position) }
@@ -219,6 +238,8 @@ package struct SourceFlow {
         }
         record.metadata.repairText()
         logGroupService?.addName(to: &record.labels)
+        serviceNames?.addName(to: &record)
+        senderHosts?.relabel(&record)
         // What its writer says of the time may be said of other lines, too.
         if record.time == record.givenTime {
             givenTimeCount += 1

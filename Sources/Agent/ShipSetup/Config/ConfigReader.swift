@@ -1,3 +1,4 @@
+import Glibc
 import LogModel
 import LogShipping
 import YAMLInput
@@ -6,6 +7,8 @@ import Yams
 /// Reads the YAML file into ``ShipConfig``, by the tables of settings.
 public struct ConfigReader {
     private let surroundings: ConfigSurroundings
+    /// The directory of the configuration file, with a final slash; empty for the working directory.
+    public var directory = ""
 
     /// - Parameters:
     ///   - variable: of the environment.
@@ -34,7 +37,21 @@ public struct ConfigReader {
         var config = ShipConfig()
         try ShipConfig.settings.read(section, into: &config)
         try section.finish()
+        for index in config.targets.indices { try override(&config.targets[index], stateFolder: config.stateFolder) }
         return config
+    }
+
+    private func override(_ target: inout TargetOptions, stateFolder: String) throws(ConfigError) {
+        guard let name = target.overrideFile else { return }
+        let path = name.hasPrefix("/") ? name : directory + name
+        guard let bytes = surroundings.file(path) else {
+            if access(path, F_OK) != 0 && errno == ENOENT { return }
+            throw ConfigError("cannot read \(path), the override_file of the target \(target.name)")
+        }
+        do {
+            guard let root = try YAMLInput.settings(try ConfigError.text(of: bytes)) else { return }
+            try target.override(with: try Section(root, path: "", surroundings), stateFolder: stateFolder)
+        } catch { throw ConfigError("\(path): \(error)") }
     }
 }
 

@@ -38,6 +38,10 @@ extension ShipConfig {
         Setting(
             "server",
             [Setting("listen", .listenAddress, \.listen, "Listen address for `/metrics` and `/ready`; unset disables them.")], \.self),
+        Setting(
+            "service_names", .choice, \.serviceNaming,
+            "`programs` makes [each program a service](sources.md#services); `auto` does so only if `state_dir` was new. With `labels`, the server chooses a label such as `job`."
+        ),
         Setting("batch", BatchLimits.settings, \.batch),
         Setting("labels", as: "map of strings", "Labels added to every line.") { (section, config) throws(ConfigError) in
             config.labels = try section.labels("labels")

@@ -1,0 +1,25 @@
+import LineReading
+import LogParsing
+import LokiAPI
+
+/// Detection in lines that have passed through syslog.
+extension Record {
+    private static let levelDetector = LevelDetector(fields: LevelFields.standard)
+
+    /// Takes the sender and the program of a line that rsyslog wrote to a file, and decodes it.
+    mutating func readSyslogFileHeader() {
+        guard !isFromSyslog, program == nil,
+            let header = line.withUnsafeBytes({ SyslogFileHeader($0, now: time) })
+        else { return }
+        senderHost = String(decoding: line[header.host], as: UTF8.self)
+        program = ServiceNames.program(ofTag: String(decoding: line[header.program], as: UTF8.self))
+        SyslogEscapes.decode(&line, from: header.end)
+    }
+
+    /// The level of a warning or an error whose `severity`, a mere default, would hide it.
+    var levelAboveDefaultPriority: LogLevel? {
+        guard hasDefaultPriority else { return nil }
+        let level = line.withUnsafeBytes { Self.levelDetector.level(of: $0) }
+        return [.warn, .error, .critical, .fatal].contains(level) ? level : nil
+    }
+}

@@ -1,0 +1,43 @@
+import LogModel
+import LogParsing
+
+/// Sets `service_name` to the program that wrote a line. Otherwise the server would take `job`,
+/// which is the same for all programs of a source.
+struct ServiceNames {
+    private var names = BoundedNames()
+    /// Consecutive records nearly always have the same origin.
+    private var last: (labels: Fields, origin: Fields, program: String?, result: Fields)?
+
+    /// Leaves labels unchanged that name a service already.
+    mutating func addName(to record: inout Record) {
+        if record.isOfAWS { return }
+        if let last, last.program == record.program, last.labels == record.labels,
+            last.origin == record.origin
+        {
+            record.labels = last.result
+            return
+        }
+        let labels = record.labels
+        if let name = Self.name(of: record), names.admits(name) {
+            record.labels.append("service_name", name)
+        }
+        last = (labels, record.origin, record.program, record.labels)
+    }
+
+    /// `/usr/sbin/CRON` is `cron`, and `postfix/smtpd` is `postfix`.
+    static func program(ofTag tag: String) -> String? {
+        let parts = tag.split { "/()".contains($0) }
+        return (tag.hasPrefix("/") ? parts.last : parts.first)?.lowercased()
+    }
+
+    private static func name(of record: Record) -> String? {
+        switch LogGroupService.namingLabels.first(where: { record.labels.index(of: $0) != nil }) {
+        case nil:
+            let path = record.labels["filename"] ?? record.origin["filename"]
+            return record.program ?? path.flatMap(FileProgram.name)
+        // Each replica has a container name of its own.
+        case "container": return record.labels["compose_service"]
+        default: return nil
+        }
+    }
+}

@@ -39,6 +39,9 @@ def main():
         for node in nodes:
             print("  %s   %s   kill -9 %d     log: %s" % (node.name, node.url, node.process.pid, os.path.relpath(node.log)))
         print("\nKill one to see a failover: queries read its WAL from the bucket, and a peer recovers it ten seconds later.")
+        link = subprocess.check_output([binary, "setup-link", *nodes[0].arguments, "--url", "http://" + a.listen],
+                                       env=nodes[0].environment, text=True)
+        print("To create the first administrator, open " + link.strip())
         sys.stdout.flush()
         if a.demo != "0":
             demo = subprocess.Popen([binary, "demo", "--monitoring", "--addr", "http://" + a.listen],

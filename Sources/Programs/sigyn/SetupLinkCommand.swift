@@ -28,7 +28,7 @@ struct SetupLinkCommand: ParsableCommand {
         let host = HostAccess(try options.load().config)
         try CommandFailure.wrapping {
             if try ifOpen && host.isClosed() { return }
-            print(try host.newSetupLink(at: url ?? host.serverURL))
+            print(try host.newSetupLink(at: url ?? host.publicURL ?? host.serverURL))
         }
     }
 }

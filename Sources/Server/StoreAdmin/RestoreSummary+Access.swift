@@ -25,8 +25,8 @@ extension RestoreSummary {
         if !AccessRecords.isClosed(state) {
             let result = staysClosed ? "still requires credentials" : "WILL BE OPEN to every client"
             lines.append(
-                "authentication: the backup has no users or tokens, and the server \(result); "
-                    + "`sigyn setup-link` creates an administrator")
+                "authentication: the backup has no users or tokens, and with this configuration "
+                    + "the server \(result); `sigyn setup-link` creates an administrator")
         }
         return lines.map { "  " + $0 }
     }

@@ -139,13 +139,12 @@ class GrafanaTests(ManualTest):
     PAGE = "how-to/connect-grafana.md"
 
     def test_connect_with_a_token(self):
-        created = self.shell(block(self.PAGE, "sh", "hash-password"))
-        token, digest = re.search("client: (.*)", created)[1], re.search("token_sha256: (.*)", created)[1]
-        self.write("credentials.yaml", block(self.PAGE, "yaml").replace("9f86d081…", digest))
         server = self.start()
         self.shell("sigyn demo --once --seed 1 --rate 1 --addr http://127.0.0.1:3100")
+        self.create_administrator()
+        token = self.shell(block(self.PAGE, "sh", "tokens add")).split()[-1]
         server.stop()
-        self.start(block(self.PAGE, "yaml", "credentials_file"))
+        self.start(block(self.PAGE, "yaml", "listen"))
         check = block(self.PAGE, "sh", "curl")
         self.assertIn("401", self.shell(check.replace("…", "wrong"), 22))
         self.assertEqual(json.loads(self.shell(check.replace("…", token)))["data"]["result"][0]["value"][1], "2")

@@ -7,33 +7,20 @@ from listener import Receiver
 from manual import test_tasks
 from manual.pages import block, blocks
 
-AUTHENTICATION = block("how-to/contractor-access.md", "yaml", "credentials_file") + "server: {reload_interval: 100ms}\n"
-
 
 class SharingTests(test_tasks.ManualTest):
-    def new_token(self):
-        """Returns the token and the line with its hash."""
-        output = self.shell(block("how-to/contractor-access.md", "sh", "--new-token"))
-        return re.search(r"for the client: (\S+)", output)[1], re.search("token_sha256: .*", output)[0]
-
     def start_with_contractor(self):
         """Returns the contractor's token. Commands run as the administrator."""
-        server = self.start()
+        self.start()
         for app in ("shop", "billing"):
             self.push_lines(app=app).checked("the push")
-        server.stop()
-        (admin, admin_hash), (token, token_hash) = self.new_token(), self.new_token()
-        self.admin_entry = f"  - {{token: operator, {admin_hash}, rights: [admin]}}\n"
-        credentials = block("how-to/contractor-access.md", "yaml").replace("token_sha256: 9f86d081…", token_hash)
-        self.write("credentials.yaml", credentials + self.admin_entry)
-        self.start(AUTHENTICATION)
-        self.environment["LOKI_BEARER_TOKEN"] = admin
-        return token
+        self.create_administrator()
+        return self.shell(block("how-to/contractor-access.md", "sh", "tokens add")).split()[-1]
 
     def test_a_contractor_sees_one_service(self):
         check = block("how-to/contractor-access.md", "sh", "series").replace("=TOKEN", "=" + self.start_with_contractor())
         self.assertEqual(set(re.findall(r'app="(\w+)"', self.shell(check))), {"shop"})
-        self.write("credentials.yaml", "credentials:\n" + self.admin_entry)
+        self.shell(block("how-to/contractor-access.md", "sh", "tokens remove"))
         self.expect_output(check, "401")
 
     def test_find_out_who_deleted_or_read_something(self):
@@ -48,7 +35,7 @@ class SharingTests(test_tasks.ManualTest):
             "tail",
             "contractor",
             "1 times 403 right: contractor /loki/api/v1/delete from 127.0.0.1",
-            'contractor loaded: read * {app="shop"}',
+            'contractor added: read * {app="shop"} operator',
         ]
         for command, text in zip(blocks("how-to/audit-log.md", "sh"), expected, strict=True):
             self.expect_output(command, text)

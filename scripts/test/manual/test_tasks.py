@@ -38,6 +38,12 @@ class ManualTest(ProcessTest):
             server.await_ready()
         return server
 
+    def create_administrator(self):
+        """Closes the running server, and signs logq in."""
+        serve = block("reference/operating.md", "sh").splitlines()[1]
+        link = self.shell(serve.replace("sigyn serve", "sigyn setup-link")).strip()
+        self.shell(f"echo long-enough | logq login --username operator --link '{link}'")
+
     def push_lines(self, count=10, line="level=warn method=GET error", **labels):
         now = time.time_ns() - 5 * 10**9
         return self.client.push([(now + index, labels or {"app": "shop"}, f"{line} n={index}", {}) for index in range(count)])
@@ -93,13 +99,18 @@ class TaskTests(ManualTest):
         self.expect_output(command, "retention_period: 90d")
         self.assertIn("retention_period: 30d", self.shell(command.replace("team-a", "team-b")))
 
+    def test_add_a_user_and_a_token(self):
+        self.start()
+        self.create_administrator()
+        self.assertRegex(self.shell(block("reference/security.md", "sh", "users add")), "(?s)#setup=.*sigyn_token_")
+
     def test_enable_authentication_and_tls(self):
         password, token = self.shell("echo secret | sigyn hash-password"), self.shell("sigyn hash-password --new-token")
-        self.write("credentials.yaml", block("reference/security.md", "yaml").replace("password_bcrypt: $2y$10$…", password.strip())
+        self.write("credentials.yaml", block("reference/security.md", "yaml", "rights").replace("password_bcrypt: $2y$10$…", password.strip())
                    .replace("token_sha256: 9f86d081…", re.search("token_sha256: .*", token)[0]))
         certificate, key = make_certificate(self.directory, "cert", is_rsa=True)
         shutil.copy(key, self.directory / "key.pem")
-        self.start(block("reference/security.md", "yaml", "tls:"), is_plain_http=False)
+        self.start(block("reference/security.md", "yaml", "tls:") + "auth: {credentials_file: credentials.yaml}", is_plain_http=False)
         query = f"logq instant-query 'vector(42)' --addr {self.url.replace('http', 'https')} --ca-cert {certificate}"
         self.expect_output(query, "returned 401")
         self.assertIn("42", self.shell(f"LOKI_BEARER_TOKEN={re.search('client: (.*)', token)[1]} {query} --retries 5"))

@@ -22,14 +22,19 @@ struct UsersCommand: ParsableCommand, AccountKind {
         guard let fragment = response["link"]?.string, let name = response["name"]?.string else {
             throw CommandFailure(sentence: "the server has returned no link")
         }
-        let base = PageLink.base(try server.settings())
+        var base = PageLink.base(try server.settings())
+        if isLoopback(base) { base = response["server_url"]?.string ?? base }
         server.warn(["send this link to \(name), who chooses a password there within 7 days"])
-        if base.contains("//127.") || base.contains("//localhost") {
+        if isLoopback(base) {
             server.warn(["on another machine, replace \(base) with the server's URL there"])
         }
         var out = OutputBuffer()
         out.write(line: base + "/" + fragment)
         out.flush()
+    }
+
+    private static func isLoopback(_ url: String) -> Bool {
+        url.contains("//127.") || url.contains("//localhost") || url.contains("//[::1]")
     }
 
     struct SignOut: ParsableCommand {

@@ -26,6 +26,15 @@ public struct HostAccess {
         return (config.tls.isOn ? "https://" : "http://") + authority
     }
 
+    /// `ruler.external_url`, if it has this server's scheme and port. Otherwise it may be
+    /// Grafana's, which must not get a link's secret.
+    public var publicURL: String? {
+        let url = config.ruler.externalURL
+        let base = url.hasSuffix("/") ? String(url.dropLast()) : url
+        guard let origin = WebOrigin(base), let own = WebOrigin(serverURL) else { return nil }
+        return origin.scheme == own.scheme && origin.port == own.port ? base : nil
+    }
+
     /// Whether the server requires credentials.
     public func isClosed() throws -> Bool {
         if config.hasAuthentication || AccessRecords.isDirectoryMarked(config) { return true }

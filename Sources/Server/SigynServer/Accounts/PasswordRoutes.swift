@@ -2,6 +2,7 @@ import HTTPServer
 import HTTPTypes
 import LogModel
 import LokiAPI
+import ServerConfig
 import StoreAdmin
 import TenantData
 import WorkScheduling
@@ -128,12 +129,13 @@ enum PasswordRoutes {
         }
     }
 
-    /// Returns the member `link` for a user without a password.
+    /// Returns the members of a link for a user without a password.
     static func invitation(of account: Account, _ call: Call) async throws -> Grant.Members {
         guard account.stored.isInvited, let user = account.credential else { return [] }
         do {
             let secret = try await call.ready().accounts.startSession(.invitation, of: user)
-            return [("link", .text(IssuedSecret.fragment(secret)))]
+            let url = HostAccess(call.server.loaded.config).publicURL.map(JSONValue.text)
+            return [("link", .text(IssuedSecret.fragment(secret))), ("server_url", url ?? .null)]
         } catch {
             throw APIError(error.status, "the user is stored, but needs a reset: " + error.message)
         }

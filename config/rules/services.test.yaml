@@ -34,11 +34,38 @@ tests:
       - {at: 41m, alert: LogsStopped, firing: [{labels: {service_name: shop, severity: warning}}]}
       - {at: 51m, alert: LogsStopped, firing: []}
 
-  - name: a crash loop, and a certificate
+  - name: a certificate
     lines:
-      - {stream: '{service_name="shop"}', values: {1m: Listening on 8080, 3m: Listening on 8080, 5m: Listening on 8080}}
       - {stream: '{service_name="proxy"}', values: {2m: 'x509: certificate has expired or is not yet valid'}}
     alerts:
-      - {at: 4m, alert: ServiceRestarts, firing: []}
-      - {at: 5m, alert: ServiceRestarts, firing: [{labels: {service_name: shop, severity: warning}}]}
       - {at: 5m, alert: CertificateEnds, firing: [{labels: {service_name: proxy, severity: warning}}]}
+
+  - name: an outage pages, from errors or from an access log, and then resolves
+    lines:
+      - {stream: '{service_name="shop"}', values: {0s..30m/1s: served}}
+      - {stream: '{service_name="shop", level="error"}', values: {5m..8m/3s: 'OperationalError: too many clients'}}
+      - {stream: '{service_name="proxy"}', values: {5m..8m/3s: '10.0.0.7 - - [01/Mar/2026:10:00:03 +0000] "GET /cart HTTP/1.1" 504 12'}}
+      - {stream: '{service_name="api", level="info"}', values: {5m..8m/3s: '{"method":"GET","url":"/cart","statusCode":500}'}}
+    alerts:
+      - {at: 5m, alert: ServiceOutage, firing: []}
+      - at: 6m
+        alert: ServiceOutage
+        firing:
+          - {labels: {service_name: shop, severity: page}}
+          - {labels: {service_name: proxy, severity: page}}
+          - {labels: {service_name: api, severity: page}}
+      - {at: 19m, alert: ServiceOutage, firing: []}
+
+  - name: missing images, scanners and the occasional error of a busy service do not page
+    lines:
+      - stream: '{service_name="nginx", level="error"}'
+        values:
+          0s..1m/1s: '[error] 7#7: *1 open() "/srv/a.png" failed (2: No such file or directory), client: 10.0.0.7'
+          2m..3m/1s: '[error] 7#7: *2 directory index of "/srv/" is forbidden, client: 10.0.0.7'
+      - {stream: '{service_name="proxy"}', values: {0s..5m/1s: '10.0.0.7 - - [01/Mar/2026:10:00:03 +0000] "GET /panic HTTP/1.1" 404 500'}}
+      - {stream: '{service_name="shop", level="error"}', values: {0s..5m/1s: "Invalid HTTP_HOST header: '10.0.0.1'"}}
+      - {stream: '{service_name="ssh", level="error"}', values: {0s..5m/1s: 'error: kex_exchange_identification'}}
+      - {stream: '{service_name="busy"}', values: {0s..5m/200ms: served}}
+      - {stream: '{service_name="busy", level="error"}', values: {0s..5m/20s: card declined}}
+    alerts:
+      - {at: 5m, alert: ServiceOutage, firing: [], pending: []}

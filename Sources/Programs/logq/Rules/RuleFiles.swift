@@ -25,9 +25,20 @@ enum RuleFiles {
         } catch { throw CommandFailure(sentence: "\(path): \(error)") }
     }
 
+    /// Whether a file is for `logq rules test`. A pattern such as `rules/*.yaml` matches both kinds.
+    private static func isTest(_ path: String) -> Bool {
+        guard path.hasSuffix(".test.yaml") || path.hasSuffix(".test.yml") else { return false }
+        return (try? RuleTestFile(read(path))) != nil
+    }
+
     static func wanted(_ files: [String]) throws(CommandFailure) -> Namespaces {
+        let ruleFiles = files.filter { !isTest($0) }
+        // `sync` would delete every group.
+        if ruleFiles.isEmpty, let path = files.first {
+            throw CommandFailure(sentence: "\(path) is a test file: expected at least one rule file")
+        }
         var wanted: Namespaces = []
-        for path in files {
+        for path in ruleFiles {
             for (namespace, groups) in try groups(path) {
                 if let known = wanted.firstIndex(where: { $0.namespace == namespace }) {
                     if let twice = groups.first(where: { group in wanted[known].groups.contains { $0.name == group.name } }) {

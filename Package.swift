@@ -62,9 +62,9 @@ let folders: KeyValuePairs<String, [Target]> = [
         program(
             "sigyn", .cold,
             uses: [
-                "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "LogEngine", "LogModel", "LogQL", "LogRetention",
-                "LogSegments",
-                "LokiAPI", "LokiImport", "ServerConfig", "ServerSupport", "SigynServer", "StoreAdmin", "StoreTools", "TenantData",
+                "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "HTTPServer", "HTTPTransport", "LogCatalog",
+                "LogEngine", "LogModel", "LogQL", "LogRetention", "LogSegments", "LokiAPI", "LokiImport", "ObjectStores", "ServerConfig",
+                "ServerSupport", "SigynServer", "StoreAdmin", "StoreTools", "TenantData", "YAMLInput", "Yams",
             ]),
         program(
             "logq", .cold,

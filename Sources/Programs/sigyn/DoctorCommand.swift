@@ -6,7 +6,10 @@ import SigynServer
 struct DoctorCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "doctor", abstract: "Diagnose problems with the configuration, certificates, storage and machine.",
-        discussion: "Changes no data, so the server may keep running. Exit status: 1 if a problem was found, and otherwise 0.")
+        discussion: """
+            Changes no data, so the server may keep running. It uses the package's configuration by default, and as root the server's \
+            user. Lines marked `missing` name what production lacks. Exit status: 1 if a line is marked `wrong`, and otherwise 0.
+            """)
 
     @OptionGroup var options: ConfigOptions
 
@@ -14,9 +17,9 @@ struct DoctorCommand: ParsableCommand {
     var quiet = false
 
     func run() throws {
-        var doctor = Doctor(try options.load())
+        var doctor = Doctor(try options.loadAsServerUser())
         doctor.run()
-        for finding in doctor.findings where !quiet || finding.grade != .fine {
+        for finding in doctor.findings where !quiet || [.warning, .wrong].contains(finding.grade) {
             print(finding.grade.rawValue + String(repeating: " ", count: 9 - finding.grade.rawValue.utf8.count) + finding.text)
         }
         let wrong = doctor.findings.count { $0.grade == .wrong }

@@ -11,7 +11,7 @@ struct Sigyn: AsyncParsableCommand {
         discussion: "Exit status: 0 success, 1 failure, 64 invalid arguments. Errors are reported on stderr.",
         version: SigynVersion.line(program: "sigyn"),
         subcommands: [
-            ServeCommand.self, CheckCommand.self, InspectCommand.self, HashPasswordCommand.self,
+            InitCommand.self, ServeCommand.self, CheckCommand.self, InspectCommand.self, HashPasswordCommand.self,
             BackupCommand.self, RestoreCommand.self, MoveCommand.self, CatalogCommand.self, RetentionCommand.self, ImportCommand.self,
             DoctorCommand.self, SetupLinkCommand.self, DemoCommand.self,
         ])

@@ -20,6 +20,7 @@ public struct Config: Sendable, Equatable {
     public var cluster = Cluster()
     public var wal = WAL()
     public var retention = Retention()
+    public var backup = Backup()
     public var deletes = Deletes()
     public var query = Query()
     public var memory = Memory()
@@ -157,7 +158,7 @@ public struct Config: Sendable, Equatable {
         public var perTenantOverrideConfig = ""
         public var perTenantOverridePeriod: Int64 = 10 * .nanosecondsPerSecond
         public var maxEntriesLimitPerQuery = 5000
-        public var maxQueryLength: Int64 = 721 * 3600 * .nanosecondsPerSecond
+        public var maxQueryLength: Int64 = 0
         public var maxQueryRange: Int64 = 0
         public var maxQueryLookback: Int64 = 0
         public var maxQuerySeries = 500

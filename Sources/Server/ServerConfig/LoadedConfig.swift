@@ -8,7 +8,7 @@ import ServerSupport
 public struct LoadedConfig: Sendable {
     public private(set) var config = Config()
     /// Place by key; a key that is not there has its default.
-    private(set) var origins: [String: String] = [:]
+    public private(set) var origins: [String: String] = [:]
     /// The keys whose defaults were lowered to fit `memory.max`.
     private(set) var scaled = Set<String>()
     public private(set) var resources = Resources.current

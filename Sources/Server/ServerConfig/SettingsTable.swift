@@ -6,7 +6,7 @@ import ServerSupport
 public enum SettingsTable {
     public static let all: [Setting<Config>] =
         server + tls + auth + oidc + storage + s3 + catalog + cluster + wal + retention + deletes + query + memory + ruler
-        + series + audit + usage + limits + entryLimits
+        + backup + series + audit + usage + limits + entryLimits
 
     static let byKey = Dictionary(uniqueKeysWithValues: all.map { ($0.key, $0) })
 
@@ -119,6 +119,9 @@ public enum SettingsTable {
         Setting(
             key: "tls.client_certificate", kind: .choice(\.tls.clientCertificate, of: ["required", "optional"]),
             meaning: "Whether mTLS requires a client certificate. An invalid certificate is always rejected."),
+        Setting(
+            key: "tls.local_clients", kind: .choice(\.tls.localClients, of: ["required", "optional"]),
+            meaning: "Whether HTTP clients on the server's own machine must use TLS. With `optional`, they can also bypass mTLS."),
         Setting(
             key: "tls.version_min", kind: .choice(\.tls.versionMin, of: ["1.2", "1.3"]),
             meaning: "Minimum TLS version."),
@@ -398,7 +401,7 @@ public enum SettingsTable {
             meaning: "Maximum `limit` of a log query; 0 disables the limit."),
         Setting(
             key: "limits.max_query_length", kind: .duration(\.limits.maxQueryLength, in: anyDuration),
-            meaning: "Maximum time range of a query; 0 disables the limit."),
+            meaning: "Maximum time range of a query; 0 disables the limit. Loki's 30d1h would keep retained logs from being searched."),
         Setting(
             key: "limits.max_query_range", kind: .duration(\.limits.maxQueryRange, in: anyDuration),
             meaning: "Maximum range of a range aggregation, such as `[1h]`; 0 disables the limit."),

@@ -23,6 +23,9 @@ public struct Server: Sendable {
         case stopAsked
     }
 
+    /// The file that the first start of a new store leaves in its data directory.
+    public static let firstStartMarker = HostCheck.markerName
+
     /// All of the stop must be over within 10 s; the log has everything, should the flush take longer.
     private static let stopSecondsMax = 9.5
 

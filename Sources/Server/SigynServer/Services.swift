@@ -28,6 +28,7 @@ final class Services: Sendable {
     private let tenants: TenantTable
     let deletes: DeleteRequests
     let ageRules: AgeRules
+    let backups: ScheduledBackups
     let destruction: DestructionWatch
     let source: QueryDataSource
     let deleteWorker: DeleteWorker
@@ -55,6 +56,7 @@ final class Services: Sendable {
         audit = context.audit
         audit.attach(store)
         tenants = context.tenants
+        backups = ScheduledBackups(config, clock: clock, log: log)
         destruction = DestructionWatch(config, store: store, pool: context.scheduler.pools.reads, clock: clock, log: log)
         tenants.follow { [store, config, destruction, log = context.log] overrides in
             LoadMarkers(config).set(LoadMarkers.overrides, to: overrides.redactsPushes, log: log)
@@ -185,6 +187,7 @@ final class Services: Sendable {
         audit.start()
         usage.start()
         destruction.start(deletes)
+        backups.start { [store] in store.cluster.work.isOurs("backup") }
         cluster?.start(store) { [documents] in await documents.follow() }
     }
 
@@ -211,6 +214,7 @@ final class Services: Sendable {
     func close() async throws(StorageError) {
         await ruler.stop()
         await deleteWorker.stop()
+        backups.stop()
         await audit.stop()
         await cluster?.stop()
         let result = await Blocking.runDedicated { [store, cluster, usage, destruction] () throws(StorageError) in

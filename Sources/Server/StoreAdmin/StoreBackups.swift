@@ -25,7 +25,7 @@ public struct StoreBackups {
         clock: WallClock = .system
     ) throws {
         (self.config, self.clock) = (config, clock)
-        isInBucket = location.lowercased().hasPrefix("s3:") || location.contains("://")
+        isInBucket = Config.Backup.isBucket(location)
         guard isInBucket else {
             repository = BackupRepository(directory: location)
             return
@@ -51,21 +51,56 @@ public struct StoreBackups {
         repository = BackupRepository(bucket: try S3Store(bucket, options), location: location)
     }
 
+    /// Opens `backup.location`.
+    public init(scheduledBy config: Config, clock: WallClock = .system) throws {
+        try self.init(
+            config, location: config.backup.location, region: nil, endpoint: nil, clock: clock)
+    }
+
+    /// Returns nil if there is no backup.
+    ///
+    /// - Throws: if it belongs to another store, so that it is not taken for a recent one of this.
+    public func newest() throws -> StoredBackup? {
+        guard let name = try repository.names().complete.last else { return nil }
+        let backup = try repository.load(name)
+        let isAlone = config.catalog.store.isEmpty
+        let catalog =
+            try isAlone
+            ? SingleNodeStore.readCatalog(in: config.storage.directory)
+            : StoreAdmin(config, clock: clock).catalog()
+        if let theirs = backup.snapshot.state.lifecycle.storeID, theirs != catalog?.lifecycle.storeID {
+            throw StorageError(
+                .cannotOpen,
+                "the backups in \(repository.location) belong to a different store: "
+                    + "restore them, or choose a new location")
+        }
+        return backup
+    }
+
+    /// A backup from the future does not count: it would suspend the schedule unnoticed.
+    public func hasBackup(within age: Int64) throws -> Bool {
+        guard let name = try repository.names().complete.last else { return false }
+        let now = clock.now()
+        return name > Self.name(at: max(0, now - age)) && name <= Self.name(at: now)
+    }
+
     /// Returns a name that sorts by time: `20261218T052000Z`.
     private static func name(at time: Timestamp) -> String {
         RFC3339.text(time).filter { $0 != "-" && $0 != ":" }
     }
 
     /// - Parameter includesSegments: also for a single node whose segments are in a bucket.
-    public func backUp(keeping: Int, includesSegments: Bool, isQuick: Bool) throws -> (
-        name: String, outcome: Backup.Outcome
-    ) {
+    /// - Parameter reserveBytes: see ``Backup/reserveBytes``.
+    public func backUp(
+        keeping: Int, includesSegments: Bool, isQuick: Bool, reserveBytes: Int? = nil
+    ) throws -> (name: String, outcome: Backup.Outcome) {
         var backup = try backup(
             includesSegments: includesSegments || isInBucket || repository.hasSegments)
         let now = clock.now()
         (backup.isQuick, backup.runningSince) = (
             isQuick, Self.name(at: now - 24 * 3600 * .nanosecondsPerSecond)
         )
+        backup.reserveBytes = reserveBytes
         var outcome = try backup.run(name: Self.name(at: now), keeping: keeping)
         if !isInBucket { outcome.permissionWarnings += giveToServerUser(repository.location) }
         return (Self.name(at: now), outcome)

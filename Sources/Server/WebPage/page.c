@@ -313,6 +313,12 @@ static const struct {
     {"usage/usage.js", (const unsigned char[]){
 #embed "page/usage/usage.js" suffix(, 0)
     }},
+    {"rules/errors.yaml", (const unsigned char[]){
+#embed "../../../config/rules/errors.yaml" suffix(, 0)
+    }},
+    {"rules/services.yaml", (const unsigned char[]){
+#embed "../../../config/rules/services.yaml" suffix(, 0)
+    }},
     {"alb.json", (const unsigned char[]){
 #embed "../../../dashboards/alb.json" suffix(, 0)
     }},

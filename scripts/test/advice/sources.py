@@ -18,6 +18,11 @@ REFERENCES = ("LoadedConfig+Print.swift", "ConfigPage.swift", "FormatOptions.swi
 # Literals that name a command, but that no scenario follows: a part of each, and the reason.
 EXEMPT = {
     "Backups of a Sigyn store.": "the text of a marker file",
+    "run `sigyn init": "installing.test_init runs the command, and then doctor",
+    "the server with `sigyn serve": "installing.test_init starts the server so",
+    "now need a token: `logq tokens add": "installing.test_init runs the command",
+    "alerts notify nobody;": "installing.test_init runs the command, and then doctor",
+    "no heartbeat reports an outage": "installing.test_init runs the command, and then doctor",
     "sigyn import 1": "the heading of a state file",
     "sigyn import 2": "the heading of a state file",
     "the result may differ from that of": "names the command that it compares with",

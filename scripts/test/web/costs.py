@@ -100,7 +100,7 @@ def whole(web):
     names = set(glob.glob("**/*.*", root_dir=os.path.join(FOLDER, "page"), recursive=True))
     with open(os.path.join(FOLDER, "page.c")) as file:
         source = file.read()
-    assert names == set(re.findall(r'#embed "page/([^"]+)"', source)) == {name for name in re.findall(r'\{"([^"]+)", ', source) if not name.endswith(".json")}
+    assert names == set(re.findall(r'#embed "page/([^"]+)"', source)) == {name for name in re.findall(r'\{"([^"]+)", ', source) if not name.endswith((".json", ".yaml"))}
     sources = {}
     for name in names:
         with open(os.path.join(FOLDER, "page", name)) as file:

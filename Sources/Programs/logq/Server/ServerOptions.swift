@@ -92,8 +92,15 @@ struct ServerOptions: ParsableArguments {
             return ServerSettings.merged([flags, try ProfileFile.settings(name, in: try ProfileFile.load()), environment])
         }
         let profiles = try ProfileFile.load()
-        return ServerSettings.merged([flags, environment, profiles.fallback.flatMap { profiles.profiles[$0] } ?? [:]])
+        var usual = profiles.fallback.flatMap { profiles.profiles[$0] } ?? [:]
+        // The token that `sigyn init` has issued for this machine's server must not go to another.
+        if let address = flags["addr"] ?? environment["addr"], let own = usual["addr"], Self.isLocal(own.text), !Self.isLocal(address.text) {
+            usual["bearer-token-file"] = nil
+        }
+        return ServerSettings.merged([flags, environment, usual])
     }
+
+    private static func isLocal(_ url: String) -> Bool { url.contains(#/^(https?://)?(127\.0\.0\.1|localhost)(:\d+)?(/|$)/#) }
 
     /// Says a sentence on stderr, unless asked to be quiet.
     func warn(_ sentences: [String]) {

@@ -63,7 +63,12 @@ struct ConnectionChannel: Sendable {
                 return Opened(http: nil, calls: try setUpGRPC(channel, routes: grpcRoutes), connection: connection, channel: channel)
             }
             let pipeline = channel.pipeline.syncOperations
-            if let tls { try pipeline.addHandler(TLSHandler(tls.identity)) }
+            let isLocal = address.hasPrefix("127.") || address == channel.localAddress?.ipAddress
+            if let tls, tls.isOptionalLocally, isLocal {
+                try pipeline.addHandler(TLSDetector(connection) { tls.identity })
+            } else if let tls {
+                try pipeline.addHandler(TLSHandler(tls.identity))
+            }
             if let peerIdentity { try pipeline.addHandler(TLSDetector(connection, identity: peerIdentity)) }
             try pipeline.addHandler(ReadProbe(hasHandshake: tls != nil))
             try pipeline.addHandler(ClientGoneHandler(connection))

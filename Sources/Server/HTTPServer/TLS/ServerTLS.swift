@@ -21,6 +21,8 @@ public final class ServerTLS: Sendable {
     /// For the next connection.
     var identity: TLSIdentity { files.value }
 
+    var isOptionalLocally: Bool { config.localClients == "optional" }
+
     /// False while the files cannot be reloaded.
     public var isCurrent: Bool { files.health.isCurrent }
 

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// Adds TLS to a connection whose first byte begins a handshake. The cluster's listener also gets plain HTTP, from nodes of an older release.
+/// Adds TLS to a connection whose first byte begins a handshake. Plain HTTP comes from local clients, and peers of an older release.
 final class TLSDetector: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
 

@@ -49,6 +49,7 @@ public struct Receiver: Sendable {
     var hasEmptyTenants = false
 
     public var takesAlerts: Bool { kind.takesAlerts }
+    public var isHeartbeat: Bool { kind.isHeartbeat }
     /// Whether the alerts of a rule share an incident when there are many.
     public var limitsIncidents: Bool { kind.hasIncidents && groupBy == nil }
 

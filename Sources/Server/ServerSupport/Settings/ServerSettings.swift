@@ -37,6 +37,7 @@ public struct TLSSettings: Sendable, Equatable {
     public var keyFile = ""
     public var clientCAFile = ""
     public var clientCertificate = "required"
+    public var localClients = "required"
     public var versionMin = "1.2"
 
     public var isOn: Bool { !certificateFile.isEmpty }

@@ -13,6 +13,8 @@ public struct Doctor {
     public struct Finding: Equatable, Sendable {
         public enum Grade: String, Sendable {
             case fine = "ok"
+            /// Production needs it.
+            case missing
             /// It runs, and somebody should know.
             case warning
             case wrong
@@ -41,9 +43,11 @@ public struct Doctor {
         doors()
         folder()
         diskSpace()
-        findings += StoreDiagnosis(loaded, clock: clock).findings
+        let store = StoreDiagnosis(loaded, clock: clock)
+        findings += store.findings
         descriptors()
         memory()
+        if let state = store.state { findings += ProductionDiagnosis(config: config, state: state, clock: clock).findings }
     }
 
     private mutating func add(_ grade: Finding.Grade, _ text: String) { findings.append(Finding(grade: grade, text: text)) }
@@ -107,8 +111,8 @@ public struct Doctor {
 
     private mutating func doors() {
         guard let address = ListenAddress(config.server.listen) else { return }
-        if !address.isLoopback && !config.hasAuthentication {
-            add(.warning, "\(config.server.listen) has no authentication: set auth.credentials_file, or listen on 127.0.0.1")
+        if !address.isLoopback && (try? HostAccess(config).isClosed()) != true {
+            add(.warning, "\(config.server.listen) has no authentication: run `sigyn init`, or listen on 127.0.0.1")
         }
     }
 

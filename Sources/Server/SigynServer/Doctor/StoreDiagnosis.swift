@@ -18,13 +18,18 @@ struct StoreDiagnosis {
     private let loaded: LoadedConfig
     private let clock: WallClock
     private(set) var findings: [Doctor.Finding] = []
+    /// The catalog's rule groups and records; nil if the store cannot be examined.
+    private(set) var state: RuleState? = RuleState()
 
     init(_ loaded: LoadedConfig, clock: WallClock) {
         (self.loaded, self.clock) = (loaded, clock)
         do {
             if let admin = try loaded.config.catalog.store.isEmpty ? openSingleNode() : openCluster() { try examine(admin) }
             findings += try DeletionDiagnosis.permissions(loaded.config)
-        } catch { add(.wrong, "the store: \(error)") }
+        } catch {
+            state = nil
+            add(.wrong, "the store: \(error)")
+        }
     }
 
     private mutating func add(_ grade: Doctor.Finding.Grade, _ text: String) { findings.append(Doctor.Finding(grade: grade, text: text)) }
@@ -76,7 +81,9 @@ struct StoreDiagnosis {
     /// They are warnings, because a server that has stopped cannot resolve them.
     private mutating func selfAlerts(_ read: () throws -> RuleState) {
         do {
+            self.state = nil
             let state = try read()
+            self.state = state
             if case let count = try Ruler.earlierMutes(in: state, at: WallClock.system.now()), count > 0 {
                 add(
                     .warning,

@@ -159,6 +159,10 @@ extension HealthAlert {
 
     private static let configuration: [HealthAlert] = [
         HealthAlert(
+            "SigynBackupFailing", .warning, .check(\.backup),
+            "sigyn_backup_failing == 1",
+            "Scheduled backups fail; the server log has the reason."),
+        HealthAlert(
             "SigynCertificateExpiring", .warning, .check(\.certificateExpiry),
             "sigyn_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400",
             "The server certificate expires within two weeks."),

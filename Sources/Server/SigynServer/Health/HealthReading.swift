@@ -6,6 +6,7 @@ import Ruler
 import Rules
 import ServerConfig
 import ServerSupport
+import StoreAdmin
 import TenantData
 
 /// The server's health at one moment, with a property for each check of ``HealthAlert``.
@@ -37,6 +38,14 @@ struct HealthReading {
     var storeAccess: HealthStatus { storage.storeAccess }
     var damage: HealthStatus { storage.damage }
     var failover: HealthStatus { storage.failover }
+
+    var backup: HealthStatus {
+        switch services.backups.health {
+        case .unknown: .unknown
+        case .healthy: .passing
+        case .failing(let cause): .failing("Sigyn's backups fail: \(cause)")
+        }
+    }
 
     /// Then this node cannot know whether the others evaluate their rules.
     var lacksSharedCatalog: Bool { services.cluster?.health.problems.contains(.catalog) == true }

@@ -51,13 +51,16 @@ struct PageFiles: Sendable {
         return File(name: name, bytes: bytes)
     }
 
-    private static let carried: [String: File] = {
-        var files: [String: File] = [:]
+    private static let carried = embedded.reduce(into: [String: File]()) { $0[$1.key] = File(name: $1.key, bytes: $1.value) }
+
+    /// Includes the rule files, which are not served.
+    static let embedded: [String: [UInt8]] = {
+        var files: [String: [UInt8]] = [:]
         var index = 0
         while true {
             let file = web_page_file_at(index)
             guard let name = file.name.map({ String(cString: $0) }) else { return files }
-            files[name] = File(name: name, bytes: Array(UnsafeBufferPointer(start: file.bytes, count: file.count)))
+            files[name] = Array(UnsafeBufferPointer(start: file.bytes, count: file.count))
             index += 1
         }
     }()

@@ -72,7 +72,7 @@ enum RuleRoutes {
         return names.contains("") ? [] : names
     }
 
-    private static func tenant(_ call: Call) throws(APIError) -> String {
+    static func tenant(_ call: Call) throws(APIError) -> String {
         guard call.server.loaded.config.ruler.enableAPI else { throw APIError.pageNotFound }
         guard call.tenants.count == 1 else { throw noTenant() }
         return call.tenants[0]
@@ -83,7 +83,7 @@ enum RuleRoutes {
     private static func yaml(_ text: String) -> Reply { Reply(.ok, contentType: "application/yaml", body: .bytes(Array(text.utf8))) }
 
     /// With what other servers have changed.
-    private static func ruler(_ call: Call) async throws -> Ruler {
+    static func ruler(_ call: Call) async throws -> Ruler {
         let ruler = try call.ready().ruler
         await ruler.documents.follow()
         return ruler

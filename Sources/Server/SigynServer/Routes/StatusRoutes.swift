@@ -7,6 +7,7 @@ import LokiAPI
 import Ruler
 import ServerConfig
 import ServerSupport
+import StoreAdmin
 import TenantData
 import WorkScheduling
 
@@ -74,6 +75,7 @@ enum StatusRoutes {
         call.services?.writeQueries(to: &page)
         call.services?.ruler.write(to: &page)
         call.services?.store.metrics.write(to: &page)
+        call.services?.backups.write(to: &page)
         call.services?.deletes.write(to: &page)
         call.services?.destruction.write(to: &page)
         if let services = call.services { Cluster.write(services.cluster, services.store, to: &page) }

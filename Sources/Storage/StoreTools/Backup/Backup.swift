@@ -19,6 +19,8 @@ public struct Backup {
         public var retained: [String] = []
         /// The earlier backups that were deleted.
         public var deleted: [String] = []
+        /// Those that were deleted beforehand, to make room.
+        public var deletedForSpace: [String] = []
         /// Objects that are corrupt or missing in the store; the repository has an intact copy.
         public var corruptInSource: Set<String> = []
         /// Objects whose copy was corrupt and has been replaced.
@@ -36,6 +38,8 @@ public struct Backup {
     public var includesSegments = true
     /// Compares only the size of the segments that an earlier backup has verified.
     public var isQuick = false
+    /// The space to leave free in a directory, if necessary by keeping fewer backups; nil disables the check.
+    public var reserveBytes: Int?
     /// What the caller knows the source to lack.
     public var problems: [String] = []
     /// An unfinished backup in a bucket with this name or a later one may still be running, and is left alone.
@@ -56,10 +60,15 @@ public struct Backup {
             let lock = try repository.directory.map { try DirectoryLock($0, disk: SystemDisk()) }
             defer { lock?.unlock() }
             let permissionWarnings = repository.makePrivate()
-            let earlier = try earlierBackups(before: name)
+            var earlier = try earlierBackups(before: name)
             if let newest = earlier.last { try check(current, against: newest) }
             try repository.claim(for: current.state.lifecycle.storeID, isProven: !earlier.isEmpty)
             for left in try repository.names().unfinished where lock != nil || left < runningSince { try repository.remove(left) }
+            let names = earlier.map(\.name)
+            if let reserveBytes {
+                let segments = includesSegments ? Array(current.state.segments) : []
+                earlier = try repository.makeRoom(for: segments, among: earlier, reserveBytes: reserveBytes)
+            }
             var outcome: Outcome
             do { outcome = try write(name, from: current, after: earlier) } catch {
                 // The commit may have succeeded although it reported an error.
@@ -67,6 +76,7 @@ public struct Backup {
                 throw error
             }
             outcome.permissionWarnings = permissionWarnings
+            outcome.deletedForSpace = Set(names).subtracting(earlier.map(\.name)).sorted()
             let all = earlier + [try repository.load(name)]
             if outcome.problems.isEmpty { (outcome.retained, outcome.deleted) = try repository.prune(all, keeping: max(1, keeping)) }
             return outcome

@@ -81,7 +81,7 @@ public struct BackupRepository: Sendable {
     }
 
     /// Returns the names of the complete and of the unfinished backups, oldest first.
-    func names() throws -> (complete: [String], unfinished: [String]) {
+    public func names() throws -> (complete: [String], unfinished: [String]) {
         let listed = try store.list("states/")
         let all = Set(listed.compactMap { $0.split(separator: "/").dropFirst().first.map(String.init) })
         // Earlier releases wrote a backup as `NAME.part` and then renamed it.
@@ -90,7 +90,7 @@ public struct BackupRepository: Sendable {
     }
 
     /// Reads the catalog and manifest of a backup, and verifies their checksums.
-    func load(_ name: String) throws -> StoredBackup {
+    public func load(_ name: String) throws -> StoredBackup {
         let manifestPath = path(name, Self.manifestFile)
         let manifest = try store.contains(manifestPath) ? BackupManifest(parsing: store.open(manifestPath).readAll()) : nil
         let reader = try store.open(path(name, Self.catalogFile))
@@ -171,5 +171,7 @@ public struct StoredBackup {
     /// Names below `wal/`, ascending.
     public let walFiles: [String]
 
+    /// Whether it has all that was acknowledged when it began.
+    public var isComplete: Bool { manifest?.problems.isEmpty != false && snapshot.state.lifecycle.damagedWAL.isEmpty }
     public var segmentCount: Int { snapshot.state.segments.count }
 }

@@ -138,7 +138,7 @@ import Testing
     @Test func `limits for the log explorer need no data`() async throws {
         let answer = await (try RouteHarness("limits: {max_query_series: 77}")).get("/loki/api/v1/drilldown-limits")
         #expect(answer.status == 200 && answer.contentType == "application/json")
-        #expect(answer.text.contains("\"max_query_series\":77") && answer.text.contains("\"max_query_length\":\"30d1h\""), "\(answer.text)")
+        #expect(answer.text.contains("\"max_query_series\":77") && answer.text.contains("\"max_query_length\":\"0s\""), "\(answer.text)")
         #expect(answer.text.contains("\"pattern_ingester_enabled\":true,\"version\":\""))
         #expect(answer.text.contains("\"log_level_fields\":[\"level\","))
     }

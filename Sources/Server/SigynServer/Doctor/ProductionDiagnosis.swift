@@ -1,0 +1,85 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+import Ruler
+import ServerConfig
+import ServerSupport
+import StoreAdmin
+import StoreTools
+
+/// The part of ``Doctor`` that names what a server lacks for production. Blocks.
+struct ProductionDiagnosis {
+    let config: Config
+    /// The catalog's rule groups and records; empty before the first start.
+    let state: RuleState
+    let clock: WallClock
+
+    var findings: [Doctor.Finding] {
+        let checks = [
+            ("authentication", authentication), ("TLS", encryption), ("retention", retention),
+            ("backups", backups), ("alert rules", rules), ("receivers", receivers),
+        ]
+        return checks.compactMap { topic, check in
+            do {
+                return try check().map { Doctor.Finding(grade: .missing, text: "\(topic): \($0)") }
+            } catch {
+                return Doctor.Finding(grade: .missing, text: "\(topic): cannot check: \(error)")
+            }
+        }
+    }
+
+    private func authentication() throws -> String? {
+        if try HostAccess(config).isClosed() { return nil }
+        return "every user who reaches the port can read and delete logs; run `sigyn init`"
+    }
+
+    private func encryption() throws -> String? {
+        if config.tls.isOn || config.pageURL.hasPrefix("https://") { return nil }
+        let isLocal = ListenAddress(config.server.listen)?.isLoopback == true
+        let effect =
+            isLocal
+            ? "the server and the links in notifications work only on this machine"
+            : "passwords, tokens and logs cross the network unencrypted"
+        return "\(effect); run `sigyn init --certificate FILE --key FILE`"
+    }
+
+    private func retention() throws -> String? {
+        if config.retention.sizeMax > 0 || config.limits.maxStoredBytes > 0 { return nil }
+        guard config.storage.store.isEmpty else {
+            return config.retention.period > 0 ? nil : "logs are kept forever; set retention.period"
+        }
+        return "no size limit keeps the disk from filling up; add `retention.size_max: "
+            + "\(MemoryPlan.text(try config.sizeThatFitsDisk()))` to the configuration"
+    }
+
+    private func backups() throws -> String? {
+        let location = config.backup.location
+        if location.isEmpty {
+            return "the server makes none; unless another job does, run `sigyn init --backup DIR`"
+        }
+        let backups = try StoreBackups(scheduledBy: config, clock: clock)
+        let ageMax = config.backup.interval.saturatingMultiply(by: 2)
+        guard try backups.hasBackup(within: ageMax), try backups.newest()?.isComplete == true else {
+            return "\(location) has no recent, complete backup; see the running server's log"
+        }
+        guard let directory = config.backup.directory,
+            SystemDisk().isSameFileSystem(directory, config.storage.directory)
+        else { return nil }
+        return "\(location) would be lost with the data's disk; "
+            + "for another disk or a bucket, run `sigyn init --backup DIR`"
+    }
+
+    private func rules() throws -> String? {
+        guard state.groups.isEmpty, Ruler.ruleFiles(config).rules.isEmpty else { return nil }
+        return "no rule watches the logs; run `sigyn init`"
+    }
+
+    private func receivers() throws -> String? {
+        let receivers = try [Receiver](config.ruler) + Ruler.storedReceivers(in: state)
+        if !receivers.contains(where: \.takesAlerts) {
+            return "alerts notify nobody; add one with `logq receivers add slack`, or in Admin"
+        }
+        if receivers.contains(where: \.isHeartbeat) { return nil }
+        return "no heartbeat reports an outage of Sigyn; run `logq receivers add heartbeat URL`"
+    }
+}

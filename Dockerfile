@@ -10,6 +10,7 @@ FROM debian:12-slim
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libsystemd0 && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt/sigyn /opt/sigyn
 COPY config/rules /usr/share/sigyn/rules
+COPY docs /usr/share/doc/sigyn/docs
 RUN ln -s /opt/sigyn/sigyn /opt/sigyn/logq /opt/sigyn/logship /usr/local/bin/ \
     && useradd --system --uid 310 --no-create-home sigyn && install -d -o sigyn /var/lib/sigyn
 # IPv4 and IPv6.

@@ -680,6 +680,7 @@ Resources:
             - |
               {
                 echo "state_dir: $STATE_DIR"
+                echo "ephemeral: true"
                 echo 'targets: [{url: "${SIGYN_URL}", bearer_token: "${PUSH_TOKEN}"}]'
                 echo "sources: [{type: cloudwatch_metrics, services: [$SERVICES]}]"
               } > "$STATE_DIR/logship.yaml"

@@ -17,6 +17,28 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'sigyn_sources_failing{job="sigyn", instance="a"}', values: 0x4 1x5}
+    alert_rule_test:
+      - {alertname: SigynSourceFailing, eval_time: 4m, exp_alerts: []}
+      - alertname: SigynSourceFailing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn}
+            exp_annotations: {summary: "logship cannot read a source; see the Admin page."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'sigyn_agents_down{job="sigyn", instance="a"}', values: 0x4 1x5}
+    alert_rule_test:
+      - {alertname: SigynAgentDown, eval_time: 4m, exp_alerts: []}
+      - alertname: SigynAgentDown
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn}
+            exp_annotations: {summary: "logship cannot start, or has stopped reporting; see the Admin page."}
+
+  - interval: 1m
+    input_series:
       - {series: 'sigyn_build_info{job="sigyn", instance="a"}', values: 1x4 stale}
     alert_rule_test:
       - {alertname: SigynAbsent, eval_time: 4m, exp_alerts: []}

@@ -92,6 +92,10 @@ def requests() -> list[Request]:
         *(Request(route, method="POST", names=("probe", "1"), body="{}")
           for route in ("/elasticsearch/*/_doc/*", "/elasticsearch/*/_create/*")),
         *(Request(route) for route in ("/elasticsearch", "/elasticsearch/", "/sigyn/api/v1/rejections")),
+        Request("/sigyn/api/v1/services"),
+        Request("/sigyn/api/v1/agent_report", method="PUT", body='{"v":1,"id":"a","host":"a","state":"stopped","intervalSeconds":30}'),
+        Request("/sigyn/api/v1/agents"),
+        Request("/sigyn/api/v1/agents/*", method="DELETE", names=("a",), statuses=(404,)),
         Request("/elasticsearch/*", names=("_license",)),
         Request("/elasticsearch/*/*", names=("_cluster", "health")),
         Request("/elasticsearch/*/*/*", names=("_ilm", "policy", "probe")),

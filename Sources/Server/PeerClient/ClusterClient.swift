@@ -120,6 +120,9 @@ public final class ClusterClient: Sendable {
     /// Returns the peer's rejected pushes as JSON; nil if its release cannot list them.
     public func rejections(of other: OtherServer) throws -> [UInt8]? { try list("rejections", of: other) }
 
+    /// Returns the lateness and rejections of the peer's services as JSON; nil if its release has none.
+    public func services(of other: OtherServer) throws -> [UInt8]? { try list("services", of: other) }
+
     /// Returns the names of the peer's tenants as JSON; nil if its release cannot list them.
     public func tenants(of other: OtherServer) throws -> [UInt8]? { try list("tenants", of: other) }
 

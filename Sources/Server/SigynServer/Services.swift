@@ -38,6 +38,7 @@ final class Services: Sendable {
     let resolutions: ErrorResolutionTable
     let ruler: Ruler
     let usage: UsageKeeper
+    let senders: Senders
     private let audit: AuditLog
 
     /// Opens the store; blocks until the write-ahead log is replayed.
@@ -67,16 +68,21 @@ final class Services: Sendable {
         }
         // Peers delete nothing until they know this node's policy.
         store.retention.publish(isCatalogCurrent: true)
+        senders = Senders(store: store, documents: documents, clock: clock, log: log)
         let rewrites = RewriteLedger(store: documents, log: log)
         ageRules = AgeRules(store: store, ledger: rewrites) { [tenants] in tenants.limits(of: $0).ageRules }
         deletes = try DeleteRequests(
             config.deletes, store: store, clock: clock, log: log, pool: context.scheduler.pools.state, ageRules: ageRules,
             mayErase: { [tenants] in tenants.limits(of: $0).limits.deletionMode == "filter-and-delete" },
-            removeQuotations: { [rejections = context.rejections] in rejections.removeMessages(of: $0) })
+            removeQuotations: { [rejections = context.rejections, senders] in
+                rejections.removeMessages(of: $0)
+                senders.activity.removeNames(of: $0)
+            })
         store.erasure.followDeletes { [deletes] in deletes.follow($0) }
         usage = try UsageKeeper(store: store, documents: documents, tenants: tenants, clock: clock, log: log)
         // Not earlier: the usage keeper has caused the first reading of the documents.
         context.access.attach(accounts)
+        senders.activity.restore()
         // Only a single node's catalog is restored beside newer segments.
         do { if cluster == nil { try rewrites.createSeed() } } catch {
             log.warning("cannot store the key for masked lines, the next start tries again", metadata: ["error": "\(error)"])
@@ -86,7 +92,8 @@ final class Services: Sendable {
         source = QueryDataSource(store: store, deletes: deletes, history: history, clock: clock, acceptsGaps: config.cluster.partialAnswers)
         let internalStreams = InternalStreamWriter(config.series, deletes: deletes)
         intake = PushIntake(
-            context, store: store, writer: EntryWriter(deletes), internalStreams: internalStreams, ledger: usage.ledger, clock: clock)
+            context, store: store, writer: EntryWriter(deletes), internalStreams: internalStreams, ledger: usage.ledger,
+            activity: senders.activity, clock: clock)
         let scheduler = context.scheduler
         tails = TailService(config, source: source, scheduler: scheduler, clock: clock, metrics: context.metrics)
         queryService = QueryService(
@@ -186,6 +193,7 @@ final class Services: Sendable {
         deleteWorker.start(interval: config.storage.maintenanceInterval)
         audit.start()
         usage.start()
+        senders.start { [weak self] in self?.notReadyReason != nil || self?.cluster?.health.isFailing(.catalog) == true }
         destruction.start(deletes)
         backups.start { [store] in store.cluster.work.isOurs("backup") }
         cluster?.start(store) { [documents] in await documents.follow() }
@@ -217,9 +225,10 @@ final class Services: Sendable {
         backups.stop()
         await audit.stop()
         await cluster?.stop()
-        let result = await Blocking.runDedicated { [store, cluster, usage, destruction] () throws(StorageError) in
+        let result = await Blocking.runDedicated { [store, cluster, usage, senders, destruction] () throws(StorageError) in
             destruction.stop()
             usage.stop()
+            senders.stop()
             try store.close()
             store.tails.serveLastPolls()
             // Nothing is left on this disk: any other may go on.

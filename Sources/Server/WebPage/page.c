@@ -31,6 +31,9 @@ static const struct {
     {"admin/overview.js", (const unsigned char[]){
 #embed "page/admin/overview.js" suffix(, 0)
     }},
+    {"admin/services.js", (const unsigned char[]){
+#embed "page/admin/services.js" suffix(, 0)
+    }},
     {"admin/page.js", (const unsigned char[]){
 #embed "page/admin/page.js" suffix(, 0)
     }},

@@ -23,7 +23,7 @@ public final class Agent: Sendable {
 
     public let delivery: Delivery
     public let world: World
-    private let config: ShipConfig
+    public let config: ShipConfig
     private let show: Show?
     private let resources: SharedResources
     private let control = Control()

@@ -18,6 +18,8 @@ final class SharedResources: Sendable {
         let open = Mutex<[String: (resource: any SharedResource, claims: Int)]>([:])
     }
 
+    static let lockedText = "is in use by another logship"
+
     private let pool: Pool
     private let claimed = Mutex<Set<String>>([])
 
@@ -43,7 +45,7 @@ final class SharedResources: Sendable {
         if claimed.withLock({ $0.contains(path) }) { return }
         _ = try claim(path) { () throws -> FileLock in
             guard let lock = try FileLock(path) else {
-                throw ConfigError("\(role) \(directory) is in use by another logship: stop it, or choose another directory")
+                throw ConfigError("\(role) \(directory) \(Self.lockedText): stop it, or choose another directory")
             }
             return lock
         }

@@ -23,8 +23,10 @@ package enum StateFile {
         do throws(DiskError) { try delivery.world.disk.writeWhole(bytes, to: path) } catch {
             delivery.metrics.add("logship_position_failures_total", [("source", source)])
             delivery.world.say("source \(source): \(error)")
+            delivery.health(of: source).record(.state, of: path, .state(error))
             return false
         }
+        delivery.health(of: source).record(.state, of: path, nil)
         return true
     }
 }

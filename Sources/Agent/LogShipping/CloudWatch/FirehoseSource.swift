@@ -80,6 +80,7 @@ final class FirehoseSource: Source {
 
     private func work(_ waiting: [(number: Int, request: Request)]) {
         let results = waiting.map { (tally: reader.lines.flow.beginTally(), response: read($0.request)) }
+        for (waiter, result) in zip(waiting, results) { recordHealth(waiter.request, status: result.response.status) }
         reader.lines.flow.finish()
         let deadline = world.clock.now() + Self.timeoutNanoseconds
         let isStored = ledger.settle(unless: { self.isDelivered() || self.world.clock.now() > deadline })
@@ -94,6 +95,14 @@ final class FirehoseSource: Source {
                 }
             }
         }
+    }
+
+    private func recordHealth(_ request: Request, status: Int) {
+        let error = status == 401 ? "invalid access key" : "requests are rejected with status \(status)"
+        let problem = SourceProblem(error, remedy: "Check the Firehose stream's access key and error log, and logship's log")
+        // Anything else comes from a stranger.
+        guard status == 200 || request.headers["x-amz-firehose-request-id"] != nil else { return }
+        reader.lines.flow.health.record(.listener, of: "Firehose on \(options.listen)", status == 200 ? nil : problem)
     }
 
     private func read(_ request: Request) -> Response {

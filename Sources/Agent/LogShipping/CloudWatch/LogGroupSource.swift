@@ -14,6 +14,8 @@ final class LogGroupSource: Source {
     private let isDelivered: @Sendable () -> Bool
     private let lookBack: Int64
     private var state: LogGroupState
+    /// Of the current round, by group or pattern.
+    private var problems: [String: SourceProblem] = [:]
     /// How far this machine's clock is ahead of AWS', in milliseconds.
     private var clockAhead: Int64 = 0
 
@@ -44,6 +46,8 @@ final class LogGroupSource: Source {
                 // One that fails holds back no other.
                 attempt(group.name) { () throws(AWSError) in try poll(group) }
             }
+            if !isOver { reader.lines.flow.health.recordRound(.read, exchange(&problems, with: [:])) }
+            reader.lines.flow.health.setNotes(groups.isEmpty ? ["No log group was found"] : [])
             state.save(force: state.isUrgent)
             world.onIdle(true)
             while !isOver && world.clock.now() - began < Int64(options.pollSeconds * 1e9) { OwnThread.sleep(seconds: 0.1) }
@@ -56,6 +60,7 @@ final class LogGroupSource: Source {
         do throws(AWSError) { try body() } catch {
             metrics.add("logship_listing_failures_total", [("source", name)])
             world.say("source \(name): \(error)")
+            problems[what] = SourceProblem(aws: error, needs: "logs:FilterLogEvents and logs:DescribeLogGroups")
         }
     }
 

@@ -55,10 +55,13 @@ final class MetricSource: Source {
     func run() {
         while !flow.isOver {
             let began = flow.world.clock.monotonic()
+            var problem: SourceProblem?
             do throws(AWSError) { try poll() } catch {
+                problem = SourceProblem(aws: error, needs: "cloudwatch:ListMetrics and cloudwatch:GetMetricData")
                 flow.metrics.add("logship_listing_failures_total", [("source", flow.name)])
                 flow.world.say("source \(flow.name): \(error)")
             }
+            flow.health.record(.read, of: "CloudWatch metrics in \(region)", problem)
             flow.finish()
             while !flow.isOver && flow.world.clock.monotonic() - began < Int64(options.pollSeconds * 1e9) { OwnThread.sleep(seconds: 0.1) }
         }
@@ -119,6 +122,7 @@ final class MetricSource: Source {
                     + "check the region, the spelling, and that `dimensions` names all dimensions of the metric")
         }
         unmatched = Set(names)
+        flow.health.setNotes(names.map { "No recent metric for \($0)" })
     }
 
     private func send(_ points: [MetricsClient.Point], of query: MetricsClient.Query, rememberingFrom oldest: Timestamp) {

@@ -16,6 +16,8 @@ public struct ShipConfig: Sendable {
     public var lineBytesMax = 256 << 10
     /// What is waited for delivery when the agent stops.
     public var shutdownSeconds = 30.0
+    /// Whether the host may be removed without a shutdown.
+    public var isEphemeral = false
 
     public init() {}
 }

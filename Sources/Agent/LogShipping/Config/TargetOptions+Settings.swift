@@ -85,6 +85,7 @@ extension TargetOptions {
         },
         Setting("tls", tls, \.tls),
         Setting("timeout", .seconds, \.timeoutSeconds, "Timeout for one push request."),
+        Setting("report", .flag, \.sendsReports, "Reports [failing sources](../how-to/failing-sources.md) to this target."),
         Setting("backoff", backoff, \.backoff),
         Setting("memory", .size, \.memoryBytes, "Maximum size of the in-memory queue. When it is full, sources pause (backpressure)."),
         Setting(

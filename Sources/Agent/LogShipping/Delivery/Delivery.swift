@@ -7,6 +7,7 @@ public final class Delivery: Sendable {
     let targets: [Target]
     public let metrics: Metrics
     public let world: World
+    private let healthBySource = Mutex<[String: SourceHealth]>([:])
 
     /// For commands that wait until everything is stored: a target's disk buffer, which belongs to the agent, is not used.
     public convenience init(_ options: [TargetOptions], world: World, metrics: Metrics) throws {
@@ -43,6 +44,14 @@ public final class Delivery: Sendable {
     /// Accounts for a change that concerns all targets.
     func account(_ change: RecordCounts, source: String) {
         for target in targets { metrics.account(change, source: source, target: target.options.name) }
+    }
+
+    package func health(of source: String) -> SourceHealth {
+        healthBySource.withLock { all in
+            let health = all[source] ?? SourceHealth(clock: world.clock)
+            all[source] = health
+            return health
+        }
     }
 
     /// Whether every target answered last time.

@@ -120,18 +120,31 @@ final class Target: Sendable {
         return .done
     }
 
-    private func push(_ batch: Batch) -> PushOutcome {
-        var headers = [HTTPHeader("Content-Type", "application/x-protobuf"), HTTPHeader("User-Agent", "logship")] + options.headers
-        if !batch.tenant.isEmpty {
+    private func request(_ method: HTTPRequest.Method, _ url: String, type: String, body: [UInt8], tenant: String = "") -> HTTPRequest {
+        var headers = [HTTPHeader("Content-Type", type), HTTPHeader("User-Agent", "logship")] + options.headers
+        if !tenant.isEmpty {
             headers.removeAll { $0.name.lowercased() == "x-scope-orgid" }
-            headers.append(HTTPHeader("X-Scope-OrgID", batch.tenant))
+            headers.append(HTTPHeader("X-Scope-OrgID", tenant))
         }
         if let current = authorization.withLock({ $0 }) { headers = headers.map { $0.name == current.name ? current : $0 } }
-        var request = HTTPRequest(
-            .post, options.url.revealed, headers: headers,
-            body: batch.body, timeoutSeconds: options.timeoutSeconds)
+        var request = HTTPRequest(method, url, headers: headers, body: body, timeoutSeconds: options.timeoutSeconds)
         request.proxy = options.proxy?.revealed
         request.connectTimeoutSeconds = min(10, options.timeoutSeconds)
+        return request
+    }
+
+    /// Returns the status of the response, or nil without one. Only pushes decide whether the target is up.
+    func put(_ report: AgentReport, to url: String, with http: HTTPClient) -> Int? {
+        let request = request(.put, url, type: "application/json", body: Array(report.json.text.utf8))
+        do throws(HTTPFailure) {
+            let status = try http.send(request, bodyMax: 1 << 20).status
+            if status == 401 { reloadCredential() }
+            return status
+        } catch { return nil }
+    }
+
+    private func push(_ batch: Batch) -> PushOutcome {
+        let request = request(.post, options.url.revealed, type: "application/x-protobuf", body: batch.body, tenant: batch.tenant)
         do throws(HTTPFailure) {
             let response = try http.send(request, bodyMax: 1 << 20)
             if [401, 403].contains(response.status) { reloadCredential() }

@@ -18,6 +18,7 @@ public struct TargetOptions: Sendable, Equatable {
     var proxy: Secret?
     /// Added to streams that lack them.
     var externalLabels: [Label] = []
+    var sendsReports = true
     public var timeoutSeconds: Double = 30
     public var backoff = RetryPolicy.unlimited()
     /// Bytes of batches held in memory for it; a source waits when there are more.

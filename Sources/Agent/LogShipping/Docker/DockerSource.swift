@@ -133,9 +133,13 @@ final class DockerSource: Source {
         } catch {
             if flow.isOver { return }
             flow.metrics.add("logship_discovery_failures_total", [("source", name)])
+            let remedy = "Check that Docker runs, and that logship's user may open its socket"
+            flow.health.record(.discovery, of: options.host, SourceProblem("\(error)", remedy: remedy))
             if exchange(&listFailure, with: "\(error)") == nil { say("cannot list the containers of \(options.host), retrying: \(error)") }
             return
         }
+        flow.health.record(.discovery, of: options.host, nil)
+        if listedAt != 0 { recordContainerHealth() }
         let hadFailed = exchange(&listFailure, with: nil) != nil
         if hadFailed { say("\(options.host) is available again") }
         for identifier in containers.keys { containers[identifier]?.isListed = false }
@@ -157,6 +161,23 @@ final class DockerSource: Source {
         flow.metrics.set(
             "logship_discovered_targets", [("source", name)],
             Double(containers.values.count { $0.isListed && $0.log.labels != [nil, nil] }))
+    }
+
+    /// Records the outcome of the attempts since the previous listing.
+    private func recordContainerHealth() {
+        var problems: [String: SourceProblem] = [:]
+        var notes: [String] = []
+        for container in containers.values where container.isListed && !container.isFollowed {
+            guard let failure = container.failure else { continue }
+            // Such as the logging driver `none`, which somebody has chosen.
+            if failure.contains("does not support reading") {
+                notes.append("Skipped container \(container.name): \(failure)")
+            } else {
+                problems["container \(container.name)"] = SourceProblem(failure, remedy: "Check `docker logs` for this container")
+            }
+        }
+        flow.health.recordRound(.read, problems)
+        flow.health.setNotes(notes)
     }
 
     private func firstCursor(_ identifier: String, _ state: String) -> ContainerCursor {

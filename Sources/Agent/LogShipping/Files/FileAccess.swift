@@ -27,6 +27,16 @@ final class FileAccess: ObservedFileSystem {
     /// Opens a file. Reports why it cannot, unless the file is gone.
     func file(at path: String) -> FileView? { reporting(path) { () throws(FileFailure) in try FileView(path) } }
 
+    /// The same for a file that a pattern matches.
+    func matchedFile(at path: String, _ unreadable: inout UnreadablePaths) -> FileView? {
+        reporting(path) { () throws(FileFailure) in
+            do throws(FileFailure) { return try FileView(path) } catch {
+                if error.code != ENOENT { unreadable.add(path, error) }
+                throw error
+            }
+        }
+    }
+
     func duplicate(_ descriptor: Int32, path: String) -> FileView? {
         reporting(path) { () throws(FileFailure) in try FileView(descriptor: dup(descriptor)) }
     }

@@ -8,6 +8,7 @@ struct FileMemory {
     private let path: String
     private let world: World
     private let metrics: Metrics
+    private let health: SourceHealth
     private let isStopping: @Sendable () -> Bool
     /// Not in a dry run.
     private let saves: Bool
@@ -40,6 +41,7 @@ struct FileMemory {
     init(_ flow: SourceFlow, path: String) throws {
         (name, self.path, world, metrics) = (flow.name, path, flow.world, flow.metrics)
         isStopping = flow.isStopping
+        health = flow.health
         saves = flow.show == nil
         let bytes = try world.disk.readWhole(path)
         isNew = bytes == nil
@@ -184,11 +186,13 @@ struct FileMemory {
         do throws(DiskError) {
             try world.disk.writeWhole(bytes, to: path)
             lastSaved = bytes
+            health.record(.state, of: path, nil)
             return true
         } catch {
             isChanged = true
             metrics.add("logship_position_failures_total", [("source", name)])
             world.say("source \(name): \(error); retrying in a second")
+            health.record(.state, of: path, .state(error))
             return false
         }
     }

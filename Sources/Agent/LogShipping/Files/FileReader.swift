@@ -81,8 +81,9 @@ final class FileReader {
         if let known { room = min(room, known) }
         let readAt = now
         let got = pread(file.descriptor, &buffer, Int(room) + before, off_t(file.readOffset) - off_t(before))
-        if got < 0 {
-            access.report(file.path, "cannot be read: \(String(cString: strerror(errno)))")
+        file.readFailure = got < 0 ? FileFailure(code: errno) : nil
+        if let failure = file.readFailure {
+            access.report(file.path, "cannot be read: \(failure.text)")
             return 0
         }
         // What was read last must still stand there: else somebody has emptied the file, and perhaps filled it again.

@@ -27,6 +27,7 @@ final class FileScanner {
     private var pinned: [FileNode: (view: FileView, path: String, target: String)] = [:]
     /// Matched files with nothing to read, compressed or binary, and their change time when that was found.
     private var finished: [FileNode: Timestamp] = [:]
+    private var unreadable = UnreadablePaths()
 
     init(_ options: FileOptions, followed: FollowedFiles, tracker: RotationTracker, access: FileAccess) {
         self.options = options
@@ -48,11 +49,37 @@ final class FileScanner {
         var closed: KnownFiles?
         for file in matches.new where !followed.reader.flow.isOver && !options.isTooOld(modified: file.info.modified, now: now) {
             if finished[FileNode(file.info)] == file.info.changed { continue }
-            if let view = access.file(at: file.path) { open(view, at: file.path, labels: file.labels, &closed) }
+            if let view = access.matchedFile(at: file.path, &unreadable) { open(view, at: file.path, labels: file.labels, &closed) }
         }
         releasePinned()
         RotatedFileScan(options: options, targets: targets, matched: matches.nodes, followed: followed, tracker: tracker, access: access)
             .run(matches.lookouts)
+        if !followed.reader.flow.isOver { recordHealth(hasMatches: !matches.nodes.isEmpty) }
+    }
+
+    private func recordHealth(hasMatches: Bool) {
+        var (problems, notes) = unreadable.judge(patterns: targets.all.flatMap(\.paths)) { [followed] path in
+            let folder = path + "/"
+            let root = Rotation.root(Rotation.name(path))
+            let parent = path.dropLast(Rotation.name(path).count)
+            let start = parent + root.prefix { $0 != "." }
+            // The next file of a log may have another date in its name.
+            func isSameLog(_ name: String) -> Bool {
+                name.hasPrefix(folder) || name.hasPrefix(start) && Rotation.root(String(name.dropFirst(parent.count))) == root
+            }
+            return followed.files.contains { isSameLog($0.name) } || followed.memory.closedEntries.contains { isSameLog($0.name) }
+        }
+        for file in followed.files where !file.isClosed {
+            guard let failure = file.readFailure else { continue }
+            problems[file.path] = SourceProblem(failure.text, remedy: UnreadablePaths.diskRemedy)
+            file.isReady = true
+            followed.isIdle = false
+        }
+        if !hasMatches && problems.isEmpty { notes.append("No file matches") }
+        // No event tells that a failure lasts.
+        if !problems.isEmpty { isBlind = true }
+        followed.reader.flow.health.recordRound(.read, problems)
+        followed.reader.flow.health.setNotes(notes)
     }
 
     private func expandGlobs() -> Matches {
@@ -62,7 +89,10 @@ final class FileScanner {
         var folders: Set<String> = []
         for target in targets.all {
             let found = Glob.expand(target.paths, except: target.exclude + options.exclude, includesHidden: options.includesHidden)
-            for (folder, reason) in found.failures { access.report(folder, "cannot be read: \(reason)") }
+            for (path, failure) in found.failures {
+                access.report(path, "cannot be read: \(failure.text)")
+                unreadable.add(path, failure)
+            }
             for folder in found.folders where folders.insert(folder).inserted && !followed.watch.watch(folder: folder) { isBlind = true }
             guard let labels = target.labels else {
                 for path in found.paths { pin(path, target) }

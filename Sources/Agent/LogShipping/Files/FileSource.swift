@@ -19,7 +19,7 @@ package final class FileSource: Source {
     /// - Parameter discovery: nil follows the options' paths.
     package init(_ options: FileOptions, _ place: SourcePlace, discovery: (any FileDiscovery)? = nil) throws {
         let say = { [world = place.flow.world, name = place.flow.name] (message: String) in world.say("source \(name): \(message)") }
-        self.discovery = discovery ?? TargetFiles(options, labels: place.flow.baseLabels, say: say)
+        self.discovery = discovery ?? TargetFiles(options, labels: place.flow.baseLabels, health: place.flow.health, say: say)
         self.options = options
         let access = FileAccess(source: place.flow.name, world: place.flow.world, metrics: place.flow.metrics)
         reader = FileReader(place.flow, hasEncoding: options.format.encoding != nil, access: access)

@@ -124,7 +124,7 @@ final class FileView: ObservedFile {
 
 /// Why a file cannot be opened.
 package struct FileFailure: Error {
-    var code: Int32
+    package var code: Int32
     package var text: String { String(cString: strerror(code)) }
 }
 

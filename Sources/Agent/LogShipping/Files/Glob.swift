@@ -13,8 +13,8 @@ package enum Glob {
         var folders: Set<String> = []
         /// Each folder in which files were looked for, with the last word of the pattern.
         var leaves: [(folder: String, word: String)] = []
-        /// Folders that could not be read, with the reason.
-        var failures: [String: String] = [:]
+        /// Paths that could not be listed or examined, with the reason.
+        var failures: [String: FileFailure] = [:]
     }
 
     static func expand(_ patterns: [String], except excluded: [String], includesHidden: Bool = false) -> Found {
@@ -31,6 +31,7 @@ package enum Glob {
                 found.paths.append(path)
             }
         }
+        found.failures = found.failures.filter { path, _ in !excluded.contains { matches(path, $0) || matches(path + "/", $0) } }
         return found
     }
 
@@ -75,14 +76,14 @@ package enum Glob {
             for name in names(folder, &found) {
                 let path = join(folder, name)
                 // Links may lead in circles.
-                if kind(path, follows: false) == S_IFDIR { walk(path, words, depth + 1, &paths, &found) }
+                if kind(path, follows: false, &found) == S_IFDIR { walk(path, words, depth + 1, &paths, &found) }
             }
             return
         }
         if rest.isEmpty { found.leaves.append((folder.isEmpty ? "." : folder, word)) }
         if !word.contains(where: { "*?[\\".contains($0) }) {
             let path = join(folder, word)
-            let kind = kind(path, follows: true)
+            let kind = kind(path, follows: true, &found)
             // Also what is not there yet: it will be created in this folder.
             if rest.isEmpty || kind != S_IFDIR { found.folders.insert(folder.isEmpty ? "." : folder) }
             if rest.isEmpty {
@@ -95,8 +96,8 @@ package enum Glob {
         for name in names(folder, &found) where fnmatch(word, name, found.flags) == 0 {
             let path = join(folder, name)
             if rest.isEmpty {
-                if kind(path, follows: true) == S_IFREG { paths.append(path) }
-            } else if kind(path, follows: true) == S_IFDIR {
+                if kind(path, follows: true, &found) == S_IFREG { paths.append(path) }
+            } else if kind(path, follows: true, &found) == S_IFDIR {
                 walk(path, rest, depth, &paths, &found)
             }
         }
@@ -107,7 +108,7 @@ package enum Glob {
         let folder = folder.isEmpty ? "." : folder
         found.folders.insert(folder)
         do throws(FileFailure) { return try FolderNames.list(folder) } catch {
-            if error.code != ENOENT && error.code != ENOTDIR { found.failures[folder] = error.text }
+            if error.code != ENOENT && error.code != ENOTDIR { found.failures[folder] = error }
             return []
         }
     }
@@ -119,9 +120,12 @@ package enum Glob {
         folder.isEmpty ? name : folder == "/" ? "/\(name)" : "\(folder)/\(name)"
     }
 
-    private static func kind(_ path: String, follows: Bool) -> mode_t? {
+    private static func kind(_ path: String, follows: Bool, _ found: inout Found) -> mode_t? {
         var info = stat()
-        return (follows ? stat(path, &info) : lstat(path, &info)) == 0 ? info.st_mode & S_IFMT : nil
+        if (follows ? stat(path, &info) : lstat(path, &info)) == 0 { return info.st_mode & S_IFMT }
+        let code = errno
+        if code != ENOENT && code != ENOTDIR { found.failures[path] = FileFailure(code: code) }
+        return nil
     }
 
     static func matches(_ path: String, _ pattern: String) -> Bool {

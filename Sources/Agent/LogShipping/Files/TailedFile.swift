@@ -44,6 +44,8 @@ final class TailedFile: FollowedFile {
     /// Whether there may be bytes to read.
     var isReady = true
     var isClosed = false
+    /// Set while reads fail.
+    var readFailure: FileFailure?
     /// Whether it was removed, and its copy was looked for.
     var isTraced = false
     /// Whether an entry that was written of it is out of date.

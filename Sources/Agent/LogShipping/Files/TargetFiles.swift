@@ -10,12 +10,15 @@ final class TargetFiles: FileDiscovery {
     private let say: (String) -> Void
     /// By file. A file that becomes invalid keeps its targets.
     private var listed: [String: (text: String, targets: [FileTarget])] = [:]
+    private let health: SourceHealth?
+    private var problems: [String: SourceProblem] = [:]
     private var polledAt: Timestamp?
     let isSettled = true
     let folders: [String] = []
 
-    init(_ options: FileOptions, labels: Fields, say: @escaping (String) -> Void) {
+    init(_ options: FileOptions, labels: Fields, health: SourceHealth? = nil, say: @escaping (String) -> Void) {
         (self.options, self.labels, self.say) = (options, labels, say)
+        self.health = health
     }
 
     var configured: [FileTarget] {
@@ -25,18 +28,24 @@ final class TargetFiles: FileDiscovery {
 
     func poll(now: Timestamp, hasNewNames: Bool) -> [FileTarget]? {
         if let polledAt, options.targetFiles.isEmpty || Double(now - polledAt) < options.rescanSeconds * 1e9 { return nil }
-        let paths = Glob.expand(options.targetFiles, except: []).paths
+        let found = Glob.expand(options.targetFiles, except: [])
+        let paths = found.paths
+        let remedy = "Correct this entry of `target_files`; logship's log has the details"
+        let failedBefore = exchange(&problems, with: found.failures.mapValues { SourceProblem($0.text, remedy: remedy) })
+        defer { health?.recordRound(.discovery, problems) }
         var isChanged = exchange(&polledAt, with: now) == nil || !Set(listed.keys).isSubset(of: paths)
         listed = listed.filter { paths.contains($0.key) }
         for path in paths {
             var text = ""
             do {
                 text = try FileView.text(path)
-                if text == listed[path]?.text { continue }
+                if text == listed[path]?.text && failedBefore[path] == nil { continue }
                 listed[path] = (text, try read(text, path))
                 isChanged = true
             } catch {
                 if text != listed[path]?.text { say("cannot read \(path): \((error as? FileFailure)?.text ?? "\(error)")") }
+                // A parser's error may quote the file.
+                problems[path] = SourceProblem((error as? FileFailure)?.text ?? "invalid content", remedy: remedy)
                 listed[path] = (text, listed[path]?.targets ?? [])
             }
         }

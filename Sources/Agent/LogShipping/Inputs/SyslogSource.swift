@@ -87,17 +87,27 @@ final class SyslogSource: Source {
         let descriptor = withUnsafeMutablePointer(to: &address) { address in
             address.withMemoryRebound(to: sockaddr.self, capacity: 1) { accept(tcp.descriptor, $0, &length) }
         }
-        if descriptor < 0 { return }
+        if descriptor < 0 {
+            if errno == EMFILE || errno == ENFILE { recordAccept(failure: "too many open files") }
+            return
+        }
         let session = options.tls?.makeSession()
         if tcp.connections.count >= options.connectionsMax || options.tls != nil && session == nil {
             metrics.add("logship_syslog_refused_total", [("source", flow.name)])
+            recordAccept(failure: "too many connections")
             close(descriptor)
             return
         }
+        recordAccept(failure: nil)
         tcp.connections.append(
             SyslogListener.Connection(
                 descriptor: descriptor, sender: Sockets.host(address),
                 framer: SyslogFramer(messageBytesMax: options.messageBytesMax), touchedAt: world.clock.now(), tls: session))
+    }
+
+    private func recordAccept(failure: String?) {
+        let remedy = "Raise the source's `connections_max`, or logship's limit of open files"
+        flow.health.record(.access, of: "syslog over TCP", failure.map { SourceProblem($0, remedy: remedy) })
     }
 
     private func receive(_ descriptor: Int32) {
@@ -110,6 +120,7 @@ final class SyslogSource: Source {
         var status = count > 0 ? SyslogTLSSession.Status.open : .closed
         if count > 0, let tls = connection.tls { status = tls.decrypt(exchange(&part, with: []), into: &part, socket: descriptor) }
         part.withUnsafeBytes { bytes in framer.take(bytes) { give($0, from: connection) } }
+        if !part.isEmpty { flow.health.record(.listener, of: "syslog over TLS", nil) }
         if status == .failed { reportTLSFailure(of: connection.sender) }
         guard status == .open else {
             framer.flush { give($0, from: connection) }
@@ -123,6 +134,8 @@ final class SyslogSource: Source {
 
     private func reportTLSFailure(of sender: String) {
         metrics.add("logship_syslog_tls_failures_total", [("source", flow.name)])
+        let remedy = "Check that the certificates are valid, and that senders use TLS and trust `cert_file`"
+        flow.health.record(.listener, of: "syslog over TLS", SourceProblem("the handshake with \(sender) failed", remedy: remedy))
         if exchange(&hasLoggedTLSFailure, with: true) { return }
         world.say(
             "source \(flow.name): TLS with \(sender) failed: check that it uses TLS 1.2 or later, trusts cert_file, "

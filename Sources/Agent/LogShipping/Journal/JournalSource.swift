@@ -16,6 +16,7 @@ final class JournalSource: Source {
     /// The cursor of the last entry that was read.
     private var last: String?
     private var lastFailure = ""
+    private var access = JournalAccess()
     private let statePath: String
     private let saves: Bool
     private var record = Record()
@@ -92,6 +93,8 @@ final class JournalSource: Source {
                 world.onIdle(true)
                 code = library.wait(journal, 200_000)
             }
+            if !isTruncated && code >= 0 { flow.health.record(.read, of: "the journal", nil) }
+            if access.check(options.path, health: flow.health, clock: world.clock) { reopen() }
             if isTruncated || code < 0 { reopen(after: isTruncated ? "a journal file was truncated" : String(cString: strerror(-code))) }
         }
         flow.finish()
@@ -103,7 +106,12 @@ final class JournalSource: Source {
         if exchange(&lastFailure, with: failure) != failure {
             world.say("source \(name): cannot read the journal: \(failure); opening it again")
         }
+        flow.health.record(.read, of: "the journal", SourceProblem(failure, remedy: "Run `journalctl --verify`"))
         OwnThread.sleep(seconds: 1)
+        reopen()
+    }
+
+    private func reopen() {
         do { library.close(exchange(&journal, with: try Self.open(library, options, name))) } catch { return world.say("\(error)") }
         seek()
     }

@@ -14,6 +14,8 @@ final class BucketSource: Source {
     private let statePath: String
     private var checkpoint: BucketCheckpoint
     private var isSaved = true
+    /// Of the current round, by object.
+    private var problems: [String: SourceProblem] = [:]
     /// Objects that are read before their lines are waited for.
     private static let groupMax = 32
 
@@ -36,12 +38,14 @@ final class BucketSource: Source {
     }
 
     private var isOver: Bool { fetcher.reader.lines.flow.isOver }
+    private var health: SourceHealth { fetcher.reader.lines.flow.health }
 
     /// Works until the agent stops.
     func run() {
         while !isOver {
             let began = world.clock.now()
             do { try round(began) } catch {
+                health.record(.discovery, of: "s3://\(options.bucket)", SourceProblem(aws: error, needs: "s3:ListBucket"))
                 metrics.add("logship_listing_failures_total", [("source", name)])
                 world.say("source \(name): \(error)")
             }
@@ -65,12 +69,14 @@ final class BucketSource: Source {
                 return !isOver
             }
         }
+        health.record(.discovery, of: "s3://\(options.bucket)", nil)
         metrics.set("logship_objects_waiting", [("source", name)], Double(found.count))
         found.sort { ($0.lastModified ?? 0, $0.key) < ($1.lastModified ?? 0, $1.key) }
         for start in stride(from: 0, to: found.count, by: Self.groupMax) {
             if isOver { return }
             read(Array(found[start..<min(start + Self.groupMax, found.count)]), since: since)
         }
+        if !isOver { health.recordRound(.read, exchange(&problems, with: [:])) }
     }
 
     private func read(_ objects: [S3ListedObject], since: Timestamp) {
@@ -78,7 +84,10 @@ final class BucketSource: Source {
         for object in objects where !isOver {
             var reference = S3ObjectReference(bucket: options.bucket, key: object.key, size: object.size)
             reference.time = object.lastModified
-            if case .failed = fetcher.fetch(reference) { continue }
+            if case .failed(let reason) = fetcher.fetch(reference) {
+                problems["s3://\(options.bucket)/\(object.key)"] = .object(reason)
+                continue
+            }
             done.append(object)
         }
         fetcher.reader.lines.flow.finish()
@@ -90,13 +99,6 @@ final class BucketSource: Source {
 
     /// A disk that fails is tried again at the next look.
     private func save() {
-        do throws(DiskError) {
-            try world.disk.writeWhole(checkpoint.bytes, to: statePath)
-            isSaved = true
-        } catch {
-            isSaved = false
-            metrics.add("logship_position_failures_total", [("source", name)])
-            world.say("source \(name): \(error)")
-        }
+        isSaved = StateFile.write(checkpoint.bytes, to: statePath, source: name, fetcher.reader.lines.flow.delivery)
     }
 }

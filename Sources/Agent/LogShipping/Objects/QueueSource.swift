@@ -27,6 +27,7 @@ final class QueueSource: Source {
     }
 
     private var isOver: Bool { fetcher.reader.lines.flow.isOver }
+    private var health: SourceHealth { fetcher.reader.lines.flow.health }
 
     /// Works until the agent stops.
     func run() {
@@ -37,9 +38,11 @@ final class QueueSource: Source {
                 let messages = try queue.receive(
                     count: 10, waitSeconds: min(options.waitSeconds, 5), visibilitySeconds: options.visibilitySeconds)
                 failures = 0
+                health.record(.discovery, of: options.queueURL, nil)
                 if !messages.isEmpty { work(messages) }
             } catch {
                 failures += 1
+                health.record(.discovery, of: options.queueURL, SourceProblem(aws: error, needs: "sqs:ReceiveMessage"))
                 metrics.add("logship_sqs_failures_total", [("source", name)])
                 world.say("source \(name): \(error)")
                 let pause = RetryPolicy.unlimited(baseSeconds: 1, capSeconds: 60).pauseSeconds(
@@ -78,7 +81,11 @@ final class QueueSource: Source {
             do throws(AWSError) {
                 try queue.delete(message)
                 metrics.add("logship_sqs_deleted_total", [("source", name)])
-            } catch { world.say("source \(name): message \(message.identifier) will be redelivered: \(error)") }
+                health.record(.acknowledgement, of: options.queueURL, nil)
+            } catch {
+                world.say("source \(name): message \(message.identifier) will be redelivered: \(error)")
+                health.record(.acknowledgement, of: options.queueURL, SourceProblem(aws: error, needs: "sqs:DeleteMessage"))
+            }
         }
     }
 
@@ -88,10 +95,21 @@ final class QueueSource: Source {
         do throws(S3Announcement.Problem) { announcement = try S3Announcement(parsing: message.body) } catch {
             metrics.add("logship_sqs_unknown_total", [("source", name)])
             world.say("source \(name): message \(message.identifier) is left to the queue's redrive policy: \(error)")
+            record(message, SourceProblem("not an S3 notification", remedy: "Send only S3's event notifications to this queue"))
             return nil
         }
         fetcher.reader.lines.flow.ignore(events: announcement.ignored)
-        let fetched = announcement.objects.compactMap { fetcher.fetchForAcknowledgement($0) }
+        var problem: SourceProblem?
+        let fetched = announcement.objects.compactMap { object in fetcher.fetchForAcknowledgement(object) { problem = .object($0) } }
+        if !isOver && !announcement.objects.isEmpty { record(message, problem) }
         return fetched.count == announcement.objects.count ? fetched : nil
+    }
+
+    /// A failure lasts if all messages fail, or if one fails again and again.
+    private func record(_ message: SQSMessage, _ problem: SourceProblem?) {
+        health.record(.read, of: options.queueURL, problem)
+        health.record(.read, of: "message \(message.identifier)", problem)
+        // Another agent, or the dead-letter queue, has taken a message that does not return.
+        if problem == nil { health.forget(.read, after: 3 * Int64(options.visibilitySeconds) * .nanosecondsPerSecond) }
     }
 }

@@ -57,6 +57,7 @@ package struct SourceFlow {
 
     package var world: World { delivery.world }
     var metrics: Metrics { delivery.metrics }
+    var health: SourceHealth { delivery.health(of: name) }
     /// The agent stops, or nothing is taken any more.
     var isOver: Bool { isStopping() || batcher.isClosed }
 

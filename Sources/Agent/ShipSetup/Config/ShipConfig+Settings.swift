@@ -36,6 +36,9 @@ extension ShipConfig {
             "Maximum line size. Longer lines are truncated and get the metadata `truncated=\"true\"`. Stages see the first 16 MiB."),
         Setting("shutdown_timeout", .seconds, \.shutdownSeconds, "Timeout for delivering pending batches after SIGTERM."),
         Setting(
+            "ephemeral", .flag, \.isEphemeral,
+            "The host may be removed without a shutdown, so its [silence](../how-to/failing-sources.md#agents) alone is no alert."),
+        Setting(
             "server",
             [Setting("listen", .listenAddress, \.listen, "Listen address for `/metrics` and `/ready`; unset disables them.")], \.self),
         Setting(

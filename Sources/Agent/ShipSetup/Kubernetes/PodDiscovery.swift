@@ -1,3 +1,4 @@
+import Glibc
 import LogModel
 import LogParsing
 import LogShipping
@@ -34,6 +35,8 @@ final class PodDiscovery: FileDiscovery {
     private var targets: [FileTarget]?
     private var (startedAt, polledAt): (Timestamp?, Timestamp) = (nil, 0)
     private var isSaved = true
+    /// The directories that the current listing could not read.
+    private var unreadable: [String: SourceProblem] = [:]
     /// A watched folder has changed since the directories were last listed.
     private var hasUnlistedNames = false
     private(set) var isSettled = false
@@ -66,6 +69,7 @@ final class PodDiscovery: FileDiscovery {
         if startedAt == nil {
             startedAt = now
             watch?.start()
+            if watch == nil { delivery.health(of: name).recordRound(.discovery, [:]) }
             if watch == nil { say("no Kubernetes API server is configured or found; pods have only the labels in their paths") }
         }
         if hasNewNames { hasUnlistedNames = true }
@@ -113,6 +117,7 @@ final class PodDiscovery: FileDiscovery {
 
     /// Updates when each pod was last seen, in the API or on disk, and forgets those that have been gone for a while.
     private func findDirectories(existing: Set<String>, now: Timestamp) {
+        defer { delivery.health(of: name).recordRound(.access, exchange(&unreadable, with: [:])) }
         for directory in existing { known[directory]?.seenAt = now }
         for directory in names(in: options.podsDirectory) {
             known[directory]?.seenAt = now
@@ -130,6 +135,9 @@ final class PodDiscovery: FileDiscovery {
     private func names(in directory: String) -> [String] {
         do throws(FileFailure) { return try FolderNames.list(directory) } catch {
             if directory == options.podsDirectory && targets == nil { say("cannot read \(directory): \(error.text); is it mounted?") }
+            if directory == options.podsDirectory || error.code == EACCES {
+                unreadable[directory] = SourceProblem(error.text, remedy: "Mount the node's pod logs, and let logship's user read them")
+            }
             return []
         }
     }

@@ -58,7 +58,10 @@ final class PodWatch: Sendable {
         var isWatchRefused = false
         // A successful list does not reset this: the watch may fail every time.
         var attempts = 0
+        let health = delivery.health(of: name)
+        let subject = "the Kubernetes API" + (namespace.isEmpty ? "" : " for namespace \(namespace)")
         func noteRecovery() {
+            health.record(.discovery, of: subject, nil)
             isWatchRefused = false
             if exchange(&hasFailed, with: false) { world.say("source \(name): the Kubernetes API is available again") }
         }
@@ -74,6 +77,8 @@ final class PodWatch: Sendable {
             } catch {
                 if isStopping() { return }
                 if !exchange(&hasFailed, with: true) { world.say("source \(name): cannot watch pods, retrying: \(error)") }
+                let remedy = "Check the API server's address, and the service account's token and role"
+                health.record(.discovery, of: subject, SourceProblem("\(error)", remedy: remedy))
                 let response = error as? Failure
                 retryAfter = response?.retryAfterSeconds
                 isWatchRefused = watchedAt != nil && response != nil

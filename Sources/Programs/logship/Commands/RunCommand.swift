@@ -1,4 +1,5 @@
 import ArgumentParser
+import BuildInfo
 import Delivery
 import Glibc
 import LogModel
@@ -32,8 +33,14 @@ struct RunCommand: ParsableCommand {
         let config = try read()
         let (metrics, running) = (Metrics(), Running())
         let show: Agent.Show? = dryRun ? { @Sendable (record: Record) in StandardOutput.write(RecordText.json(record) + "\n") } : nil
-        var agent = try Agent(config, metrics: metrics, show: show)
-        try serve(config.listen, metrics, running)
+        var agent: Agent
+        do {
+            agent = try Agent(config, metrics: metrics, show: show)
+            try serve(config.listen, metrics, running)
+        } catch {
+            makeReporter(config, try Delivery(config.targets, world: .system, metrics: metrics)).fail(error)
+            throw error
+        }
         OwnThread.start {
             while Signals.wait(hangup: true) == SIGHUP { running.isReloading.store(true, ordering: .relaxed) }
             running.isStopping.store(true, ordering: .relaxed)
@@ -41,15 +48,27 @@ struct RunCommand: ParsableCommand {
             _exit(130)
         }
         agent.start()
+        var reporter = makeReporter(config, agent.delivery)
+        reporter.start()
         if !dryRun { StandardError.say("started with \(plural(config.sources.count, "source"))") }
         running.agent.withLock { [agent] in $0 = agent }
         while !running.isStopping.load(ordering: .relaxed), !agent.waitForSources(nanoseconds: 100_000_000) {
             guard running.isReloading.exchange(false, ordering: .relaxed) else { continue }
             agent = try reload(agent)
             running.agent.withLock { [agent] in $0 = agent }
+            // The new configuration may have other targets, or another host name.
+            reporter.stop()
+            reporter = makeReporter(agent.config, agent.delivery)
+            reporter.start()
         }
+        // First, because a host that shuts down may not wait for the delivery.
+        reporter.stop()
         let left = agent.stop()
         if left > 0 { throw CommandFailure("\(left) batches were not delivered within the shutdown_timeout") }
+    }
+
+    private func makeReporter(_ config: ShipConfig, _ delivery: Delivery) -> AgentReporter {
+        AgentReporter(config, delivery: delivery, hostname: ConfigFile.variable("HOSTNAME") ?? "unknown", version: SigynVersion.number)
     }
 
     private func reload(_ agent: Agent) throws -> Agent {

@@ -1,3 +1,4 @@
+import Documents
 import Glibc
 import LogCatalog
 import LogEngine
@@ -158,6 +159,12 @@ final class Cluster: Sendable {
             try client.rejections(of: peer).map(RejectionRoutes.rejections(inMessage:))
         }
         return (found.items, found.problems)
+    }
+
+    func activity(in store: LogStore) -> (items: [(DocumentKey, TenantActivity)], problems: [String]) {
+        collect("services", in: store) { [client] peer in
+            try client.services(of: peer).map { try ActivityTable.records(inMessage: $0, of: peer.node) }
+        }
     }
 
     func tenants(in store: LogStore) -> (items: [String], problems: [String]) {

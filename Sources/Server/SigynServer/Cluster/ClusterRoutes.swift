@@ -94,6 +94,7 @@ struct ClusterRoutes: Sendable {
         case (.get, "/cluster/v2/queries"):
             return Reply(.ok, contentType: "application/octet-stream", body: .bytes(RunningQuery.encode(context.running.list(node: node))))
         case (.get, "/cluster/v2/rejections"): return .json(RejectionRoutes.message(context.rejections.recent(now: services.clock.now())))
+        case (.get, "/cluster/v2/services"): return .json(services.senders.activity.message)
         case (.get, "/cluster/v2/tenants"): return .json(Array(JSONValue.array(services.store.tenants().map { .text($0) }).text.utf8))
         case (.post, "/cluster/v2/cancel"):
             return context.running.cancel(form["id"] ?? "", by: form["by"] ?? "") ? Reply(.noContent) : .notFound

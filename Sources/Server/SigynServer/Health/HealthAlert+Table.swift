@@ -51,6 +51,14 @@ extension HealthAlert {
               and sum by (job) (increase(sigyn_push_entries_total[5m])) == 0
             """,
             "A limit rejects every push."),
+        HealthAlert(
+            "SigynSourceFailing", .warning, .ofAgents(\.failingSources),
+            "max by (job) (sigyn_sources_failing) > 0",
+            "logship cannot read a source; see the Admin page."),
+        HealthAlert(
+            "SigynAgentDown", .warning, .ofAgents(\.agentsDown),
+            "max by (job) (sigyn_agents_down) > 0",
+            "logship cannot start, or has stopped reporting; see the Admin page."),
     ]
 
     private static let storage: [HealthAlert] = [

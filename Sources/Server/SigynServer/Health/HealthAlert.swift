@@ -25,6 +25,8 @@ public struct HealthAlert: Sendable {
         case ofTenants(TenantCheck, releasedAs: String? = nil)
         /// One for each pending destruction that does not wait for the grace period.
         case destruction
+        /// One for each agent or source.
+        case ofAgents(any KeyPath<HealthReading, [HealthReading.AgentFinding]> & Sendable)
         /// The ruler raises it, with this name.
         case ruler(String)
 
@@ -63,7 +65,7 @@ public struct HealthAlert: Sendable {
     /// The `alertname` of its self-alert.
     var selfAlertName: String? {
         switch selfAlert {
-        case .check, .storage, .destruction: name
+        case .check, .storage, .destruction, .ofAgents: name
         case .released(_, let released), .ofTenants(_, let released): released ?? name
         case .ruler(let released): released
         case .heartbeat, .covered, .alertsPage, .noLoss: nil
@@ -103,6 +105,7 @@ public struct HealthAlert: Sendable {
                     ServerCondition($0, tenant: tenant)
                 }
             }
+        case .ofAgents(let check): return reading.conditions(of: reading[keyPath: check], labels)
         case .destruction: return reading.pendingDestruction(labels)
         case .ruler, .heartbeat, .covered, .alertsPage, .noLoss: return []
         }

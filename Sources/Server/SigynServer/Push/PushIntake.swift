@@ -79,10 +79,11 @@ final class PushIntake: Sendable {
     private let tenantMetrics: TenantMetrics
     private let bounds: BoundMetrics
     private let ledger: IngestionLedger
+    private let activity: ActivityTable
 
     init(
         _ context: ServerContext, store: LogStore, writer: EntryWriter, internalStreams: InternalStreamWriter, ledger: IngestionLedger,
-        clock: WallClock
+        activity: ActivityTable, clock: WallClock
     ) {
         let config = context.loaded.config
         self.store = store
@@ -90,6 +91,7 @@ final class PushIntake: Sendable {
         self.internalStreams = internalStreams
         self.clock = clock
         self.ledger = ledger
+        self.activity = activity
         hook = IngestHook(context)
         rejections = context.rejections
         unbatched = config.keepsLog ? nil : UnbatchedClients(objectInterval: config.wal.objectInterval, log: context.log)
@@ -146,10 +148,10 @@ final class PushIntake: Sendable {
             throw error
         }
         // Also if the push fails: its client may never send it again.
-        defer { for group in push.rejections.groups { record(group.reason, entries: group.count, group.example, attempt) } }
+        defer { for group in push.rejections.groups { record(group, attempt) } }
         if let refusal = admission.blocked(attempt.limits, tenant: attempt.tenant, now: clock.now()) {
             metrics.refusedEntries(verdict.lines, reason: "blocked")
-            record(.blocked, entries: verdict.lines, refusal.message, attempt)
+            record(.blocked, all: push.entries, refusal.message, attempt)
             guard refusal.status == 200 else { throw refusal }
             return nil
         }
@@ -197,18 +199,19 @@ final class PushIntake: Sendable {
         let now = clock.now()
         let tenant = attempt.tenant
         let limits = attempt.limits
-        if attempt.request.header(ImportHeader.name) == "1" { try await onImport.withLock { $0 }?(push.entries, tenant) }
+        let isImport = attempt.request.header(ImportHeader.name) == "1"
+        if isImport { try await onImport.withLock { $0 }?(push.entries, tenant) }
         // Before the rate limits, whose buckets a push that is rejected anyway must not drain.
         var unstoredBytes = push.entries.byteCount
         do throws(IngestionLedger.QuotaExceeded) { try ledger.charge(unstoredBytes, to: tenant, quota: limits.dailyIngestionQuota) } catch {
             metrics.refusedEntries(verdict.lines, reason: "quota")
-            record(.quota, entries: verdict.lines, RejectionReason.quota.explanation, attempt)
+            record(.quota, all: push.entries, RejectionReason.quota.explanation, attempt)
             throw error
         }
         defer { ledger.refund(unstoredBytes, to: tenant) }
         if let refusal = admission.admit(verdict, limits, tenant: tenant, servers: store.cluster.work.living.count, now: now) {
             metrics.refusedEntries(verdict.lines, reason: "rate_limited")
-            record(.rateLimited, entries: verdict.lines, refusal.message, attempt)
+            record(.rateLimited, all: push.entries, refusal.message, attempt)
             throw refusal
         }
         let refusal: APIError?
@@ -217,12 +220,13 @@ final class PushIntake: Sendable {
             let entries = push.entries.count
             metrics.refusedEntries(entries, reason: "unavailable")
             if error.kind == .overloaded { bounds.refused(.pushQueue) }
-            record(error.kind == .overloaded ? .overloaded : .unavailable, entries: entries, failure.message, attempt)
+            record(error.kind == .overloaded ? .overloaded : .unavailable, all: push.entries, failure.message, attempt)
             throw failure
         }
         let (entries, bytes) = (push.entries.count, push.entries.byteCount)
         unstoredBytes -= bytes
         if entries > 0 { outages.stored(tenant: tenant, at: clock.now()) }
+        if !isImport && !attempt.isInternal { activity.noteStored(push.entries, tenant: tenant) }
         metrics.pushed(entries: entries, bytes: bytes, bodyBytes: bodyBytes)
         tenantMetrics.pushed(tenant, entries: entries, bytes: bytes)
         return refusal
@@ -254,6 +258,18 @@ final class PushIntake: Sendable {
         let source = Rejection.Source(attempt.request, tenant: attempt.tenant, credential: attempt.identity.name, reason: nil)
         let service = entries.streams.first?.labels["service_name"] ?? ""
         unbatched.record(source, service: service, start: start, end: clock.monotonic())
+    }
+
+    private func record(_ group: PushRejections.Group, _ attempt: Attempt) {
+        record(group.reason, entries: group.count, group.example, attempt)
+        if attempt.isInternal { return }
+        activity.noteRejected(group.streams.map { ($0.labels, $0.count) }, for: group.reason, tenant: attempt.tenant)
+    }
+
+    private func record(_ reason: RejectionReason, all entries: PushedEntries, _ message: String, _ attempt: Attempt) {
+        record(reason, entries: entries.count, message, attempt)
+        if attempt.isInternal { return }
+        activity.noteRejected(entries.streams.map { ($0.labels, $0.rows.count) }, for: reason, tenant: attempt.tenant)
     }
 
     private func record(_ reason: RejectionReason, entries: Int, _ message: String, _ attempt: Attempt) {

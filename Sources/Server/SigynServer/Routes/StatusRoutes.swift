@@ -74,6 +74,7 @@ enum StatusRoutes {
         call.server.scheduler.write(to: &page)
         call.services?.writeQueries(to: &page)
         call.services?.ruler.write(to: &page)
+        call.services?.senders.write(to: &page)
         call.services?.store.metrics.write(to: &page)
         call.services?.backups.write(to: &page)
         call.services?.deletes.write(to: &page)

@@ -15,6 +15,7 @@ public struct UsageGroup: Sendable {
     public var bytesPerDay: [Int]
     public var storedBytes = 0
     public var lastQueried: Timestamp?
+    public var lastLine = Timestamp.min
 
     public var lines: Int { linesPerDay.reduce(0, +) }
     public var bytes: Int { bytesPerDay.reduce(0, +) }
@@ -62,6 +63,7 @@ extension QueryData.Tenant {
             group.linesPerDay[day] += part.lines
             group.bytesPerDay[day] += part.rawBytes
             group.storedBytes += part.storedBytes
+            group.lastLine = max(group.lastLine, part.last)
             if !needsLabels {
                 group.lastQueried = queried.newest
             } else if group.lastQueried != queried.newest, seen.insert(part.labels.hashValue).inserted {

@@ -61,7 +61,7 @@ struct EntryCheck {
             bad.append(row)
             let labels = name ?? "\(stream.labels)"
             name = labels
-            reasons.add(fault.reason, rows: row..<row + 1, sentence(fault, labels, time: time))
+            reasons.add(fault.reason, rows: row..<row + 1, of: stream.labels, sentence(fault, labels, time: time))
         }
     }
 

@@ -1,3 +1,5 @@
+import LogModel
+
 /// Why entries were not stored. Where Loki has a name for the reason, it is the raw value.
 public enum RejectionReason: String, Sendable, CaseIterable {
     case tooOld = "greater_than_max_sample_age"
@@ -84,6 +86,11 @@ public enum RejectionReason: String, Sendable, CaseIterable {
 
 /// The rejected entries of one push, by reason.
 public struct PushRejections: Sendable, Equatable {
+    public struct StreamCount: Sendable, Equatable {
+        public let labels: Labels
+        public var count: Int
+    }
+
     public struct Group: Sendable, Equatable {
         public let reason: RejectionReason
         /// The error message for the first of them.
@@ -91,16 +98,23 @@ public struct PushRejections: Sendable, Equatable {
         public var count = 0
         /// Their numbers among the push's ``PushItems``.
         public var items: [Int] = []
+        /// The counts by stream, where that is known.
+        public var streams: [StreamCount] = []
     }
 
     public private(set) var groups: [Group] = []
 
     public init() {}
 
-    public mutating func add(_ reason: RejectionReason, count: Int, items: ArraySlice<Int> = [], example: @autoclosure () -> String) {
+    public mutating func add(
+        _ reason: RejectionReason, count: Int, of stream: Labels? = nil, items: ArraySlice<Int> = [], example: @autoclosure () -> String
+    ) {
         let index = groups.firstIndex { $0.reason == reason } ?? groups.count
         if index == groups.count { groups.append(Group(reason: reason, example: example())) }
         groups[index].count += count
         groups[index].items += items
+        guard let stream else { return }
+        if groups[index].streams.last?.labels != stream { groups[index].streams.append(StreamCount(labels: stream, count: 0)) }
+        groups[index].streams[groups[index].streams.count - 1].count += count
     }
 }

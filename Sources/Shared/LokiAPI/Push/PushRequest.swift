@@ -38,7 +38,7 @@ public struct DecodedPush: Sendable, Equatable {
         entries.removeAll { stream in
             guard let (reason, error) = rejection(stream) else { return false }
             let rejected = byStream.removeValue(forKey: stream.labels) ?? []
-            rejections.add(reason, count: stream.rows.count, items: rejected[...], example: error.message)
+            rejections.add(reason, count: stream.rows.count, of: stream.labels, items: rejected[...], example: error.message)
             return true
         }
         self.rejections = rejections

@@ -28,7 +28,7 @@ public struct PushValidator: Sendable {
         for var stream in push.entries.streams {
             if let labels = withServiceName(stream.labels) { stream = PushedEntries.Stream(labels: labels, rows: stream.rows) }
             if let (reason, text) = rejection(of: stream.labels) {
-                reasons.add(reason, rows: stream.rows, text)
+                reasons.add(reason, rows: stream.rows, of: stream.labels, text)
                 verdict.refusedLines += stream.rows.count
             } else {
                 check.look(at: push.entries.columns, stream, &reasons)

@@ -1,3 +1,5 @@
+import LogModel
+
 /// What validation let through, and what it has to say about the rest.
 public struct PushVerdict: Sendable, Equatable {
     /// 400 with the reasons when something was left out; what is left in the batches is to be stored all the same.
@@ -32,8 +34,8 @@ struct RefusalReasons {
         if let first = push.refusals.first { rejections.add(.duplicateLabel, count: push.refusedEntries, example: first) }
     }
 
-    mutating func add(_ reason: RejectionReason, rows: Range<Int>, _ text: @autoclosure () -> String) {
-        rejections.add(reason, count: rows.count, items: items.isEmpty ? [] : items[rows], example: text())
+    mutating func add(_ reason: RejectionReason, rows: Range<Int>, of stream: Labels, _ text: @autoclosure () -> String) {
+        rejections.add(reason, count: rows.count, of: stream, items: items.isEmpty ? [] : items[rows], example: text())
         add(text())
     }
 

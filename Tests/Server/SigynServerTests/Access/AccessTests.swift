@@ -39,6 +39,8 @@ import Testing
         "/": .nothing, "/ui/*": .nothing, "/ui/*/*": .nothing,
         "/ready": .ready, "/metrics": .metrics, "/config": .admin, "/flush": .admin, "/loki/api/v1/status/buildinfo": .credential,
         "/loki/api/v1/push": .push, "/api/prom/push": .push, "/otlp/v1/logs": .push, "/config/tenant/v1/limits": .read,
+        "/sigyn/api/v1/agent_report": .push, "/sigyn/api/v1/agents": .read, "/sigyn/api/v1/agents/*": .admin,
+        "/sigyn/api/v1/services": .read,
         "/sigyn/api/v1/push": .push, "/sigyn/api/v1/rejections": .read, "/elasticsearch/_bulk": .push, "/elasticsearch/*/_bulk": .push,
         "/elasticsearch": .push, "/elasticsearch/": .push, "/elasticsearch/*": .push, "/elasticsearch/*/*": .push,
         "/elasticsearch/*/*/*": .push, "/elasticsearch/_bulk/": .push, "/elasticsearch/*/_bulk/": .push, "/elasticsearch/*/*/_bulk": .push,

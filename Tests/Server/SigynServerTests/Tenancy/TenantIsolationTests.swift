@@ -93,6 +93,8 @@ import Testing
     private static let ofAnyTenants: Set<String> = [
         "/sigyn/api/v1/usage", "/sigyn/api/v1/usage/patterns", "/sigyn/api/v1/usage/unqueried", "/sigyn/api/v1/queries",
         "/sigyn/api/v1/queries/*", "/sigyn/api/v1/rejections", "/sigyn/api/v1/pending_destruction",
+        // scripts/test/health/test_senders.py shows it for these.
+        "/sigyn/api/v1/agent_report", "/sigyn/api/v1/agents", "/sigyn/api/v1/agents/*", "/sigyn/api/v1/services",
     ]
 
     private static let bulk = "{\"index\":{\"_index\":\"planted\"}}\n{\"message\":\"planted\"}\n"

@@ -14,6 +14,7 @@ import { action, empty, messageOf, styles, warnings } from "./parts.js";
 /** @type {Record<string, Section>} by their names in the address */
 const sections = {
     "": { title: "Overview", load: () => import("./overview.js") },
+    services: { title: "Services", load: () => import("./services.js") },
     receivers: { title: "Receivers", isForAdmins: true, load: () => import("./receivers.js") },
 };
 

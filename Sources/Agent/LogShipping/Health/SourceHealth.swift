@@ -1,0 +1,119 @@
+import Delivery
+import LogModel
+import Synchronization
+
+/// The results of one source's attempts. It decides which failures are lasting.
+package final class SourceHealth: Sendable {
+    /// A step that fails and recovers independently of the others. The server stores these names.
+    package enum Check: String, CaseIterable, Sendable {
+        case access, discovery, read, listener, acknowledgement, state
+    }
+
+    private struct Streak {
+        var problem: SourceProblem
+        let first: Int64
+        var last: Int64
+        var attempts = 0
+        /// Set once it is lasting. Only a repeated error replaces it: some have a request ID.
+        var failure: AgentReport.Failure?
+    }
+
+    private struct Results {
+        /// By subject.
+        var streaks: [String: Streak] = [:]
+        var cleanSince: Int64?
+    }
+
+    private static let attemptsMin = 3
+    private static let subjectsMax = 1000
+    /// A check passes after this long without a failure.
+    private static let recoveryTime = 5 * Timestamp.nanosecondsPerSecond
+    /// Strangers reach a listener too, so failures that are further apart do not add up.
+    private static let listenerGapMax = 300 * Timestamp.nanosecondsPerSecond
+
+    private let clock: WallClock
+    private let checks = Mutex<[Check: Results]>([:])
+    private let notes = Mutex<[String]>([])
+
+    init(clock: WallClock) { self.clock = clock }
+
+    /// Records one attempt; nil is a success.
+    package func record(_ check: Check, of subject: String, _ problem: SourceProblem?) {
+        update(check) { streaks, now in
+            guard let problem else {
+                streaks[subject] = nil
+                return
+            }
+            if check == .listener {
+                streaks = streaks.filter {
+                    $1.failure != nil || now - $1.last < Self.listenerGapMax
+                }
+            }
+            Self.add(problem, check, subject, to: &streaks, at: now)
+        }
+    }
+
+    /// Records an attempt at every subject. Those without a problem have succeeded, or are gone.
+    package func recordRound(_ check: Check, _ problems: [String: SourceProblem]) {
+        update(check) { streaks, now in
+            streaks = streaks.filter { problems[$0.key] != nil }
+            for (subject, problem) in problems {
+                Self.add(problem, check, subject, to: &streaks, at: now)
+            }
+        }
+    }
+
+    /// Forgets the subjects that have not been attempted for some nanoseconds.
+    func forget(_ check: Check, after age: Int64) {
+        update(check) { streaks, now in streaks = streaks.filter { now - $1.last < age } }
+    }
+
+    /// Replaces the remarks that raise no alert.
+    func setNotes(_ texts: [String]) {
+        notes.withLock { $0 = Array(texts.sorted().prefix(AgentReport.detailsMax)) }
+    }
+
+    func report(name: String, type: String) -> AgentReport.Source {
+        var source = AgentReport.Source(name: name, type: type)
+        let results = checks.withLock { $0 }
+        for check in Check.allCases {
+            guard let result = results[check] else { continue }
+            let failures = result.streaks.values.compactMap(\.failure)
+            source.failures += failures.sorted { $0.subject < $1.subject }
+            if let since = result.cleanSince, clock.monotonic() - since >= Self.recoveryTime {
+                source.passed.append(check.rawValue)
+            }
+        }
+        source.failures = Array(source.failures.prefix(AgentReport.detailsMax))
+        source.notes = notes.withLock { $0 }.map(ReportedText.cleaned)
+        return source
+    }
+
+    private func update(_ check: Check, _ change: (inout [String: Streak], _ now: Int64) -> Void) {
+        let now = clock.monotonic()
+        checks.withLock { checks in
+            var results = checks.removeValue(forKey: check) ?? Results()
+            change(&results.streaks, now)
+            results.cleanSince = results.streaks.isEmpty ? results.cleanSince ?? now : nil
+            checks[check] = results
+        }
+    }
+
+    private static func add(
+        _ problem: SourceProblem, _ check: Check, _ subject: String,
+        to streaks: inout [String: Streak], at now: Int64
+    ) {
+        guard streaks[subject] != nil || streaks.count < subjectsMax else { return }
+        var streak = streaks[subject] ?? Streak(problem: problem, first: now, last: now)
+        streak.attempts += 1
+        streak.last = now
+        let isLasting = streak.attempts >= attemptsMin && now - streak.first >= problem.patience
+        if isLasting && (streak.failure == nil || streak.problem.error == problem.error) {
+            streak.failure = AgentReport.Failure(
+                check: check.rawValue, subject: subject, error: problem.error,
+                remedy: problem.remedy)
+        }
+        streak.problem = problem
+        streaks[subject] = streak
+    }
+}

@@ -1,0 +1,84 @@
+import Documents
+import LogCatalog
+import LogModel
+import LogStorage
+import Logging
+import ServerSupport
+
+/// The agents and services that send logs, and the thread that stores them (decision 0075).
+final class Senders: Sendable {
+    private static let interval = Timestamp.nanosecondsPerSecond
+    private static let roundsPerActivitySave = 60
+    /// After a longer round, the node was suspended or stalled, or its clock was set.
+    private static let roundTimeMax = 60 * interval
+
+    let agents: AgentTable
+    let activity: ActivityTable
+    private let store: LogStore
+    private let clock: WallClock
+    private let log: Logger
+    private let thread = Monitor((isRunning: false, isStopping: false, isFailing: false))
+
+    init(store: LogStore, documents: DocumentStore, clock: WallClock, log: Logger) {
+        agents = AgentTable(documents: documents, clock: clock, log: log)
+        activity = ActivityTable(
+            documents: documents, node: store.cluster.node, clock: clock, log: log)
+        self.store = store
+        self.clock = clock
+        self.log = log
+    }
+
+    /// False while a cluster has nodes of 0.6.0. Tags and typed records share a format level.
+    var canStore: Bool { store.cluster.deduplicatesByTags }
+
+    /// - Parameter isCutOff: whether reports may miss this node, or its view of the catalog.
+    func start(isCutOff: @escaping @Sendable () -> Bool) {
+        thread.withLock { $0.isRunning = true }
+        OwnThread.start { [self] in
+            defer { thread.change { $0.isRunning = false } }
+            var rounds = 0
+            var last = clock.now()
+            while thread.wait(nanoseconds: Self.interval, { $0.isStopping ? true : nil }) == nil {
+                let elapsed = clock.now().saturatingSubtract(exchange(&last, with: clock.now()))
+                if isCutOff() || elapsed > Self.roundTimeMax { agents.noteOutage() }
+                rounds += 1
+                save(includesActivity: rounds.isMultiple(of: Self.roundsPerActivitySave))
+            }
+            Budget.$current.withValue(Budget(timeout: Self.interval)) {
+                save(includesActivity: true)
+            }
+        }
+    }
+
+    /// Blocks briefly while the last changes are stored.
+    func stop() {
+        thread.change { $0.isStopping = true }
+        _ = thread.wait(nanoseconds: Self.interval) { $0.isRunning ? nil : true }
+    }
+
+    private func save(includesActivity: Bool) {
+        guard canStore, store.fault == nil else { return }
+        do throws(CatalogError) {
+            try agents.save()
+            if includesActivity { try activity.save() }
+            thread.withLock { $0.isFailing = false }
+        } catch {
+            if error.message.hasPrefix(CatalogError.changedConcurrently.message) { return }
+            agents.noteOutage()
+            if thread.withLock({ exchange(&$0.isFailing, with: true) }) { return }
+            log.warning(
+                "cannot store agents and services in the catalog, retrying",
+                metadata: ["error": "\(error)"])
+        }
+    }
+
+    func write(to page: inout MetricsPage) {
+        let statuses = agents.statuses
+        page.gauge(
+            "sigyn_sources_failing", "Sources that logship reports as failing.",
+            Double(statuses.reduce(0) { $0 + $1.failingSources.count }))
+        page.gauge(
+            "sigyn_agents_down", "Agents that cannot start, or have stopped reporting.",
+            Double(statuses.count { $0.problem != nil }))
+    }
+}

@@ -1,0 +1,52 @@
+import Delivery
+import Glibc
+import LogModel
+import Testing
+
+@testable import LogShipping
+
+@Suite struct SourceHealthTests {
+    /// One character for every 5 seconds: `x` is a failed attempt, and `.` a successful one.
+    @Test(arguments: [
+        ("xx", "unknown"), ("x    x", "unknown"), ("xx.xx", "unknown"), ("xxx", "failing"),
+        ("xxx   ", "failing"), ("xxx.", "unknown"), ("xxx. ", "passed"),
+    ])
+    func `only lasting results are reported`(attempts: String, expected: String) {
+        let time = Monitor(Int64(0))
+        let health = SourceHealth(clock: WallClock(now: { 0 }, monotonic: { time.withLock { $0 } }))
+        for attempt in attempts {
+            time.withLock { $0 += 5 * .nanosecondsPerSecond }
+            if attempt == " " { continue }
+            health.record(.read, of: "a", attempt == "x" ? SourceProblem("no", remedy: "") : nil)
+        }
+        let report = health.report(name: "files", type: "file")
+        #expect(report.failures.map(\.subject) == (expected == "failing" ? ["a"] : []))
+        #expect(report.passed == (expected == "passed" ? ["read"] : []))
+    }
+
+    @Test(arguments: [
+        ("/x/var/log/*.log", "/x/var/log/boot.log", false),
+        ("/x/var/log/**/*.log", "/x/var/log/private", false),
+        ("/x/{*,*/*}.log", "/x/private", false), ("/x/*/*.log", "/x/lost+found", false),
+        ("/x/var/log/*.log", "/x/var/log", true), ("/x/var/log/a*.log", "/x/var/log/a.log", true),
+        ("/x/var/log/{*,shop}/*.log", "/x/var/log/shop/a.log", true),
+        ("/x/**/*.log", "/x/a/b/c", true),
+    ])
+    func `a denied path fails if it was asked for`(pattern: String, path: String, fails: Bool) {
+        var paths = UnreadablePaths()
+        paths.add(path, FileFailure(code: EACCES))
+        let verdict = paths.judge(patterns: [pattern]) { _ in false }
+        #expect(verdict.problems.isEmpty == !fails && verdict.notes.isEmpty == fails)
+    }
+
+    @Test(arguments: [
+        "cannot reach https://ann:hunter2@host/", "GET https://host/?sig=hunter2 failed",
+        "invalid Authorization: Bearer hunter2", #"{"token":"hunter2"}"#, "bad signature\nhunter2",
+        String(repeating: "a ", count: 300) + "hunter2",
+    ])
+    func `a reported text has no credentials`(text: String) {
+        let cleaned = ReportedText.cleaned(text)
+        #expect(!cleaned.contains("hunter2") && cleaned.first == text.first)
+        #expect(ReportedText.cleaned(cleaned) == cleaned)
+    }
+}

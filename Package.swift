@@ -227,8 +227,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         tests(
             "LogShippingTests",
             uses: [
-                "AWS", "AlloySyntax", "Delivery", "HTTPTransport", "LogModel", "LogParsing", "LogShipping", "ObjectStores", "ShipSetup",
-                "TestSupport",
+                "AWS", "AlloySyntax", "Delivery", "HTTPTransport", "LineReading", "LogModel", "LogParsing", "LogShipping", "ObjectStores",
+                "ShipSetup", "TestSupport",
             ],
             exclude: ["Fixtures"]),
     ],

@@ -3,8 +3,8 @@ import LogModel
 /// Locates the parts of a log line for all code that interprets one
 /// (docs/decisions/0070-one-reader-of-lines.md).
 ///
-/// Each part is found on demand, as ranges of the line. The header is ``LinePrefix``,
-/// ``KnownHeader`` and ``LevelWords``, and an exception is a ``StackTrace``.
+/// Each part is found on demand, as ranges of the line. The header is an ``EntryLine``, the level
+/// is that of ``LevelDetector``, and an exception is a ``StackTrace``.
 public struct LineStructure {
     public enum Format { case json, logfmt, text }
 

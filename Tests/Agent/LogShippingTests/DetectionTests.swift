@@ -147,7 +147,7 @@ import Testing
         (["12:00:00 INFO settings:\nthreshold: ERROR\nWHERE level IN ('ERROR', 'WARN')"], "info"),
         (["[debug] QUERY OK source=\"users\" db=1ms\nSELECT u0.\"id\" FROM \"users\" AS u0 []", "[info] Sent 200"], "debug info"),
         ([#"[GIN] 2026/12/28 - 12:00:00 | 404 | 1ms | ::1 | GET "/""#, "\(traceback)KeyError: 1"], "warn error"),
-        (["Mon Dec 28 12:00:00 2026 - reloading", "other output"], "- -"),
+        (["Mon Dec 28 12:00:00 2026 - reloading\nits second line"], "-"),
         (["12:00:00 INFO due:\n 2026-12-28 12:00:00 order 7", " 2026-12-28 12:00:01 ERROR failed"], "info error"),
     ]
 

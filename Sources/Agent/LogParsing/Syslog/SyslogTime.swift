@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// Reads the times that programs and devices put at the head of a message.

@@ -15,12 +15,14 @@ struct DetectStage: Stage {
         var shape: EntryShape
         var writer: Writer
         var lines = 1
+        /// The record's time before detection, while a later line may still state one.
+        var sourceTime: Timestamp?
         /// Set by the first tick after its last line, so that waiting for a target does not split a stack trace.
         var idleSince: Timestamp?
 
-        mutating func accept(_ header: LineHeader, _ kind: TraceLine, _ body: LineBody?) -> Bool {
-            guard let body, shape.isPrefixed(like: body) else { return shape.accept(header, kind, after: record.line) }
-            return shape.accept(body, after: record.line)
+        /// - Parameter text: the line without color codes.
+        mutating func accept(_ line: EntryLine, _ text: [UInt8]) -> Bool {
+            text.withUnsafeBytes { shape.accept(line, $0, after: record.line) }
         }
     }
 
@@ -81,7 +83,7 @@ struct DetectStage: Stage {
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         if record.isOfAWS { return .keep }
         record.readSyslogFileHeader()
-        let (header, kind, body) = examine(&record)
+        let (line, hasColors) = examine(&record)
         let writer = Writer(sender: record.sender, isStandardError: record.labels.valueBytes(of: "stream")?.last == UInt8(ascii: "r"))
         // Taken out of the table, so that appending to a line does not copy it.
         var entries = held.removeValue(forKey: record.slot) ?? []
@@ -89,12 +91,14 @@ struct DetectStage: Stage {
         // Whichever entry is sent last must advance the position past all lines so far.
         for index in entries.indices { entries[index].record.end = record.end }
         let index = entries.firstIndex { $0.writer == writer }
-        if let index, hasRoom(entries[index], for: record, context), entries[index].accept(header, kind, body) {
+        if let index, hasRoom(entries[index], for: record, context), entries[index].accept(line, hasColors ? plain : record.line) {
             append(record, to: &entries[index])
+            applyStatementTime(to: &entries[index], context)
             return .held
         }
-        begin(&record, header, context)
-        var entry = Entry(record: Record(), shape: EntryShape(header, kind, body: body), writer: writer)
+        let sourceTime = record.time
+        begin(&record, line.header, context)
+        var entry = Entry(record: Record(), shape: EntryShape(line), writer: writer, sourceTime: sourceTime)
         if let index {
             // The records trade places, with their buffers.
             swap(&entry, &entries[index])
@@ -138,20 +142,16 @@ struct DetectStage: Stage {
     }
 
     /// Reads the line without its color codes, and sets its trace ID and the fields of Lambda's lines.
-    private mutating func examine(_ record: inout Record) -> (LineHeader, TraceLine, LineBody?) {
+    private mutating func examine(_ record: inout Record) -> (EntryLine, hasColors: Bool) {
         plain.removeAll(keepingCapacity: true)
         let hasColors = record.line.withUnsafeBytes { Decolorizer.strip($0, into: &plain) }
         return (hasColors ? plain : record.line).withUnsafeBytes { line in
-            var header = LineHeader(line)
-            let body = LineBody(line)
-            if let range = header.traceID ?? body?.header.traceID ?? TraceIDs.find(in: line), record.metadata.index(of: "trace_id") == nil {
+            let read = EntryLine(line)
+            if let range = read.header.traceID ?? TraceIDs.find(in: line), record.metadata.index(of: "trace_id") == nil {
                 record.metadata.append("trace_id", UnsafeRawBufferPointer(rebasing: line[range]))
             }
             LambdaFields.add(of: line, to: &record.metadata)
-            let kind = TraceLine.classify(line, &header)
-            header.time = header.time ?? body?.header.time
-            header.level = header.level ?? body?.header.level
-            return (header, kind, body)
+            return (read, hasColors)
         }
     }
 
@@ -168,6 +168,16 @@ struct DetectStage: Stage {
         entry.lines += 1
         entry.idleSince = nil
         joinedCount += 1
+    }
+
+    /// Older slow query logs have a usable time only in a later line.
+    private mutating func applyStatementTime(to entry: inout Entry, _ context: StageContext) {
+        guard let time = entry.shape.statementTime, let sourceTime = entry.sourceTime.take() else { return }
+        var header = LineHeader()
+        header.time = .unix(time)
+        header.level = entry.shape.level
+        entry.record.time = sourceTime
+        if times.apply(header, to: &entry.record, now: context.now) == .used { counts.timestamps += 1 }
     }
 
     private mutating func begin(_ record: inout Record, _ header: LineHeader, _ context: StageContext) {

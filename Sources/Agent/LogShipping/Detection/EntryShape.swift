@@ -1,165 +1,280 @@
 import LineReading
 import LogModel
-import LokiAPI
 
-/// Decides which lines continue an entry, from what its lines have been so far.
+/// Decides which lines continue an entry: one with a header like the entry's own begins the next.
+///
+/// It knows nothing of earlier entries. An agent resumes a file at the start of an entry, and must
+/// then cut it as before, or the server could not deduplicate it (decision 0056).
 struct EntryShape: Sendable {
-    private enum State: Equatable {
-        case message
-        /// The next line belongs to the entry, unless it has a timestamp.
-        case expectingLine
-        /// After `java.util.logging`'s first line.
-        case expectingLevel
-        /// After an exception's name. Its message may have several lines.
-        case exceptionMessage(plainLines: Int)
-        /// The first line without indentation names the exception.
-        case traceback
-        case trace
-        /// Another traceback follows.
-        case cause
+    /// A line that may continue the entry, without a prefix that it repeats.
+    private struct Candidate {
+        let header: LineHeader
+        var kind: TraceLine
+        let text: UnsafeRawBufferPointer
+        /// A logger wrote the first line, so all lines up to its next one are part of the message.
+        let isLogged: Bool
     }
 
-    private static let failureWords = try? Regex2(
-        #"(?i)error|exception|fail|retr[yi]|unable|cannot|can't|could not|couldn't|time[d ]*out|ignor|invalid|refused|lost|trace"#)
+    /// The maximum number of consecutive lines without indentation in the message of an exception
+    /// that has no header. Further ones are other output.
+    private static let plainLinesMax = 10
+    /// Lines that all begin with this many spaces are aligned, rather than indented.
+    private static let paddingMax = 2
 
     private(set) var level: LogLevel?
-    private var state = State.message
-    /// A logger wrote the first line, so all lines up to its next one are part of the message.
-    private let hasFullHeader: Bool
-    /// The maximum number of consecutive lines without indentation in an exception's message. Further ones are other output.
-    private let plainLinesMax: Int
-    private let isJSON: Bool
-    private let isSingleLine: Bool
-    private let firstKind: TraceLine
+    /// Set by the line that states the time of a slow query, if the first line does not.
+    private(set) var statementTime: Timestamp?
+    private var state = TraceState.message
+    private let first: EntryLine
+    private var firstLine: FirstLine?
+    private var lineCount = 1
     private var hasFrames = false
-    /// Of the first line's ``LinePrefix``.
-    private let writer: UInt64?
     /// The last line was a frame of Python without indentation, so the next one is its source code.
     private var expectsSource = false
 
     /// Whether no line can continue it.
-    var isComplete: Bool { isJSON }
+    var isComplete: Bool { first.header.syntax == .json }
 
-    /// - Parameter kind: `other` for a line with a timestamp.
-    init(_ header: LineHeader, _ kind: TraceLine, body: LineBody?) {
-        let kind = body.flatMap { $0.kind == .other ? nil : $0.kind } ?? kind
-        writer = body?.writer
-        level = header.level
-        isJSON = header.syntax == .json
-        isSingleLine = header.isSingleLine
-        let isLogged = header.time != nil && (header.level != nil || header.isJavaLogging) || header.announcesQuery
-        hasFullHeader = header.syntax == .text && isLogged && !isSingleLine && body?.header.time == nil
-        plainLinesMax = header.level != nil && kind == .other ? 100 : 10
-        firstKind = kind
-        if header.isJavaLogging { state = .expectingLevel }
-        if kind != .cause { advance(kind) }
+    init(_ line: EntryLine) {
+        first = line
+        level = line.level
+        if line.role != .cause { advance(line.role) }
+        if line.header.isJavaLogging { state = .expectingLevel }
     }
 
-    /// Returns false, and changes nothing, if the line begins another entry.
+    /// Returns false if the line begins another entry.
     ///
-    /// - Parameter text: the entry so far.
-    mutating func accept(_ header: LineHeader, _ kind: TraceLine, after text: [UInt8]) -> Bool {
-        if isJSON || header.time != nil { return false }
-        if case .expectingLevel = state, header.syntax == .text, header.level != nil {
-            level = header.level
+    /// - Parameters:
+    ///   - text: the line without color codes.
+    ///   - entry: the entry so far.
+    mutating func accept(
+        _ line: EntryLine, _ text: UnsafeRawBufferPointer, after entry: [UInt8]
+    ) -> Bool {
+        defer { lineCount += 1 }
+        if isComplete || SlowQueryLine.isBanner(text) { return false }
+        if first.header.slowQuery != nil { return acceptSlowQuery(line.header, text) }
+        if line.header.slowQuery != nil { return false }
+        if Self.isPostgresDetail(text, of: entry) { return true }
+        if lineCount == 1, line.role != .frame, Self.hasSeveralLines(entry) { return false }
+        // Rails repeats only its tags on the further lines of a message.
+        if let body = line.body, let writer = first.body?.prefix.writer,
+            body.prefix.writer == writer || !hasFullHeader
+        {
+            guard body.prefix.writer == writer, body.header.time == nil else { return false }
+            let text = text[body.prefix.end...].buffer
+            return accept(body, text, isSimultaneous: isSimultaneous(line.header), after: entry)
+        }
+        if line.header.time != nil { return false }
+        if state == .expectingLevel, line.header.syntax == .text, line.header.level != nil {
+            level = line.header.level
             state = .message
             return true
         }
-        return accept(header, kind, isLogged: hasFullHeader, after: text)
+        if firstLine == nil { firstLine = FirstLine(of: entry) }
+        if !hasHeader { findException(in: entry, before: line.kind) }
+        let candidate = Candidate(
+            header: line.header, kind: line.kind, text: text, isLogged: hasHeader)
+        return !isShapedLikeHeader(candidate) && accept(candidate, after: entry)
     }
 
-    /// Whether the line's prefix is of the kind that the first line has. Rails repeats only its tags on the further lines of a message.
-    func isPrefixed(like body: LineBody) -> Bool { writer != nil && (body.writer == writer || !hasFullHeader) }
-
-    /// The same for a line that repeats the prefix of the first. Each may be a message of its own, so only a stack trace is joined.
-    mutating func accept(_ body: LineBody, after text: [UInt8]) -> Bool {
-        guard body.writer == writer, body.header.time == nil else { return false }
-        switch (state, body.kind) {
-        case (.traceback, _), (.expectingLine, _), (_, .frame): break
-        case (.message, _) where !isProblem: return false
-        case (.message, .blank): return true
-        case (_, .other), (_, .possibleHeader): return false
-        default: break
-        }
-        return accept(body.header, body.kind, isLogged: false, after: text)
+    /// Whether the first line has both a time and a level.
+    private var hasFullHeader: Bool {
+        let header = first.header
+        guard header.syntax == .text, !header.isSingleLine else { return false }
+        if header.announcesQuery { return true }
+        return header.time != nil && (header.level != nil || header.isJavaLogging)
+            && first.body?.header.time == nil
     }
 
-    /// - Parameter isLogged: all lines up to the next header are part of the message.
-    private mutating func accept(_ header: LineHeader, _ kind: TraceLine, isLogged: Bool, after text: [UInt8]) -> Bool {
-        let isSource = expectsSource && ![.frame, .exception, .qualifiedException].contains(kind)
-        let kind = isSource || kind == .marker && state == .traceback ? .indented : kind == .marker ? .detail : kind
-        guard isSource || !isHeader(header, kind), continues(kind, hasFullHeader: isLogged, after: text) else { return false }
-        advance(kind)
-        expectsSource = state == .traceback && kind == .frame && !header.isIndented
-        return true
+    /// Whether it has either.
+    private var hasHeader: Bool {
+        if hasFullHeader { return true }
+        let header = first.header
+        guard header.syntax == .text, !header.isSingleLine, !header.isBareMessage,
+            let firstLine, !firstLine.isRequest
+        else { return false }
+        let hasLevel = firstLine.hasLoggedLevel && [.other, .possibleHeader].contains(first.role)
+        return header.time != nil || hasLevel || firstLine.isStamped
     }
 
-    /// Whether a line without a timestamp has a header of its own.
-    private func isHeader(_ header: LineHeader, _ kind: TraceLine) -> Bool {
-        switch (state, kind) {
-        // `Error: …` is an exception, not a level.
-        case (_, .exception), (_, .qualifiedException), (.traceback, .possibleHeader): false
-        // The message may quote another program's error, but not in the layout of the entry's own logger.
-        case (.exceptionMessage, .possibleHeader): firstKind == .possibleHeader || !Self.isAtLeast(.error, header.level) || !isProblem
-        // It may also quote a JSON response.
-        case (.exceptionMessage, _): header.level != nil
-        default: header.level != nil || header.syntax != .text
-        }
+    /// Whether its level lets a stack trace be part of it.
+    private var isProblem: Bool { !first.header.isSingleLine && Self.isAtLeast(.warn, level) }
+
+    /// Loggers also attach exceptions to ordinary messages. If the message mentions no failure, the
+    /// exception was printed by itself.
+    private var announcesFailure: Bool {
+        guard let firstLine, !first.header.isSingleLine else { return false }
+        return firstLine.mentionsFailure && !firstLine.isRequest && first.header.syntax == .text
     }
 
     private static func isAtLeast(_ minimum: LogLevel, _ level: LogLevel?) -> Bool {
         level.map { $0.rawValue >= minimum.rawValue } ?? false
     }
 
-    /// Whether its level lets a stack trace be part of it.
-    private var isProblem: Bool { !isSingleLine && Self.isAtLeast(.warn, level) }
+    /// Such a record has come whole, through syslog or CloudWatch Logs.
+    private static func hasSeveralLines(_ record: [UInt8]) -> Bool {
+        record.withUnsafeBytes { $0.dropLast().contains(0x0A) }
+    }
 
-    private func continues(_ kind: TraceLine, hasFullHeader: Bool, after text: [UInt8]) -> Bool {
-        switch (state, kind) {
-        case (.expectingLine, _), (.traceback, .syntaxError): true
-        case (_, .crash), (_, .crashLocation), (_, .warning): false
-        case (.cause, .traceback), (.cause, .syntaxError): isProblem
-        // After an ordinary message or another traceback, it is that of an uncaught exception.
-        case (_, .traceback), (_, .syntaxError): isProblem && !hasFrames
-        // Ruby prints an error's causes like the error itself.
-        case (_, .rubyError): firstKind == .rubyError
-        case (.traceback, _), (_, .frame), (_, .indented): true
-        case (.exceptionMessage, .exception), (.exceptionMessage, .qualifiedException):
-            hasFullHeader || hasFrames || firstKind == .crash || firstKind == .crashLocation
-        case (_, .exception) where !isProblem: false
-        // Loggers also attach exceptions to ordinary messages. If the message mentions no failure, the exception was printed by itself.
-        case (_, .qualifiedException) where !isProblem: hasFullHeader && Self.mentionsFailure(text)
-        case (.message, .exception), (.message, .qualifiedException): true
-        case (.message, _), (.expectingLevel, _): hasFullHeader
-        case (.exceptionMessage(let plainLines), .other), (.exceptionMessage(let plainLines), .possibleHeader):
-            hasFullHeader || plainLines < plainLinesMax
-        case (_, .other), (_, .possibleHeader), (_, .exception), (_, .qualifiedException): hasFullHeader
-        case (_, .cause), (_, .detail), (_, .marker), (_, .blank): true
+    private static func isPostgresDetail(_ text: UnsafeRawBufferPointer, of entry: [UInt8]) -> Bool
+    {
+        guard let detail = PostgresLine(text), detail.isDetail else { return false }
+        return entry.withUnsafeBytes { PostgresLine($0)?.hasProcess(of: detail) == true }
+    }
+
+    private mutating func acceptSlowQuery(
+        _ header: LineHeader, _ text: UnsafeRawBufferPointer
+    ) -> Bool {
+        if header.slowQuery == .user { return first.header.slowQuery == .time && lineCount == 1 }
+        let isErrorLog = header.time != nil && header.level != nil
+        if header.slowQuery == .time || isErrorLog { return false }
+        if first.header.time == nil && statementTime == nil {
+            statementTime = SlowQueryLine.statementTime(in: text)
+        }
+        return true
+    }
+
+    /// Whether a line's prefix has nearly the time of the first, as all lines of one write do.
+    private func isSimultaneous(_ header: LineHeader) -> Bool {
+        guard case .written(let own)? = first.header.time, case .written(let other)? = header.time
+        else { return false }
+        return own.day == other.day
+            && abs(own.nanoseconds - other.nanoseconds) < Timestamp.nanosecondsPerSecond / 10
+    }
+
+    /// A line that repeats the prefix of the first may be a message of its own, so it is joined
+    /// only if it is part of a stack trace or of the same write.
+    private mutating func accept(
+        _ body: EntryLine.Body, _ text: UnsafeRawBufferPointer, isSimultaneous: Bool,
+        after entry: [UInt8]
+    ) -> Bool {
+        if isSimultaneous { findException(in: entry, before: body.kind) }
+        switch (state, body.kind) {
+        case (.traceback, _), (.expectingLine, _), (_, .frame): break
+        case (.message, .indented) where isSimultaneous:
+            return lineCount > 1 || isProblem || LineCues.isOpen(entry)
+        case (.message, .detail) where isSimultaneous && lineCount > 1: return true
+        case (.message, _) where !isProblem: return false
+        case (.message, .blank): return true
+        // The frames are still to come.
+        case (.exceptionMessage, .other) where isSimultaneous && !hasFrames: break
+        case (_, .other), (_, .possibleHeader): return false
+        default: break
+        }
+        let line = Candidate(header: body.header, kind: body.kind, text: text, isLogged: false)
+        return accept(line, after: entry)
+    }
+
+    /// Notes an exception whose message begins in the first line, as `console.error` prints it.
+    private mutating func findException(in entry: [UInt8], before kind: TraceLine) {
+        guard state == .message, lineCount == 1, kind == .other || kind == .blank else { return }
+        let hasException = entry.withUnsafeBytes {
+            LineCues.endsWithException($0) || kind == .blank && $0.end(of: "Error: ") != nil
+        }
+        if hasException { state = state.after(.exception) }
+    }
+
+    private mutating func accept(_ line: Candidate, after entry: [UInt8]) -> Bool {
+        var line = line
+        let isSource =
+            expectsSource && ![.frame, .exception, .qualifiedException].contains(line.kind)
+        if line.kind == .marker { line.kind = state == .traceback ? .indented : .detail }
+        if isSource { line.kind = .indented }
+        guard isSource || !hasOwnHeader(line, after: entry) else { return false }
+        guard continues(line, after: entry) else { return false }
+        // An ordinary message must not hide the crash that has followed it.
+        let isFirstFrame = state == .traceback && line.kind == .frame && !hasFrames
+        if isFirstFrame && !isProblem && LineCues.isOutermostFrame(line.text) { level = .error }
+        advance(line.kind)
+        expectsSource = state == .traceback && line.kind == .frame && !line.header.isIndented
+        return true
+    }
+
+    /// Whether a line in no known format is the next of a log whose lines look like the first.
+    private func isShapedLikeHeader(_ line: Candidate) -> Bool {
+        guard let firstLine, line.kind != .frame, state != .expectingLine else { return false }
+        let indentation = LineCues.indentation(of: line.text)
+        let isPadded = first.role == .indented && indentation <= Self.paddingMax
+        if isPadded && state == .message && indentation == firstLine.indentation { return true }
+        if indentation <= 1 && !hasFullHeader && LineCues.isRequest(line.text) { return true }
+        // After a known header, other times are data, such as the rows of a table.
+        let isKnown = first.header.time != nil && !firstLine.isRequest
+        if isKnown && !line.text.has("[") { return false }
+        return (indentation == 0 || state != .traceback) && LineCues.isStamped(line.text)
+    }
+
+    /// Whether a line without a timestamp has a header of its own.
+    private func hasOwnHeader(_ line: Candidate, after entry: [UInt8]) -> Bool {
+        let header = line.header
+        if header.level == nil && header.syntax == .text { return false }
+        if hasFullHeader && line.isLogged && isQuoted(line, in: entry) { return false }
+        switch (state, line.kind) {
+        // `Error: …` is an exception, not a level.
+        case (_, .exception), (_, .qualifiedException), (.traceback, .possibleHeader): return false
+        // The message may quote another program's error, but not in the layout of its own logger.
+        case (.exceptionMessage, .possibleHeader):
+            return first.role == .possibleHeader || !Self.isAtLeast(.error, header.level)
+                || !isProblem
+        // It may also quote a JSON response.
+        case (.exceptionMessage, _): return header.level != nil
+        default: return true
         }
     }
 
-    private static func mentionsFailure(_ text: [UInt8]) -> Bool {
-        let firstLine = text.prefix(1024).prefix { $0 != 0x0A }
-        return firstLine.withUnsafeBytes { failureWords?.matches($0) == true }
+    /// Whether a line with a level or fields is part of a message whose header also has a time.
+    private func isQuoted(_ line: Candidate, in entry: [UInt8]) -> Bool {
+        if line.header.isBareMessage { return false }
+        let isError = Self.isAtLeast(.error, level)
+        // An error inside an ordinary entry would be missed by every alert.
+        if Self.isAtLeast(.error, line.header.level) && !isError { return false }
+        if line.kind == .frame || LineCues.isOpen(entry) { return true }
+        return isProblem && (line.header.level == nil || LineCues.isQuotedError(line.text))
+    }
+
+    private func continues(_ line: Candidate, after entry: [UInt8]) -> Bool {
+        let isLogged = line.isLogged
+        switch (state, line.kind) {
+        case (.expectingLine, _), (.traceback, .syntaxError): return true
+        case (_, .crash), (_, .crashLocation), (_, .warning): return false
+        case (.cause, .traceback), (.cause, .syntaxError): return isProblem || hasFrames
+        // After an ordinary message or another traceback, it is that of an uncaught exception.
+        case (_, .traceback): return (isProblem || announcesFailure) && !hasFrames
+        case (_, .syntaxError): return isProblem && !hasFrames
+        // Ruby prints an error's causes like the error itself.
+        case (_, .rubyError): return first.role == .rubyError
+        case (.traceback, _), (_, .frame), (_, .indented): return true
+        case (.exceptionMessage, .exception), (.exceptionMessage, .qualifiedException):
+            return isLogged || hasFrames || first.role == .crash || first.role == .crashLocation
+        case (_, .exception) where !isProblem: return isLogged && level == nil && announcesFailure
+        case (_, .qualifiedException) where !isProblem:
+            return isLogged && (level == nil || announcesFailure)
+        case (.message, .exception), (.message, .qualifiedException): return true
+        case (.message, _), (.expectingLevel, _): return continuesMessage(line, after: entry)
+        case (.exceptionMessage(let count), .other),
+            (.exceptionMessage(let count), .possibleHeader):
+            if isLogged { return true }
+            let mayEnd = hasFrames && (first.role != .crash || LineCues.mentionsFailure(line.text))
+            if mayEnd && LineCues.isNextMessage(line.text, after: entry) { return false }
+            // The items of a list are no other output.
+            return count < Self.plainLinesMax || line.text.first?.isOne(of: "?+-*") == true
+        case (_, .exception), (_, .qualifiedException): return isLogged && hasFullHeader
+        case (_, .other), (_, .possibleHeader): return isLogged
+        case (_, .cause), (_, .detail), (_, .marker), (_, .blank): return true
+        }
+    }
+
+    private func continuesMessage(_ line: Candidate, after entry: [UInt8]) -> Bool {
+        // The end of a printed object.
+        if lineCount > 1 && line.text.first?.isOne(of: "}])") == true { return true }
+        guard line.isLogged else { return false }
+        if hasFullHeader || isProblem || level == nil { return true }
+        // A console's messages mix with printed ones, whose failures an ordinary level would hide.
+        return LineCues.isOpen(entry) || !LineCues.mentionsFailure(line.text)
     }
 
     private mutating func advance(_ kind: TraceLine) {
-        switch (state, kind) {
-        case (.expectingLine, _): state = .exceptionMessage(plainLines: 0)
-        case (_, .crashLocation): state = .expectingLine
-        case (_, .traceback), (_, .syntaxError): state = .traceback
-        case (_, .cause): state = .cause
-        case (.exceptionMessage, .indented): state = .exceptionMessage(plainLines: 0)
-        case (.traceback, .frame), (_, .indented), (_, .blank): break
-        case (.traceback, .detail), (_, .frame), (_, .rubyError): state = .trace
-        case (.traceback, _), (_, .crash), (_, .exception), (_, .qualifiedException): state = .exceptionMessage(plainLines: 0)
-        case (.exceptionMessage(let plainLines), _): state = .exceptionMessage(plainLines: plainLines + 1)
-        default: break
-        }
+        state = state.after(kind)
         if kind == .frame || kind == .syntaxError { hasFrames = true }
-        switch kind {
-        case .frame, .traceback, .syntaxError, .crash, .rubyError, .exception, .qualifiedException: level = level ?? .error
-        default: break
-        }
+        level = level ?? kind.level
     }
 }

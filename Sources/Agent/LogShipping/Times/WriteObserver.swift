@@ -91,7 +91,7 @@ struct WriteObserver: Sendable {
         _ zones: inout TimeZones
     ) {
         var header = LineHeader(line)
-        if header.time == nil, let body = LineBody(line) { header = body.header }
+        if header.time == nil, let body = EntryLine(line).body { header = body.header }
         guard let claim = ClaimedTime(header, of: line) else { return }
         if let reading = zones.fit(claim.time, layout: claim.layout, into: next, readAt: now),
             reading.offsetSeconds == nil || claim.kind != .printed

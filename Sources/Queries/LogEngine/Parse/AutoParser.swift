@@ -9,8 +9,8 @@ import LogScan
 ///     {"log":"status=503\n","stream":"stderr"}   →   log="status=503\n"  stream="stderr"  status="503"
 ///
 /// Of several values of a name, the first in this order is the label: a request in the text, pairs
-/// and members, a request in those, the wrapped line, and an object or a request in the message.
-/// ``AutoReader`` does the same for a whole template.
+/// and members, ``ColonFields``, a request in pairs or members, the wrapped line, and an object or
+/// a request in the message. ``AutoReader`` does the same for a whole template.
 struct AutoParser: Sendable {
     static let escape: UInt8 = 0x1B
 
@@ -67,6 +67,7 @@ struct AutoParser: Sendable {
             if let request { add(request, line, names, &found) }
             if isComplete(names, found) { return }
             object = parseText(line, &names, &found)
+            if !isComplete(names, found) { parseColonFields(line, &names, &found) }
         }
         if isComplete(names, found) { return }
         if request == nil, wantsRequest(names, found), let request = Request(fieldsOf: structure) {
@@ -131,6 +132,18 @@ struct AutoParser: Sendable {
             }
         }
         return first
+    }
+
+    private func parseColonFields(
+        _ line: UnsafeRawBufferPointer, _ names: inout LabelNameTable,
+        _ found: inout ExtractedLabels
+    ) {
+        ColonFields.forEach(in: line) { field in
+            guard !field.value.isEmpty, let name = names.id(of: line[field.key].buffer) else {
+                return
+            }
+            if names.isWanted(name) && found.isFirst(name) { found.append(name, field.value) }
+        }
     }
 
     private func parseMessage(

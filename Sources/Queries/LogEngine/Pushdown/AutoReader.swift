@@ -70,6 +70,7 @@ final class AutoReader: Sendable {
             } else {
                 if line.contains(AutoParser.escape) { return nil }
                 if !view.isNested { view.exclude(Self.color) }
+                guard Self.excludeColonFields(line, labels, &view) else { return nil }
                 guard let isRequest = found.readRequest(inText: line, &view) else { return nil }
                 if isRequest && found.isComplete {
                     return TemplateReader.Reading(values: found.values)
@@ -94,6 +95,17 @@ final class AutoReader: Sendable {
             let isWritable = !hasRequest && found.isWritable && !labels.contains(Self.wrapperLabel)
             return TemplateReader.Reading(values: found.values, writer: isWritable ? writer : nil)
         }
+    }
+
+    /// Leaves lines with ``ColonFields`` to the parser. Returns false if all lines may have some.
+    private static func excludeColonFields(
+        _ line: UnsafeRawBufferPointer, _ labels: Set<String>, _ view: inout LineView
+    ) -> Bool {
+        if SlowQueryLine(line) != nil { return false }
+        guard !labels.isDisjoint(with: ColonFields.nginxNames), ColonFields.hasNginxLevel(line)
+        else { return true }
+        view.exclude(.needle(LineNeedle(ColonFields.nginxMarker)))
+        return Bytes.find(ColonFields.nginxMarker, in: line) == nil
     }
 
     private func readObject(

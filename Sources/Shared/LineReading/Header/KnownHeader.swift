@@ -19,14 +19,15 @@ public struct KnownHeader {
         if Bytes.isDigit(first) { return line.has("-", at: 4) ? dated(line).map { KnownHeader(level: $0, timeStart: 0) } : redis(line) }
         if first == UInt8(ascii: "[") { return gin(line) ?? nest(line) ?? uwsgi(line) }
         guard isUppercase(first) else { return nil }
-        if line.has("LOG:  ") { return KnownHeader(level: .info) }
-        return klog(line) ?? LambdaLevel.ofText(line).map { KnownHeader(level: $0) }
+        if line.has("LOG:  ") { return PostgresLine(line).map { KnownHeader(level: $0.level) } }
+        return klog(line) ?? LambdaLevel.ofText(line).map { KnownHeader(level: $0, isSingleLine: true) }
     }
 
     /// The level of a JSON line of MongoDB, PostgreSQL or AWS Lambda.
     public static func level(ofJSON line: UnsafeRawBufferPointer) -> LogLevel? {
         if line.has(#"{"timestamp":""#), line.has(" ", at: 24), let severity = line.jsonString(#""error_severity""#) {
-            return postgreSQL(severity: severity)
+            let message = line.jsonString(#""message""#)?[...] ?? line.prefix(0)
+            return PostgresLine.level(severity: severity[...], message: message)
         }
         return mongoDB(line) ?? LambdaLevel.ofJSON(line)
     }
@@ -117,19 +118,8 @@ public struct KnownHeader {
         let timeEnd = line.has(".", at: dateAndTimeBytes) ? dateAndTimeBytes + 4 : dateAndTimeBytes
         guard line.has(" ", at: 10), line.has(" ", at: timeEnd) else { return nil }
         let zone = line[(timeEnd + 1)...].prefix { isUppercase($0) || Bytes.isDigit($0) || "+-".utf8.contains($0) }
-        guard zone.count >= 3, LogLevel.named(UnsafeRawBufferPointer(rebasing: zone)) == nil,
-            let message = line.end(of: ":  ", before: 2 * LevelWords.headerBytesMax)
-        else { return nil }
-        let end = message - ":  ".utf8.count
-        let length = line[..<end].reversed().prefix(while: isUppercase).count
-        return postgreSQL(severity: UnsafeRawBufferPointer(rebasing: line[end - length..<end]))
-    }
-
-    /// The parts of a message that follow its first line. They quote SQL and data, which must not decide the level.
-    private static let postgreSQLDetails = ["DETAIL", "HINT", "STATEMENT", "CONTEXT", "QUERY", "LOCATION"].map { Array($0.utf8) }
-
-    private static func postgreSQL(severity: UnsafeRawBufferPointer) -> LogLevel? {
-        postgreSQLDetails.contains { Bytes.equal(severity, $0) } ? .info : LogLevel.value(severity, scale: .library)
+        guard zone.count >= 3, LogLevel.named(UnsafeRawBufferPointer(rebasing: zone)) == nil else { return nil }
+        return PostgresLine(line)?.level
     }
 
     /// `2026-08-20T10:00:00.123456Z 0 [System] [MY-010116] …`, and MariaDB's `[Note]`.

@@ -3,7 +3,7 @@ import LogModel
 /// The header that a collector or a logger repeats on each line, also within a stack trace.
 ///
 ///     Aug 20 10:00:00 ip-10-0-1-5 web[311]: …     web-1  | …     F, [2026-08-20T10:00:00 #7] FATAL -- : [REQUEST-ID] …
-public struct LinePrefix {
+public struct LinePrefix: Sendable {
     /// Where the application's text begins.
     public private(set) var end = 0
     /// A hash of the header without its times, which is equal for the lines of one writer.
@@ -19,7 +19,7 @@ public struct LinePrefix {
         let head = line.prefix(Self.bytesMax)
         take(Self.compose(head))
         take(Self.timestamp(head[end...]) ?? Self.syslog(head[end...]))
-        take(Self.rubyLogger(head[end...]))
+        take(Self.rubyLogger(head[end...]) ?? Self.celeryOutput(head[end...]))
         take(Self.tags(head[end...]))
         guard end > 0 else { return nil }
         // rsyslog's spelling of a tab.
@@ -70,6 +70,13 @@ public struct LinePrefix {
             let (program, _) = rest.cut(at: ":")
         else { return nil }
         return process[...program.endIndex]
+    }
+
+    /// `[2026-08-20 10:00:00,123: WARNING/ForkPoolWorker-1]`, before all that a task prints.
+    private static func celeryOutput(_ text: LineText) -> LineText? {
+        let rest = text.dropFirst("[2026-08-20 10:00:00,123".utf8.count)
+        guard text.begins("["), rest.begins(": WARNING/") else { return nil }
+        return rest.cut(at: "]").map { rest[..<$0.after.startIndex] }
     }
 
     /// Rails' tags, of which one is the ID of a request or a job.

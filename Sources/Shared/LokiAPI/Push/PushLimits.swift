@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// What one push may bring, under Loki's names and with Loki's defaults.

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// Holds a decoded push against the limits: takes out what may not be stored, adds `service_name` and `detected_level`.

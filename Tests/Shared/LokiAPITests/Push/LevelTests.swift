@@ -31,8 +31,8 @@ import Testing
         "java.lang.IllegalStateException: no info for user\n\tat shop.Cart.sum(Cart.java:3)",
     ])
     func `a stack trace gives its entry no harmless level`(trace: String) {
-        #expect(level(trace) == .unknown)
-        #expect(level("cannot start\n" + trace) == .unknown)
+        #expect(level(trace) == .error)
+        #expect(level("cannot start\n" + trace) == .error)
         #expect(level("INFO retrying\n" + trace) == .info)
         #expect(level("Aug 20, 2026 10:00:00 AM shop.Cart sum\nINFO: retrying\n" + trace) == .info)
     }
@@ -102,6 +102,11 @@ import Testing
         ("2026-08-20 10:00:00.123 CEST [7] LOG:  statement: select 'FATAL'", .info),
         ("2026-08-20 10:00:00 -03 [7]: user=a,db=b ERROR:  no info", .error),
         ("2026-08-20 10:00:00 UTC:192.0.2.7(5):a@b:[7]:STATEMENT:  select ERROR", .info),
+        ("2026-08-20 10:00:00 UTC [7] LOG:  server process (PID 9) was terminated by signal 9: Killed", .error),
+        ("2026-08-20 10:00:00 UTC [7] LOG:  client backend (PID 9) exited with exit code 2", .error),
+        (#"2026-08-20 10:00:00 UTC [7] LOG:  background worker "a" (PID 9) exited with exit code 1"#, .info),
+        ("2026-08-20 10:00:00 UTC [7] LOG:  statement: select ' (PID 9) was terminated by signal 9'", .info),
+        ("\tat shop.Cart.sum(Cart.java:3)", .unknown), ("select id\n  from orders", .unknown), ("Not Found: /cart", .warn),
         ("2026-08-20 10:00:00.123 ERROR psql said LOG:  x", .error),
         (#"{"timestamp":"2026-08-20 10:00:00.123 UTC","error_severity":"LOG","message":"an error"}"#, .info),
         ("2026-08-20T10:00:00.123456Z 0 [System] [MY-010116] [Server] error log", .info), ("2026-08-20  1:00:00 0 [Note] an error", .info),

@@ -1,7 +1,4 @@
-import LineReading
 import LogModel
-import LogParsing
-import LokiAPI
 
 /// Finds the timestamp, the level and the trace ID among the fields of a JSON or logfmt line.
 struct FieldHeader {

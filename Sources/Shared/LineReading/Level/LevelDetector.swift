@@ -1,4 +1,3 @@
-import LineReading
 import LogModel
 
 /// Finds a line's level on its bytes. In the order of precedence:
@@ -8,11 +7,12 @@ import LogModel
 /// 3. a status field of 500 or more;
 /// 4. the first word that is a level, unless a level field has an unknown name;
 /// 5. any other status field;
-/// 6. a level or a status anywhere else in the line: in JSON behind a header, in any pair, or in any other access log.
+/// 6. a level or a status anywhere else in the line: in JSON behind a header, in any pair, or in any other access log;
+/// 7. the level of a stack trace, a crash or a well-known message (``EntryLine``), as in logship.
 ///
 ///     {"severity":"critical"} → critical     severity=error level=info → info     [fatal] bad → fatal     nothing special → unknown
 public struct LevelDetector: Sendable {
-    let fields: LevelFields
+    public let fields: LevelFields
 
     /// Of a line with color codes or inside Docker's JSON, only this much is read.
     private static let decodedBytesMax = 1024
@@ -28,10 +28,32 @@ public struct LevelDetector: Sendable {
     /// The level that the line tells, or `unknown`.
     public func level(of line: UnsafeRawBufferPointer) -> LogLevel { level(of: line, status: nil) }
 
-    /// - Parameters:
-    ///   - status: the level of an HTTP status in the entry's metadata.
-    ///   - isDecoded: the line is the result of decoding, which is not repeated.
-    func level(of line: UnsafeRawBufferPointer, status: LogLevel?, isDecoded: Bool = false) -> LogLevel {
+    /// - Parameter status: the level of an HTTP status in the entry's metadata.
+    public func level(of line: UnsafeRawBufferPointer, status: LogLevel?) -> LogLevel {
+        let level = level(of: line, status: status, isDecoded: false)
+        return level == .unknown ? Self.entryLevel(line) ?? .unknown : level
+    }
+
+    private static func entryLevel(_ entry: UnsafeRawBufferPointer) -> LogLevel? {
+        // The tenant's list of level fields decides for structured lines.
+        guard !entry.has("{"), !beginsWithKey(entry) else { return nil }
+        var rest = entry[...]
+        guard let text = rest.popLine() else { return nil }
+        let first = EntryLine(text.buffer)
+        let header = first.body?.header ?? first.header
+        if header.isBareMessage || header.slowQuery != nil { return header.level }
+        // Other words, such as `[config]`, are too doubtful. A trace that was shipped line by line is one error, not one for each frame.
+        if first.role != .other, first.role != .frame, let level = first.level { return level }
+        for _ in 1..<linesBeforeTraceMax {
+            guard let line = rest.popLine() else { break }
+            // SQL has lines like Ruby's frames.
+            if !line.trimmed.begins("from "), let level = EntryLine(line.buffer).role.level { return level }
+        }
+        return nil
+    }
+
+    /// - Parameter isDecoded: the line is the result of decoding, which is not repeated.
+    private func level(of line: UnsafeRawBufferPointer, status: LogLevel?, isDecoded: Bool) -> LogLevel {
         let level = anyLevel(of: line, status: status, isDecoded: isDecoded)
         // These levels would hide a crash whose trace quotes `DEBUG = …` or `log_level="info"`.
         guard level == .info || level == .debug || level == .trace else { return level }

@@ -61,7 +61,7 @@ public struct WrittenTime: Equatable, Sendable {
         switch day {
         case .date(let date): return wallTime(on: date)
         case .withoutYear(let month, let day):
-            let year = Int64(TimeText.year(of: limit))
+            let year = CivilDate(dayNumber: UTCDay.number(limit)).year
             return [year, year - 1].lazy.compactMap { wallTime(on: CivilDate(year: $0, month: month, day: day)) }.first { $0 <= limit }
         case .ambiguous(let first, let second, let third): return wallTime(first, second, third, notAfter: limit)
         case .unknown:

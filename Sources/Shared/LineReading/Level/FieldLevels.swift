@@ -1,4 +1,3 @@
-import LineReading
 import LogModel
 
 /// What the fields of a JSON or logfmt line tell about its level.

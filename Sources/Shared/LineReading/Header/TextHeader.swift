@@ -1,7 +1,4 @@
-import LineReading
 import LogModel
-import LogParsing
-import LokiAPI
 
 /// Finds the timestamp and the level at the beginning of a text line.
 ///
@@ -13,11 +10,16 @@ enum TextHeader {
     private static let bytesMax = 200
     /// Some layouts align the level to the right.
     private static let paddingMax = 2
+    private static let serverErrors: [StaticString] = ["Internal Server Error", "Bad Gateway", "Service Unavailable", "Gateway Timeout"]
+    private static let clientErrors: [StaticString] = [
+        "Bad Request", "Unauthorized", "Forbidden", "Not Found", "Method Not Allowed", "Too Many Requests",
+    ]
 
     static func read(_ line: UnsafeRawBufferPointer) -> LineHeader {
         if let known = KnownHeader.read(line) { return read(line, as: known) }
         let line = UnsafeRawBufferPointer(rebasing: line.prefix(bytesMax))
         var header = LineHeader()
+        if let part = SlowQueryLine(line) { return read(line, as: part) }
         var at = timestampStart(line)
         if let time = WrittenTime(line, at: &at) {
             header.level = level(in: line, after: at)
@@ -32,6 +34,12 @@ enum TextHeader {
             header.announcesQuery = line[at...].starts(with: "QUERY ".utf8)
             // After a colon, the message begins.
             if !line[end..<at].contains(UInt8(ascii: ":")) { header.time = WrittenTime(line, at: &at).map { .written($0) } }
+        } else if let time = timeAfterTag(line) {
+            header.time = .written(time)
+            header.level = LevelDetector.headerLevel(of: line)
+        } else if let level = djangoLevel(line) {
+            header.level = level
+            header.isBareMessage = true
         } else {
             header.time = accessLogTime(line).map { .written($0) }
         }
@@ -44,6 +52,31 @@ enum TextHeader {
         header.isSingleLine = known.isSingleLine
         if var at = known.timeStart { header.time = WrittenTime(line, at: &at, allowsCompactDate: true).map { .written($0) } }
         return header
+    }
+
+    private static func read(_ line: UnsafeRawBufferPointer, as part: SlowQueryLine) -> LineHeader {
+        var header = LineHeader()
+        header.slowQuery = part
+        // The words of the statement must not decide the level.
+        header.level = .info
+        var at = "# Time: ".utf8.count
+        if part == .time { header.time = WrittenTime(line, at: &at).map { .written($0) } }
+        return header
+    }
+
+    /// `[shop]2026/08/20 10:00:00 …`, as Go's loggers write their prefix.
+    private static func timeAfterTag(_ line: UnsafeRawBufferPointer) -> WrittenTime? {
+        guard line.has("["), let (_, rest) = line[...].cut(at: "]") else { return nil }
+        var at = rest.drop { $0.isOne(of: " \t[") }.startIndex
+        return WrittenTime(line, at: &at).flatMap { $0.day == .unknown ? nil : $0 }
+    }
+
+    /// `Not Found: /cart`, as Django reports a response if its handler has no formatter.
+    private static func djangoLevel(_ line: UnsafeRawBufferPointer) -> LogLevel? {
+        guard line.first?.isUppercase == true, let (text, _) = line[...].cut(at: ": /") else { return nil }
+        let reason = text.before(" (")
+        if serverErrors.contains(where: reason.equals) { return .error }
+        return clientErrors.contains(where: reason.equals) ? .warn : nil
     }
 
     private static func timestampStart(_ line: UnsafeRawBufferPointer) -> Int {
@@ -125,9 +158,9 @@ enum TextHeader {
         return word.allSatisfy(isUppercase) && LogLevel.named(word) != nil
     }
 
-    /// The Common Log Format has the host, the identity and the user before its timestamp.
+    /// The Common Log Format has the host, the identity and the user before its timestamp. On a Unix socket, the host is empty.
     private static func accessLogTime(_ line: UnsafeRawBufferPointer) -> WrittenTime? {
-        guard let space = line.firstIndex(of: UInt8(ascii: " ")), space > 0, line[space...].starts(with: " - ".utf8),
+        guard let space = line.firstIndex(of: UInt8(ascii: " ")), line[space...].starts(with: " - ".utf8),
             let last = line[(space + 3)...].firstIndex(of: UInt8(ascii: " ")), line[last...].starts(with: " [".utf8)
         else { return nil }
         var at = last + 2

@@ -1,10 +1,9 @@
-import LineReading
 import LogModel
 
 /// The names of the fields that tell a line's level.
 public struct LevelFields: Sendable {
-    struct Field {
-        enum Role {
+    public struct Field: Sendable {
+        public enum Role: Sendable {
             case level
             /// An HTTP status.
             case status
@@ -14,10 +13,10 @@ public struct LevelFields: Sendable {
 
         /// The name's length and first bytes, which decide most comparisons.
         let key: UInt64
-        let role: Role
-        let scale: LogLevel.Scale
+        public let role: Role
+        public let scale: LogLevel.Scale
         /// Whether a word that is no known level becomes the level as it is, if a label or metadata has it.
-        let keepsWords: Bool
+        public let keepsWords: Bool
     }
 
     /// The default of `log_level_fields`.
@@ -31,7 +30,7 @@ public struct LevelFields: Sendable {
     private static let statusNames = ["status", "status_code", "statusCode", "http_response_status_code"]
 
     /// The level fields in the order of their precedence, then the others.
-    let all: [Field]
+    public let all: [Field]
     /// By the first byte of a name: a bit for each length that a field has. It rejects nearly every key with one look.
     private let lengths: [UInt64]
     private let names: [[UInt8]]
@@ -52,7 +51,7 @@ public struct LevelFields: Sendable {
         self.lengths = lengths
     }
 
-    public static func scale(of name: String) -> LogLevel.Scale {
+    static func scale(of name: String) -> LogLevel.Scale {
         switch name.lowercased() {
         case "levelno": .python
         case "severity", "priority", "syslog_severity": .syslog
@@ -62,7 +61,7 @@ public struct LevelFields: Sendable {
 
     /// The field's index in `all`.
     @inline(__always)
-    func rank(_ name: UnsafeRawBufferPointer) -> Int? {
+    public func rank(_ name: UnsafeRawBufferPointer) -> Int? {
         guard let first = name.first, lengths[Int(first)] &>> UInt64(name.count) & 1 == 1 else { return nil }
         let key = Self.key(name)
         for rank in all.indices where all[rank].key == key {

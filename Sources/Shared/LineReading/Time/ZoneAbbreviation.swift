@@ -1,7 +1,7 @@
 import LogModel
 
 /// The abbreviations of time zones, such as `CEST`.
-enum ZoneAbbreviation {
+public enum ZoneAbbreviation {
     /// Hours east of UTC. An abbreviation with several meanings has the most common one first.
     private static let hours: [(names: String, hours: [Double])] = [
         ("UTC GMT Z WET", [0]), ("BST CET MET WAT WEST", [1]), ("CEST MEST EET CAT SAST", [2]), ("EEST MSK EAT IDT", [3]), ("PKT", [5]),
@@ -21,5 +21,5 @@ enum ZoneAbbreviation {
     private static func key(_ word: some Sequence<UInt8>) -> UInt32 { word.reduce(0) { $0 << 8 | UInt32($1) } }
 
     /// The meanings of a word in capitals, in seconds east of UTC; nil if it is no abbreviation.
-    static func offsets(_ word: Slice<UnsafeRawBufferPointer>) -> [Int64]? { word.count <= lettersMax ? table[key(word)] : nil }
+    public static func offsets(_ word: Slice<UnsafeRawBufferPointer>) -> [Int64]? { word.count <= lettersMax ? table[key(word)] : nil }
 }

@@ -1,0 +1,70 @@
+import LogModel
+
+/// One line of an entry: its header, its role in a stack trace, and the level that these give.
+///
+/// logship joins lines by it, and the server uses it where a level is otherwise unknown.
+public struct EntryLine: Sendable {
+    /// The application's text behind a ``LinePrefix``.
+    public struct Body: Sendable {
+        public let prefix: LinePrefix
+        public let header: LineHeader
+        public let kind: TraceLine
+    }
+
+    /// With the time, level and trace ID of the body, where the prefix has none.
+    public private(set) var header: LineHeader
+    /// `other` for a line with a timestamp or fields.
+    public let kind: TraceLine
+    public private(set) var body: Body?
+
+    /// - Parameter line: without color codes.
+    public init(_ line: UnsafeRawBufferPointer) {
+        (header, kind) = Self.read(line)
+        guard let prefix = LinePrefix(line) else { return }
+        let (inner, innerKind) = Self.read(line[prefix.end...].buffer)
+        body = Body(prefix: prefix, header: inner, kind: innerKind)
+        header.time = header.time ?? inner.time
+        header.level = header.level ?? inner.level
+        if header.traceID == nil, let range = inner.traceID {
+            header.traceID = range.lowerBound + prefix.end..<range.upperBound + prefix.end
+        }
+    }
+
+    /// The role of the application's text.
+    public var role: TraceLine {
+        guard let body, body.kind != .other else { return kind }
+        return body.kind
+    }
+
+    /// The level of an entry that begins with this line.
+    public var level: LogLevel? { header.level ?? role.level }
+
+    private static func read(_ line: UnsafeRawBufferPointer) -> (LineHeader, TraceLine) {
+        var header = LineHeader(line)
+        guard header.time == nil, header.syntax == .text else { return (header, .other) }
+        let kind = TraceLine(line)
+        switch kind {
+        // Go's `panic: …` has the level of any other crash.
+        case .crash: header.level = nil
+        case .warning: header.level = .warn
+        case .possibleHeader: header.level = header.level ?? .error
+        case .indented where header.level != nil: return (header, .other)
+        case .other where header.level == nil:
+            header.level = LevelDetector.headerLevel(of: line)
+            if header.level != nil { return (header, .possibleHeader) }
+        default: break
+        }
+        return (header, kind)
+    }
+}
+
+extension TraceLine {
+    /// The level that such a line gives an entry whose header has none.
+    public var level: LogLevel? {
+        switch self {
+        case .frame, .traceback, .syntaxError, .crash, .rubyError: .error
+        case .exception, .qualifiedException: .error
+        default: nil
+        }
+    }
+}

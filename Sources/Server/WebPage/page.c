@@ -22,11 +22,23 @@ static const struct {
     {"app.js", (const unsigned char[]){
 #embed "page/app.js" suffix(, 0)
     }},
+    {"admin/account.js", (const unsigned char[]){
+#embed "page/admin/account.js" suffix(, 0)
+    }},
     {"admin/admin.css", (const unsigned char[]){
 #embed "page/admin/admin.css" suffix(, 0)
     }},
+    {"admin/checklist.js", (const unsigned char[]){
+#embed "page/admin/checklist.js" suffix(, 0)
+    }},
+    {"admin/credentials.js", (const unsigned char[]){
+#embed "page/admin/credentials.js" suffix(, 0)
+    }},
     {"admin/forms.js", (const unsigned char[]){
 #embed "page/admin/forms.js" suffix(, 0)
+    }},
+    {"admin/grants.js", (const unsigned char[]){
+#embed "page/admin/grants.js" suffix(, 0)
     }},
     {"admin/overview.js", (const unsigned char[]){
 #embed "page/admin/overview.js" suffix(, 0)
@@ -40,6 +52,9 @@ static const struct {
     {"admin/parts.js", (const unsigned char[]){
 #embed "page/admin/parts.js" suffix(, 0)
     }},
+    {"admin/people.js", (const unsigned char[]){
+#embed "page/admin/people.js" suffix(, 0)
+    }},
     {"admin/receiver-form.js", (const unsigned char[]){
 #embed "page/admin/receiver-form.js" suffix(, 0)
     }},
@@ -48,6 +63,18 @@ static const struct {
     }},
     {"admin/receivers.js", (const unsigned char[]){
 #embed "page/admin/receivers.js" suffix(, 0)
+    }},
+    {"admin/recommended.js", (const unsigned char[]){
+#embed "page/admin/recommended.js" suffix(, 0)
+    }},
+    {"admin/setup.js", (const unsigned char[]){
+#embed "page/admin/setup.js" suffix(, 0)
+    }},
+    {"admin/status.js", (const unsigned char[]){
+#embed "page/admin/status.js" suffix(, 0)
+    }},
+    {"admin/tokens.js", (const unsigned char[]){
+#embed "page/admin/tokens.js" suffix(, 0)
     }},
     {"alerts/alerts.css", (const unsigned char[]){
 #embed "page/alerts/alerts.css" suffix(, 0)
@@ -142,6 +169,9 @@ static const struct {
     {"dashboards/dashboard.js", (const unsigned char[]){
 #embed "page/dashboards/dashboard.js" suffix(, 0)
     }},
+    {"dashboards/durations.js", (const unsigned char[]){
+#embed "page/dashboards/durations.js" suffix(, 0)
+    }},
     {"dashboards/edit.js", (const unsigned char[]){
 #embed "page/dashboards/edit.js" suffix(, 0)
     }},
@@ -156,6 +186,12 @@ static const struct {
     }},
     {"dashboards/panels.js", (const unsigned char[]){
 #embed "page/dashboards/panels.js" suffix(, 0)
+    }},
+    {"dashboards/requestpanels.js", (const unsigned char[]){
+#embed "page/dashboards/requestpanels.js" suffix(, 0)
+    }},
+    {"dashboards/requests.js", (const unsigned char[]){
+#embed "page/dashboards/requests.js" suffix(, 0)
     }},
     {"dashboards/resolve.js", (const unsigned char[]){
 #embed "page/dashboards/resolve.js" suffix(, 0)
@@ -201,6 +237,9 @@ static const struct {
     }},
     {"fields/fields.js", (const unsigned char[]){
 #embed "page/fields/fields.js" suffix(, 0)
+    }},
+    {"fields/patterns.css", (const unsigned char[]){
+#embed "page/fields/patterns.css" suffix(, 0)
     }},
     {"fields/patterns.js", (const unsigned char[]){
 #embed "page/fields/patterns.js" suffix(, 0)
@@ -250,6 +289,36 @@ static const struct {
     {"logql/search.js", (const unsigned char[]){
 #embed "page/logql/search.js" suffix(, 0)
     }},
+    {"manual/manual.css", (const unsigned char[]){
+#embed "page/manual/manual.css" suffix(, 0)
+    }},
+    {"manual/markdown.js", (const unsigned char[]){
+#embed "page/manual/markdown.js" suffix(, 0)
+    }},
+    {"manual/page.js", (const unsigned char[]){
+#embed "page/manual/page.js" suffix(, 0)
+    }},
+    {"send/agents.js", (const unsigned char[]){
+#embed "page/send/agents.js" suffix(, 0)
+    }},
+    {"send/arrival.js", (const unsigned char[]){
+#embed "page/send/arrival.js" suffix(, 0)
+    }},
+    {"send/hosts.js", (const unsigned char[]){
+#embed "page/send/hosts.js" suffix(, 0)
+    }},
+    {"send/languages.js", (const unsigned char[]){
+#embed "page/send/languages.js" suffix(, 0)
+    }},
+    {"send/page.js", (const unsigned char[]){
+#embed "page/send/page.js" suffix(, 0)
+    }},
+    {"send/send.css", (const unsigned char[]){
+#embed "page/send/send.css" suffix(, 0)
+    }},
+    {"send/target.js", (const unsigned char[]){
+#embed "page/send/target.js" suffix(, 0)
+    }},
     {"shell/keys.js", (const unsigned char[]){
 #embed "page/shell/keys.js" suffix(, 0)
     }},
@@ -258,6 +327,9 @@ static const struct {
     }},
     {"shell/manage.js", (const unsigned char[]){
 #embed "page/shell/manage.js" suffix(, 0)
+    }},
+    {"shell/menu.css", (const unsigned char[]){
+#embed "page/shell/menu.css" suffix(, 0)
     }},
     {"shell/redact.js", (const unsigned char[]){
 #embed "page/shell/redact.js" suffix(, 0)
@@ -271,8 +343,8 @@ static const struct {
     {"shell/rejections.js", (const unsigned char[]){
 #embed "page/shell/rejections.js" suffix(, 0)
     }},
-    {"shell/server.js", (const unsigned char[]){
-#embed "page/shell/server.js" suffix(, 0)
+    {"shell/session.js", (const unsigned char[]){
+#embed "page/shell/session.js" suffix(, 0)
     }},
     {"shell/signin.js", (const unsigned char[]){
 #embed "page/shell/signin.js" suffix(, 0)
@@ -322,6 +394,7 @@ static const struct {
     {"rules/services.yaml", (const unsigned char[]){
 #embed "../../../config/rules/services.yaml" suffix(, 0)
     }},
+#include "manual.h"
     {"alb.json", (const unsigned char[]){
 #embed "../../../dashboards/alb.json" suffix(, 0)
     }},

@@ -29,14 +29,15 @@ def guarded(web):
 def sign_in(web):
     """with credentials nothing is shown before; a wrong password says so, a wrong right too; live knows them; signed out is signed out"""
     server, token = guarded(web)
-    view = web.view(address(server, '{service="test"}'), allow={0, 401, 403})
+    view = web.view(address(server, '{service="test"}'), allow={0, 400, 401, 403})
     page = view.page
     page.get_by_role("heading", name="Sign in").wait_for()
     assert "for those who may" not in page.content()
     page.fill("#user", "ann")
     page.fill("#password", "wrong")
     page.keyboard.press("Enter")
-    page.get_by_text("unknown user, wrong password or unknown token").wait_for()
+    page.locator("#state .wrong", has_text="password").wait_for()
+    page.fill("#user", "")
     page.fill("#password", token)
     page.keyboard.press("Enter")
     page.locator("#notice", has_text="needs the `read` permission").wait_for()
@@ -51,7 +52,6 @@ def sign_in(web):
     held[0].continue_()
     page.locator("#state .wrong", has_text="needs the `read` permission").wait_for()
     assert page.input_value("#user") == "ann" and page.evaluate("document.activeElement.id") == "password"
-    page.get_by_label("Stay signed in while this tab is open").check()
     page.keyboard.press("Enter")
     view.rows()
     assert page.input_value("#query") == '{service="test"}', "the query is gone"

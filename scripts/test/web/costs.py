@@ -110,13 +110,13 @@ def whole(web):
         return {os.path.normpath(os.path.join(os.path.dirname(name), path)) for path in re.findall(pattern, sources[name], re.M)}
 
     def imported(modules):
-        more = modules | {other for name in modules for other in named(name, r'^import .* from "([^"]+)";')}
+        more = modules | {other for name in modules for other in named(name, r'^import [^;]* from "([^"]+)";')}
         return modules if more == modules else imported(more)
 
     # What the first view imports is preloaded, and the others are requested when they are needed.
     assert imported({"app.js"}) == set(re.findall(r'"ui/([^"]+\.js)"', sources["index.html"]))
     later = {name + ".js" for text in sources.values() for name in re.findall(r'later\("([^"]+)"\)', text)}
-    later |= {other for name in names for other in named(name, r'await import\("([^"]+)"\)')}
+    later |= {other for name in names for other in named(name, r'(?:await|=>) import\("([^"]+)"\)')}
     assert imported(later | {"app.js"}) == {name for name in names if name.endswith(".js")}
     for name in names:
         with open(os.path.join(FOLDER, "page", name), "rb") as file:

@@ -200,7 +200,7 @@ def states(web):
         ("export", demo.url, panel("#export"), ()),
         ("more", demo.url, panel("#more"), ()),
         ("keys", demo.url, menu_item("Keyboard shortcuts"), ()),
-        ("admin", demo.url + "/#page=admin", lambda view: view.page.get_by_text("Rejected since startup").wait_for(), ()),
+        ("admin", demo.url + "/#page=admin", lambda view: view.page.get_by_text("Free disk").wait_for(), ()),
         ("usage", demo.url + "/#page=usage", usage.loaded, ()),
         ("usage-tenants", usage.company(web).url + "/#page=usage", usage.loaded, ()),
         ("alerts", demo.url + "/#page=alerts", alerts, ()),

@@ -15,8 +15,9 @@ def first_line(web):
     server = web.server("empty")
     view = web.view(server.url)
     view.page.get_by_role("heading", name="No logs yet").wait_for()
-    assert server.url + "/loki/api/v1/push" in view.page.inner_text("#state pre")
-    view.page.get_by_role("button", name="Push this line now").click()
+    view.page.get_by_role("button", name="Send your first logs").click()
+    view.page.get_by_role("button", name="Send from here").click()
+    view.page.get_by_role("link", name="Search its logs").click()
     view.rows()
     assert view.texts("#lines .line") == ["hello, Sigyn"]
 
@@ -447,13 +448,14 @@ def deletes_count_exactly(web):
 
 @test
 def figures(web):
-    """the server's own figures say what arrives and what is refused"""
+    """the server's own figures say what arrives, and its disk, retention and version"""
     view = web.view(web.demo().url)
     page = view.page
     view.rows()
     page.click("#admin")
     page.get_by_text("since startup").first.wait_for()
-    page.get_by_text("Nothing was rejected.").wait_for()
+    status = page.get_by_role("region", name="Server status").inner_text()
+    assert re.search(r"Free disk\n[1-9].*\nof [1-9].*\nDefault retention\nNo age limit\nno size limit\nVersion\n\d+\.\d+", status), status
 
 
 @test

@@ -28,7 +28,7 @@ struct PageFiles: Sendable {
 
         private static let types = [
             "html": "text/html; charset=utf-8", "css": "text/css; charset=utf-8", "js": "text/javascript; charset=utf-8",
-            "svg": "image/svg+xml", "json": "application/json",
+            "svg": "image/svg+xml", "json": "application/json", "md": "text/markdown; charset=utf-8",
         ]
     }
 
@@ -46,8 +46,9 @@ struct PageFiles: Sendable {
         let parts = name.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
         guard parts.allSatisfy({ !$0.isEmpty && $0.first != UInt8(ascii: ".") && !$0.contains(0) }) else { return nil }
         let read = await Blocking.run { () throws(ConfigError) in try WatchedFiles.read(folder + "/" + name) }
-        // The dashboards are not in that folder.
-        guard case .success(let bytes) = read else { return name.hasSuffix(".json") ? Self.carried[name] : nil }
+        // The dashboards and the manual are not in that folder.
+        let isElsewhere = name.hasSuffix(".json") || name.hasSuffix(".md")
+        guard case .success(let bytes) = read else { return isElsewhere ? Self.carried[name] : nil }
         return File(name: name, bytes: bytes)
     }
 

@@ -300,7 +300,10 @@ async function usage(signal, record) {
 }
 
 /// The pages that share the element `#page`, with their titles. Each module exports `showPage`.
-const pages = {alerts: ["Alerts", () => later("alerts/page")], admin: ["Admin", () => later("admin/page")]};
+const pages = {
+    alerts: ["Alerts", () => later("alerts/page")], admin: ["Admin", () => later("admin/page")],
+    send: ["Send logs", () => later("send/page")], manual: ["Manual", () => later("manual/page")],
+};
 
 async function page(signal, record) {
     const [title, load] = pages[view.page], box = byId("page");
@@ -378,7 +381,7 @@ async function count(asked, summary) {
 
 async function nothing(asked, label, signal) {
     const when = /^Last /.test(label) ? `in the ${label.toLowerCase()}` : `from ${rangeLabel(asked.from, asked.to, view.zone)}`;
-    const timer = await (await later("shell/states"))?.nothingFound(app.search, asked, when, signal, {go, query, begin, refused});
+    const timer = await (await later("shell/states"))?.nothingFound(app.search, asked, when, signal, {go, query, begin});
     if (timer) app.retry = timer;
 }
 
@@ -431,6 +434,12 @@ async function begin() {
     showRange();
     // The first query need not wait for this; whatever fails here fails there too, and is reported there.
     app.connecting = send("sigyn/api/v1/session").then(async (response) => { app.session = await response.json(); showRange(); return app.session; }, () => ({}));
+    if (hash.startsWith("#setup=")) {
+        // The secret must not stay in the history.
+        history.replaceState(null, "", "#");
+        show("page");
+        return (await later("admin/setup"))?.showSetup(hash.slice("#setup=".length), begin);
+    }
     app.counted = countAlerts();
     await run({isBack: true});
     if (!hash.includes("&changes=")) return;
@@ -461,7 +470,7 @@ on("wrap", () => results.setWrapped(!results.list.isWrapped));
 on("live", () => query(scopedText(), {live: !view.live}));
 on("search", () => go({dashboard: "", page: ""}));
 on("dashboards", () => go({dashboard: "first", page: "", variables: {}}));
-for (const name of Object.keys(pages)) on(name, () => go({page: name, section: "", dashboard: ""}));
+for (const name of ["alerts", "send", "admin"]) on(name, () => go({page: name, section: "", dashboard: ""}));
 on("fresh", () => app.live?.resume());
 on("tenant-open", async () => (await later("shell/tenants"))?.openTenants(byId("tenant-open"), app.session, selectTenant));
 on("export", async () => {

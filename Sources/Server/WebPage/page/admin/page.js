@@ -1,9 +1,10 @@
 // The Admin page: a frame around sections, each of which has its own address.
 import { Refusal } from "../common/api.js";
-import { byId, el } from "../common/dom.js";
+import { el } from "../common/dom.js";
 import { pageLink } from "../common/links.js";
 import { auditTenant, view } from "../common/state.js";
-import { action, empty, messageOf, styles, warnings } from "./parts.js";
+import { checklist } from "./checklist.js";
+import { action, api, empty, messageOf, showSheet, styles, warnings } from "./parts.js";
 
 /**
  * @typedef {import("./parts.js").Context} Context
@@ -16,11 +17,26 @@ const sections = {
     "": { title: "Overview", load: () => import("./overview.js") },
     services: { title: "Services", load: () => import("./services.js") },
     receivers: { title: "Receivers", isForAdmins: true, load: () => import("./receivers.js") },
+    people: { title: "People", isForAdmins: true, load: () => import("./people.js") },
+    tokens: { title: "Tokens", isForAdmins: true, load: () => import("./tokens.js") },
 };
 
+const openServer = () =>
+    empty([
+        "This server has no administrator yet, and anyone who reaches it can read and send logs. ",
+        "To manage people, tokens and receivers, open the setup link that ",
+        el("code", {}, "make run"),
+        " has printed, or get one with ",
+        el("code", {}, "sigyn setup-link"),
+        " on the server.",
+    ]);
+
 /** @type {(section: Section, context: Context) => Promise<unknown>} */
-async function contentOf({ isForAdmins, load }, context) {
-    if (isForAdmins && !context.isAdmin) return empty("Ask an administrator to make this change.");
+async function contentOf({ title, isForAdmins, load }, context) {
+    if (isForAdmins && !context.session.manages) {
+        const advice = `Only an administrator of the whole server can manage ${title.toLowerCase()}.`;
+        return context.session.name ? empty(`${advice} Ask one to make the change.`) : openServer();
+    }
     try {
         return await (await load()).render(context);
     } catch (error) {
@@ -42,10 +58,16 @@ function navigation(current) {
 /** @param {import("./parts.js").Page} page */
 export async function showPage(page) {
     const { box, signal, session } = page;
+    // This fails for the same reason as the session did, such as a missing sign-in.
+    if (!session.permissions) Object.assign(session, await api("session", { signal }));
     const name = Object.hasOwn(sections, view.section) ? view.section : "";
     const isAdmin = Boolean(session.permissions?.includes("admin"));
     const context = { ...page, zone: view.zone, isAdmin };
-    const [content] = await Promise.all([contentOf(sections[name], context), styles]);
+    const [content, guide] = await Promise.all([
+        contentOf(sections[name], context),
+        checklist(page, !name),
+        styles,
+    ]);
     if (signal.aborted) return;
     const heading = el(
         "div",
@@ -54,12 +76,13 @@ export async function showPage(page) {
         action("Usage", () => page.go({ page: "usage", section: "" })),
         session.audit && action("Audit log", () => page.selectTenant(auditTenant)),
     );
-    const tabs = navigation(name);
-    const hadFocus = box.contains(document.activeElement);
-    box.replaceChildren(el("div", { class: "sheet" }, heading, tabs, content));
-    const current = tabs.querySelector("[aria-current]");
-    tabs.scrollLeft = current.offsetLeft - tabs.clientWidth / 2;
-    if (hadFocus) current.focus({ preventScroll: true });
+    showSheet(
+        box,
+        guide,
+        heading,
+        navigation(name),
+        !name && !session.name && openServer(),
+        content,
+    );
     if (name) document.title = `${sections[name].title} · Sigyn`;
-    byId("result").classList.remove("stale");
 }

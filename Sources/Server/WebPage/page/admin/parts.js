@@ -1,12 +1,12 @@
 // The building blocks of Admin's sections.
 import { send } from "../common/api.js";
-import { copy, el, notice } from "../common/dom.js";
+import { byId, copy, el, notice } from "../common/dom.js";
 import { loadStyles } from "../common/styles.js";
 import { lasting, nowNanoseconds, second, spoken } from "../common/time.js";
 
 /**
  * @typedef {{name?: string, permissions?: string[], audit?: boolean, multiTenant?: boolean,
- *     tenants?: string[] | null}} Session
+ *     tenants?: string[] | null, manages?: boolean, changesPassword?: boolean}} Session
  * @typedef {{box: HTMLElement, signal: AbortSignal, session: Session,
  *     refresh: () => Promise<void>, go: (changes: object) => void,
  *     show: (text: string, changes?: object) => void,
@@ -15,6 +15,8 @@ import { lasting, nowNanoseconds, second, spoken } from "../common/time.js";
  */
 
 export const styles = loadStyles("admin/admin.css");
+/** Has the event "change" after each successful request that changes something. */
+export const changes = new EventTarget();
 
 /** @param {unknown} error */
 export const messageOf = (error) => /** @type {Error} */ (error).message;
@@ -30,6 +32,7 @@ export async function api(path, { json, ...options } = {}) {
         : {};
     const all = { isForAllTenants: true, ...content, ...options };
     const text = await (await send(`sigyn/api/v1/${path}`, all)).text();
+    if (all.method) changes.dispatchEvent(new Event("change"));
     return text ? JSON.parse(text) : null;
 }
 
@@ -107,4 +110,19 @@ export function copyable(text, label) {
     const button = action("Copy", () => copy(text), { label: `Copy: ${label}` });
     const caption = el("figcaption", {}, el("span", {}, label), button);
     return el("figure", { class: "copyable" }, caption, el("pre", { tabindex: "0" }, text));
+}
+
+/**
+ * Fills the page. The current link of its navigation stays in sight, and inherits the focus.
+ * @type {(box: HTMLElement, ...content: unknown[]) => void}
+ */
+export function showSheet(box, ...content) {
+    const hadFocus = box.contains(document.activeElement);
+    const sheet = el("div", { class: "sheet" }, content);
+    box.replaceChildren(sheet);
+    const current = sheet.querySelector("[aria-current=page]");
+    const navigation = current.parentElement;
+    navigation.scrollLeft = current.offsetLeft - navigation.clientWidth / 2;
+    if (hadFocus) current.focus({ preventScroll: true });
+    byId("result").classList.remove("stale");
 }

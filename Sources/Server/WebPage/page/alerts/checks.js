@@ -2,6 +2,7 @@
 import {get, prefix, selector} from "./api.js";
 import {send} from "../common/api.js";
 import {el} from "../common/dom.js";
+import {pageLink} from "../common/links.js";
 
 /** @typedef {import("./api.js").Labels} Labels */
 
@@ -14,15 +15,15 @@ export class Check {
 
     /**
      * @param {string} subject
-     * @param {(signal: AbortSignal) => Promise<{text: string, isWarning: boolean}>} check
+     * @param {(signal: AbortSignal) => Promise<{text: string, isWarning: boolean, link?: Node}>} check
      */
     async run(subject, check) {
         this.stop();
         this.#request = new AbortController();
         const {signal} = this.#request;
-        const {text, isWarning} = await check(signal).catch((error) => ({text: `Cannot check ${subject}: ${error.message}`, isWarning: true}));
+        const {text, isWarning, link} = await check(signal).catch((error) => ({text: `Cannot check ${subject}: ${error.message}`, isWarning: true, link: null}));
         if (signal.aborted) return;
-        this.box.textContent = text;
+        this.box.replaceChildren(text, ...(link ? [" ", link] : []));
         this.box.classList.toggle("caution", isWarning);
     }
 }
@@ -38,7 +39,10 @@ export async function recipients(labels, groups, signal) {
     const responses = await Promise.all([...selectors].map((text) => get(`receivers/route?${new URLSearchParams({labels: text})}`, signal)));
     const routes = responses.map(({receivers}) => receivers.map(({name, type}) => `${name} (${type})`));
     const names = [...new Set(routes.flat())].map((name) => (routes.every((route) => route.includes(name)) ? name : `${name} for some groups`));
-    if (!names.length) return {text: "No receiver takes this alert, so nobody will be notified.", isWarning: true};
+    const link = pageLink("Add a receiver", "admin", "receivers");
+    // The dialog keeps what was entered.
+    link.setAttribute("target", "_blank");
+    if (!names.length) return {text: "No receiver takes this alert, so nobody will be notified.", isWarning: true, link};
     const hasGap = routes.some((route) => !route.length);
     return {text: `Notifies ${names.join(", ")}.${hasGap ? " No receiver takes the other groups." : ""}`, isWarning: hasGap};
 }

@@ -2,6 +2,7 @@
 import {button, get, instant, labelText, prefix, row, selector, styles} from "./api.js";
 import {send} from "../common/api.js";
 import {byId, el, notice, toast} from "../common/dom.js";
+import {linkTo, pageLink} from "../common/links.js";
 import {episodeTable, loadHistory, withCurrent} from "./history.js";
 import {conditionOf} from "./rule.js";
 import {ruleRow} from "./rules.js";
@@ -39,7 +40,7 @@ function list(items, draw) {
     return items.length ? [rows, items.length > rowsShown && more] : [];
 }
 
-/** @type {(title: string, note: string, ...content: unknown[]) => HTMLElement} */
+/** @type {(title: string, note: unknown, ...content: unknown[]) => HTMLElement} */
 const section = (title, note, ...content) => el("section", {"aria-label": title}, el("h3", {}, title), note && el("p", {}, note), content);
 
 /** @type {(alert: Alert, isUnrouted: boolean, page: Page) => HTMLElement} */
@@ -54,7 +55,7 @@ function alertRow({state, labels, annotations, value, namespace, group, activeAt
         silencedUntil && `silenced until ${spoken(instant(silencedUntil), page.zone)}`,
     ];
     const warning = [
-        isUnrouted && "No receiver takes this alert, so nobody is notified.",
+        isUnrouted && ["No receiver takes this alert, so nobody is notified. ", pageLink("Add a receiver", "admin", "receivers")],
         annotations.sigyn_held && `Held open: ${annotations.sigyn_held}.`,
     ].filter(Boolean).map((text) => el("p", {class: "wrong"}, text));
     return row(state, [el("b", {}, labels.alertname), el("p", {}, annotations.summary ?? annotations.description), el("small", {}, facts.filter(Boolean).join(" · ")), ...warning], [
@@ -79,6 +80,13 @@ function ruleList(rules, page) {
     // A curve whose windows span days is loaded only on request.
     const isCheap = (/** @type {Rule} */ {expr, state}) => state !== "failing" && !/\[\d+[dwy]/.test(expr);
     return list(sorted, (rule, index) => ruleRow(rule, index < rulesExpanded && isCheap(rule), page));
+}
+
+/** @param {() => Promise<void>} done */
+async function offerRecommended(done) {
+    try {
+        await (await import("../admin/recommended.js")).openRecommended(done);
+    } catch (error) { notice(/** @type {Error} */ (error).message); }
 }
 
 /** @param {{box: HTMLElement, signal: AbortSignal, session: {name?: string, permissions?: string[], selectors?: string[] | null}, show: Show, refresh: () => Promise<void>}} options */
@@ -109,11 +117,14 @@ export async function showPage({box, signal, session, show, refresh}) {
     const focused = [...box.querySelectorAll("button")].indexOf(/** @type {HTMLButtonElement} */ (document.activeElement));
     box.replaceChildren(el("div", {class: "alerts"},
         el("div", {class: "heading"}, el("h2", {}, "Alerts"), button("New silence", () => openSilence({}, page), !page.mayChange)),
-        section("Now", alerts.length ? "" : "No alert is firing.", list(alerts, (/** @type {Alert} */ alert) => alertRow(alert, unroutedSelectors.has(selector(alert.labels)), page))),
-        section("Rules", "To add one, run a search and choose Create alert.", ruleList(rules, page)),
+        section("Now", alerts.length ? "" : `No alert is firing.${rules.length ? "" : " No rule watches your logs yet: add one below."}`, list(alerts, (/** @type {Alert} */ alert) => alertRow(alert, unroutedSelectors.has(selector(alert.labels)), page))),
+        section("Rules", ["To add one, ", el("a", {href: linkTo({q: "is:error"})}, "run a search"), " and choose Create alert."], ruleList(rules, page),
+            button("Add recommended rules", () => offerRecommended(refresh), !page.mayChange)),
         section("History", "error" in past ? `Cannot read the history: ${past.error.message}` : period, episodeTable(episodes.slice(-rowsShown), zone, page.openEnd)),
-        section("Silences", current.length ? "" : "None.", list(current, (/** @type {any} */ silence) => silenceRow(silence, page))),
-        section("Receivers", receivers.length ? "" : "No receiver is configured, so alerts are not sent.", list(receivers, (/** @type {Receiver} */ receiver) => receiverRow(receiver, page)))));
+        section("Silences", current.length ? "" : "None. Choose New silence to pause notifications, such as during maintenance.", list(current, (/** @type {any} */ silence) => silenceRow(silence, page))),
+        section("Receivers", receivers.length ? pageLink("Manage receivers", "admin", "receivers")
+            : ["No receiver is configured, so alerts are not sent. ", pageLink("Add a receiver", "admin", "receivers")],
+            list(receivers, (/** @type {Receiver} */ receiver) => receiverRow(receiver, page)))));
     box.querySelectorAll("button")[focused]?.focus({preventScroll: true});
     byId("result").classList.remove("stale");
     if (!view.silence) return;

@@ -1,5 +1,6 @@
 // The result of a metric query: a line for each of the largest series, and a table of all.
 import { el } from "../common/dom.js";
+import { noDataAdvice } from "../common/links.js";
 import { cell, save } from "../lines/export.js";
 import { chartTools, drawnMax, figure, showChart, stepMenu } from "./figure.js";
 import { stepFor } from "./histogram.js";
@@ -88,6 +89,7 @@ export async function runMetric({ query, from, to }, signal, hooks) {
             pick: ({ labels }, from, to) => showLines(labels, { from, to }),
         }),
         leftOut ? el("p", {}, note) : "",
+        rows.length ? "" : el("p", {}, noDataAdvice()),
     ]);
     const warnings = [...response.warnings];
     if (step > window) {

@@ -1,4 +1,5 @@
 // Requests to the server that the page came from. Addresses are relative, so that the page also works below a path.
+import {kept} from "./state.js";
 
 export class Refusal extends Error {
     constructor(status, message) {
@@ -8,12 +9,19 @@ export class Refusal extends Error {
 }
 
 export const authorizationKey = `sigyn-authorization${location.pathname.replace(/^\/$/, "")}`;
+export const sessionName = `session${location.pathname}`;
 export const signOnKey = `sigyn-sign-on${location.pathname}`;
 /**
- * What is sent with each request; passwords stay in memory unless the tab may keep them.
+ * What is sent with each request.
  * @type {{authorization: string, tenant: string, renew: (() => Promise<void>) | null}} `renew` refreshes a token of single sign-on when it is due
  */
-export const credentials = {authorization: sessionStorage.getItem(authorizationKey) ?? "", tenant: "", renew: null};
+export const credentials = {authorization: sessionStorage.getItem(authorizationKey) ?? kept.get(sessionName, ""), tenant: "", renew: null};
+
+// All tabs sign in and out together.
+addEventListener("storage", ({key, oldValue, newValue}) => {
+    const [before, now] = [oldValue, newValue].map((text) => text ?? '""');
+    if (key === `sigyn-${sessionName}` && before !== now && before === JSON.stringify(credentials.authorization)) location.reload();
+});
 
 const P = "loki/api/v1/";
 

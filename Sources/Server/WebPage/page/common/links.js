@@ -1,8 +1,8 @@
-// Links to other pages of the UI. They keep the tenant, and nothing else of the current view.
+// Links to other pages of the UI.
 import { el } from "./dom.js";
-import { view } from "./state.js";
+import { address, moved, view } from "./state.js";
 
-/** @param {Record<string, string>} parts empty values are left out */
+/** @param {Record<string, string>} parts of the current view, only the tenant is added */
 export function linkTo(parts) {
     const given = Object.entries({ org: view.tenant, ...parts }).filter(([, value]) => value);
     return `#${new URLSearchParams(given)}`.replaceAll("%2F", "/");
@@ -18,3 +18,12 @@ export const pageLink = (text, page, section = "") =>
  */
 export const manualLink = (text, path) =>
     el("a", { href: linkTo({ page: "manual", section: path }), target: "_blank" }, text);
+
+/** What to do about a result without data. */
+export const noDataAdvice = () => [
+    "No data. Try ",
+    el("a", { href: address(moved("wider")) }, "a longer range"),
+    " or fewer filters, or ",
+    pageLink("send logs", "send"),
+    ".",
+];

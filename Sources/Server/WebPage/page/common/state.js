@@ -6,7 +6,7 @@ import {parseRange} from "./timeinput.js";
 const settings = {
     order: ["order", "newest", /^(oldest|(by|up):[A-Za-z_]\w*)$/], split: ["split", "", /^[A-Za-z_]\w*$/], tab: ["view", "lines", /^(patterns|errors)$/], step: ["step", "", /^[1-9]\d*[smhd]$/],
     refresh: ["refresh", "", /^[1-9]\d{0,3}[sm]$/], dashboard: ["dashboard", "", /^\w+$/], tenant: ["org", "", /./s], trace: ["trace", "", /^\S+( [A-Za-z_]\w*)?$/],
-    page: ["page", "", /^(usage|alerts|admin)$/], section: ["section", "", /^\w[\w/:-]*$/],
+    page: ["page", "", /^(usage|alerts|admin|send|manual)$/], section: ["section", "", /^\w[\w/:-]*$/],
     silence: ["silence", "", /./s], by: ["by", "", /^(-|[A-Za-z_]\w*)$/], days: ["days", "30", /^[1-9]\d{0,2}$/],
 };
 

@@ -22,6 +22,7 @@ async function shippedBoards({ from, to, signal }) {
         { id: "alb", name: "Load balancers", hasData: jobs.includes("aws_alb") },
         { id: "cloudfront", name: "CloudFront", hasData: jobs.includes("aws_cloudfront") },
         { id: "logs", name: "Logs", hasData: true },
+        { id: "requests", name: "Requests", hasData: true },
         { id: "errors", name: "Service health", hasData: true },
         { id: "metrics", name: "Metrics", hasData: series.length > 0 },
         { id: "aws", name: "AWS metrics", hasData: series.some((name) => name.startsWith("aws_")) },
@@ -67,6 +68,10 @@ export async function showDashboard(context, progress) {
     if (["metrics", "aws"].includes(view.dashboard)) {
         const { showMetrics } = await import("./metrics.js");
         return showMetrics(context, progress);
+    }
+    if (view.dashboard === "requests") {
+        const { showRequests } = await import("./requests.js");
+        return showRequests(context, progress);
     }
     return showBuiltIn(context, progress);
 }

@@ -10,8 +10,8 @@ import {moved, view} from "../common/state.js";
  * @typedef {import("./panels.js").Panel} Panel
  * @typedef {Omit<import("./panels.js").Context, "width" | "grid">} Context
  * @typedef {{type: string, name: string, label: string, description?: string, allValue?: string, current?: {value: string},
- *     options?: {text: string, value: string}[], query: {label: string, stream: string}}} Variable
- * @typedef {{title: string, templating: {list: Variable[]}, panels: Panel[]}} Dashboard
+ *     options?: {text: string, value: string}[], query?: {label: string, stream: string}}} Variable
+ * @typedef {{title: string, templating: {list: Variable[]}, panels: Panel[], note?: unknown}} Dashboard
  */
 
 /** @type {Map<string, Dashboard>} */
@@ -74,7 +74,7 @@ function control(variable, {from, to, go}) {
         const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": label}));
         const picked = new Set(chosen(variable)), before = [...picked].join();
         const panel = popUp(menu, opener, {onclose: () => { if ([...picked].join() !== before) set([...picked]); }});
-        const response = await postJSON(`label/${query.label}/values`, {query: query.stream || null, start: from, end: to}).catch((error) => ({error}));
+        const response = await postJSON(`label/${query?.label}/values`, {query: query?.stream || null, start: from, end: to}).catch((error) => ({error}));
         menu.append(response.error ? el("p", {class: "wrong"}, response.error.message) : el("button", {type: "button", onclick: () => { picked.clear(); panel.close(); }}, "All"),
             ...[...new Set([...picked, ...response.data ?? []])].map((value) => {
                 const item = el("button", {type: "button", "aria-pressed": picked.has(value), onclick: () => {
@@ -94,18 +94,30 @@ function control(variable, {from, to, go}) {
  * @param {(share: number) => void} progress
  */
 export async function showDashboard(context, progress) {
-    const name = view.dashboard, {go, signal} = context, box = byId("dashboard");
+    const name = view.dashboard, {signal} = context;
     const file = files.get(name) ?? /** @type {Dashboard} */ (await (await send(`ui/${name}.json`, {signal})).json());
     files.set(name, file);
+    return showFile(name, file, context, progress);
+}
+
+/**
+ * @param {string} name differs whenever the panels do
+ * @param {Dashboard} file
+ * @param {Context} context
+ * @param {(share: number) => void} progress
+ */
+export async function showFile(name, file, context, progress) {
+    const {go, signal} = context, box = byId("dashboard");
     const variables = file.templating.list.filter(({type}) => type !== "datasource"), focused = document.activeElement?.id;
     // A refresh keeps the old values in sight until the new ones are there.
     if (box.dataset.name !== name) {
         box.dataset.name = name;
         box.replaceChildren(el("div", {class: "variables"}), el("div", {class: "panels"}, file.panels.map(({type, title, description, gridPos}) =>
-            el("section", {class: `panel ${type} w${gridPos.w}`}, el("h2", {}, el("button", {type: "button", title: `${description}\nClick to show the lines.`}, title)), el("div", {})))));
+            el("section", {class: `panel ${type} w${gridPos.w}`}, el("h2", {}, el("button", {type: "button", title: `${description}\nClick to show the lines.`.trim()}, title)), el("div", {})))));
     }
     const [controls, panels] = Array.from(box.children);
     controls.replaceChildren(...variables.map((variable) => control(variable, context)), el("button", {type: "button", class: "quiet", onclick: () => go(moved("wider"))}, "Zoom out"));
+    if (file.note) controls.append(el("p", {class: "board-note"}, file.note));
     if (focused && document.activeElement === document.body) document.getElementById(focused)?.focus();
     box.classList.add("invalid");
     const end = await selectorEnd(variables, context);

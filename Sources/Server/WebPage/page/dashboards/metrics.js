@@ -1,6 +1,7 @@
 // Charts the series that are stored in Sigyn: all of them by name, or those of logship's CloudWatch source by service.
 import {postJSON} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
+import {manualLink} from "../common/links.js";
 import {stepFor} from "../charts/histogram.js";
 import {drawPanels, renderers} from "./panels.js";
 import {gridOf} from "../charts/plot.js";
@@ -77,9 +78,11 @@ async function draw(chart, operation, context, body) {
 
 /** @type {(isAWS: boolean, isFiltered: boolean) => HTMLElement} */
 function emptyState(isAWS, isFiltered) {
-    if (isAWS) return el("p", {}, "No AWS metrics in this time range. A logship source with ", el("code", {}, "type: cloudwatch_metrics"), " polls them from CloudWatch.");
-    if (isFiltered) return el("p", {}, "No series has such a name in this time range.");
-    return el("p", {}, "No series in this time range. Recording rules store their results here, and ", el("code", {}, "logq rules backfill"), " computes their past.");
+    if (isAWS) return el("p", {}, "No AWS metrics in this time range. A logship source with ", el("code", {}, "type: cloudwatch_metrics"), " polls them from CloudWatch. ",
+        manualLink("Set it up", "how-to/metrics:cloudwatch"));
+    if (isFiltered) return el("p", {}, "No series has such a name in this time range. Clear the name to see all.");
+    return el("p", {}, "No series in this time range. Recording rules store their results here, and ", el("code", {}, "logq rules backfill"), " computes their past. ",
+        manualLink("Record a series", "how-to/metrics"));
 }
 
 /**

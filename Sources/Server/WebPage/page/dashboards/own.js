@@ -65,7 +65,7 @@ export async function showOwn(board, context, progress) {
     head.className = `variables own${isWall ? " wall" : ""}`;
     head.replaceChildren(...controls(board, context));
     if (focused && document.activeElement === document.body) document.getElementById(focused)?.focus();
-    if (!board.panels.length) notice("This dashboard has no panels. Run a search, and click Add to dashboard.", null, "", true);
+    if (!board.panels.length) notice("This dashboard has no panels. Run a search, and click Add to dashboard.", () => context.show(""), "Open Search", true);
     const texts = board.panels.map(({query}) => query);
     board.panels.forEach((own, index) => {
         const onclick = () => context.show(texts[index], {order: orderOf(own), columns: own.columns?.split(",").filter(Boolean) ?? null});

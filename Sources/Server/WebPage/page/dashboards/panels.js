@@ -1,6 +1,7 @@
 // The panels of a Grafana dashboard file: stat, timeseries, table and logs.
 import {aggregate} from "../logql/counts.js";
 import {el} from "../common/dom.js";
+import {noDataAdvice} from "../common/links.js";
 import {stepFor} from "../charts/histogram.js";
 import {makeRow} from "../lines/line.js";
 import {gridOf, instantOf, loadSeries, plot, topSeries} from "../charts/plot.js";
@@ -17,7 +18,7 @@ await loadStyles("dashboards/dashboard.css");
  * @typedef {{expr: string, legendFormat?: string}} Target with the dashboard's variables filled in
  * @typedef {{unit?: string, custom?: {drawStyle?: string, spanNulls?: boolean, stacking?: {mode: string}}, thresholds?: {steps: {color: string, value: number | null}[]}}} Defaults
  * @typedef {{matcher: {options: string}, properties: {id: string, value: {fixedColor?: string}}[]}} Override
- * @typedef {{type: string, title: string, description: string, gridPos: {w: number, h: number}, targets: Target[], columns?: string[], forward?: boolean,
+ * @typedef {{type: string, title: string, description: string, gridPos: {w: number, h: number}, targets: Target[], columns?: string[], forward?: boolean, empty?: string,
  *     fieldConfig: {defaults: Defaults, overrides: Override[]}, transformations?: {options: {renameByName?: Record<string, string>}}[]}} Panel
  * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, width: number, grid: import("../charts/plot.js").Grid, go: (changes: object) => void,
  *     show: (query: string, changes?: object) => void}} Context
@@ -41,7 +42,8 @@ export function inSteps(range) {
 
 /** @param {Panel} panel */
 const formatOf = (panel) => formats[panel.fieldConfig.defaults.unit ?? ""] ?? short;
-const noData = () => [el("p", {}, "No data")];
+/** @param {Panel} panel */
+const noData = (panel) => [el("p", {}, panel.empty ?? noDataAdvice())];
 
 /** @param {string} text */
 function safe(text) {
@@ -64,14 +66,14 @@ async function stat(panel, context) {
     const value = (await instant(panel, context))[0]?.value;
     const color = panel.fieldConfig.defaults.thresholds?.steps.filter((step) => step.value === null || value >= step.value).pop()?.color;
     // No matching line is a count or a share of zero, but not a latency of zero.
-    if (value === undefined && /quantile/.test(panel.targets[0].expr)) return noData();
+    if (value === undefined && /quantile/.test(panel.targets[0].expr)) return noData(panel);
     return [el("button", {type: "button", class: `stat ${color ?? ""}`, title: "Show the lines", onclick: () => showLines(context, panel.targets[0])}, formatOf(panel)(value ?? 0))];
 }
 
 /** @type {Renderer} */
 async function table(panel, context) {
     const rows = (await instant(panel, context)).sort((a, b) => b.value - a.value);
-    if (!rows.length) return noData();
+    if (!rows.length) return noData(panel);
     const hidden = panel.fieldConfig.overrides.filter(({properties}) => properties[0].id === "custom.hidden").map(({matcher}) => matcher.options);
     const names = [...new Set(rows.flatMap(({labels}) => Object.keys(labels)))].filter((name) => !hidden.includes(name));
     const title = panel.transformations?.[0].options.renameByName?.["Value #A"] ?? "value";
@@ -95,7 +97,7 @@ async function timeseries(panel, context) {
         const values = [...points.values()];
         return {name, labels, points, target, color: "", total: hasBars ? values.reduce((sum, value) => sum + value, 0) : Math.max(...values)};
     })).sort((a, b) => b.total - a.total);
-    if (!all.length) return noData();
+    if (!all.length) return noData(panel);
     const drawn = all.slice(0, seriesMax);
     // A stack must reach its total, so the smallest series become one.
     if (isStacked && all.length > seriesMax) {
@@ -122,10 +124,11 @@ async function timeseries(panel, context) {
 }
 
 /** @type {Renderer} */
-async function logs({targets: [target], columns: chosen, forward}, context) {
+async function logs(panel, context) {
+    const {targets: [target], columns: chosen, forward} = panel;
     const {from, to, zone, signal} = context, query = linesOf(target.expr)?.query ?? target.expr;
     const entries = await read({query, from, to, forward, limit: linesMax + 1}, signal);
-    if (!entries.length) return noData();
+    if (!entries.length) return noData(panel);
     const columns = chosen ?? (new Set(entries.map(({labels}) => labels.service_name)).size > 1 ? ["service_name"] : []);
     const rows = entries.slice(0, linesMax).map((entry) => {
         const row = makeRow(entry, {zone, hasDates: false, columns});

@@ -26,7 +26,9 @@ export async function openQueries(current, show, session) {
             problem.textContent = /** @type {Error} */ (error).message;
         }
         const group = (/** @type {string} */ where, /** @type {Saved[]} */ all) => [el("h2", {}, "Saved searches", el("small", {}, where)), ...all.map(row)];
-        list.replaceChildren(...group("shared with your team", searches.shared), ...(searches.local.length ? group("in this browser", searches.local) : []));
+        list.replaceChildren(...group("shared with your team", searches.shared),
+            searches.shared.length + searches.local.length ? "" : el("p", {class: "who"}, "None yet. Run a search, and give it a name here."),
+            ...(searches.local.length ? group("in this browser", searches.local) : []));
         if (!menu.contains(document.activeElement)) menu.querySelector("button.query, input")?.focus();
     }
 

@@ -1,6 +1,7 @@
 // The Errors tab: the groups of errors among the lines of the search.
 import { send } from "../common/api.js";
 import { byId, el, notice, toast } from "../common/dom.js";
+import { manualLink } from "../common/links.js";
 import { address, shownRange, view } from "../common/state.js";
 import { loadStyles } from "../common/styles.js";
 import { appendLine, appendPattern, number, plural } from "../common/text.js";
@@ -279,6 +280,11 @@ export async function showErrors({ query, from, to }, search, session, signal) {
             {},
             summary,
             shown.size > 0 && "An error is new if no stored line before this range has it. ",
+            shown.size === 0 && [
+                "Try a longer range, or see ",
+                manualLink("what counts as an error", "reference/logql:errors"),
+                ".",
+            ],
             more,
         ),
     );

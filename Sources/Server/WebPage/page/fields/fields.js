@@ -119,7 +119,8 @@ export class Fields {
         if (this.box.hidden) return;
         const wanted = this.#fields.filter(({name}) => termName(name).toLowerCase().includes(this.#find) || name === this.#find);
         this.list.replaceChildren(...wanted.slice(0, fieldsMax).map((field) => this.#field(field)),
-            wanted.length > fieldsMax ? el("p", {}, `${wanted.length - fieldsMax} more fields: type to find them`) : "");
+            wanted.length > fieldsMax ? el("p", {}, `${wanted.length - fieldsMax} more fields: type to find them`) : "",
+            wanted.length || !this.#find ? "" : el("p", {}, "No such field. Select a value in a line to extract it."));
     }
 
     #run(text, changes) {

@@ -1,9 +1,13 @@
 // What is needed rarely.
-import {authorizationKey, credentials} from "../common/api.js";
+import {credentials} from "../common/api.js";
 import {dialog, el, menuKeys, popUp} from "../common/dom.js";
+import {linkTo, manualLink} from "../common/links.js";
 import {summarise} from "../fields/fields.js";
 import {termName} from "../logql/plain.js";
 import {applyTheme, kept, shownRange, themes, view} from "../common/state.js";
+import {loadStyles} from "../common/styles.js";
+
+await loadStyles("shell/menu.css");
 
 const examples = [
     ["timeout -healthcheck", "lines with one word and without another, in any case"], ['"connection refused" OR reset', "a phrase, or a word"],
@@ -62,7 +66,8 @@ export function openColumns(opener, results) {
 }
 
 function openHelp(show) {
-    const box = dialog("Query help", [el("p", {}, "Type words and conditions to search all services. The LogQL button below the box shows the query that they stand for."),
+    const box = dialog("Query help", [el("p", {}, "Type words and conditions to search all services. The LogQL button below the box shows the query that they stand for. ",
+        manualLink("All syntax", "reference/plain-search")),
         el("table", {class: "help"}, el("tbody", {}, examples.map(([text, meaning]) =>
             el("tr", {}, el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", onclick: () => { box.close(); show(text); }}, el("code", {}, text))), el("td", {}, meaning)))))]);
 }
@@ -75,18 +80,15 @@ export async function openMore(opener, {later, go, show, session, result}) {
     const item = (text, action, note) => el("button", {type: "button", onclick: () => { panel.close(); action(); }}, text, note && el("small", {}, note));
     const more = el("div", {});
     menu.append(
-        item("Query help", () => openHelp(show)), item("Keyboard shortcuts", openKeys, "?"), item(kept.get("bars", true) ? "Hide histogram" : "Show histogram", () => { kept.set("bars", !kept.get("bars", true)); run(); }), more,
+        item("Query help", () => openHelp(show)), item("Manual", () => location.assign(linkTo({page: "manual"}))),
+        item("Keyboard shortcuts", openKeys, "?"), item(kept.get("bars", true) ? "Hide histogram" : "Show histogram", () => { kept.set("bars", !kept.get("bars", true)); run(); }), more,
         el("hr", {}),
         ...Object.keys(themes).map((name) => el("button", {type: "button", "aria-pressed": kept.get("theme", "system") === name, onclick: () => { kept.set("theme", name); applyTheme(); panel.close(); }},
             {system: "System theme", light: "Light theme", dark: "Dark theme"}[name])));
     if (session.name || credentials.authorization) menu.append(el("hr", {}));
     if (session.name) menu.append(el("p", {class: "who"}, `Signed in as ${session.name}`, session.selectors && ", limited to", session.selectors?.map((text) => el("code", {}, text))));
-    if (credentials.authorization) menu.append(item("Sign out", async () => {
-        if (credentials.renew) return (await later("shell/signon"))?.signOut();
-        sessionStorage.removeItem(authorizationKey);
-        // Nothing of what was read stays in the page.
-        location.reload();
-    }));
+    if (session.changesPassword) menu.append(item("Change password", async () => (await later("admin/account"))?.openPassword(session.name)));
+    if (credentials.authorization) menu.append(item("Sign out", async () => (await later("shell/session"))?.signOut()));
     panel.place();
     menu.firstChild.focus();
     if (view.page || view.dashboard) return;

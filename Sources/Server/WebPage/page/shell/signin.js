@@ -1,6 +1,7 @@
 // The sign-in form: single sign-on, a password or a token.
-import {authorizationKey, credentials, request} from "../common/api.js";
+import {credentials, request} from "../common/api.js";
 import {el} from "../common/dom.js";
+import {usePassword, useToken} from "./session.js";
 import * as signOn from "./signon.js";
 import {alone} from "./states.js";
 
@@ -8,21 +9,29 @@ import {alone} from "./states.js";
 function passwordForm(done) {
     const user = el("input", {id: "user", name: "username", autocomplete: "username", autocapitalize: "off", spellcheck: "false"});
     const password = el("input", {id: "password", name: "password", type: "password", autocomplete: "current-password", required: true});
-    const keep = el("input", {type: "checkbox"});
-    const onsubmit = (/** @type {Event} */ event) => {
+    const keep = el("input", {type: "checkbox", checked: true});
+    const button = el("button", {class: "strong"}, "Sign in");
+    const onsubmit = async (/** @type {Event} */ event) => {
         event.preventDefault();
-        signOn.forget();
-        const bytes = new TextEncoder().encode(`${user.value}:${password.value}`);
-        credentials.authorization = user.value ? `Basic ${btoa(String.fromCharCode(...bytes))}` : `Bearer ${password.value.trim()}`;
-        if (keep.checked) sessionStorage.setItem(authorizationKey, credentials.authorization); else sessionStorage.removeItem(authorizationKey);
-        password.form.reset();
-        done();
+        button.disabled = true;
+        try {
+            if (user.value.trim()) await usePassword(user.value.trim(), password.value, keep.checked);
+            else useToken(password.value.trim(), keep.checked);
+            user.value = password.value = "";
+            done();
+        } catch (error) {
+            document.querySelector("#state .wrong")?.replaceChildren(/** @type {Error} */ (error).message);
+            password.select();
+        }
+        button.disabled = false;
     };
-    const risk = location.pathname === "/" ? "" : " (other applications on this host can then read the password)";
+    const risk = location.pathname === "/" ? "" : " (other applications on this host can then use your sign-in)";
     return el("form", {onsubmit},
         el("label", {}, "User", user), el("label", {}, "Password or token", password),
-        el("label", {class: "tick"}, keep, `Stay signed in while this tab is open${risk}`),
-        el("button", {class: "strong"}, "Sign in"));
+        el("label", {class: "tick"}, keep, `Stay signed in${risk}`),
+        button,
+        el("p", {}, "Forgot your password? An administrator can reset it. If that is you, run ",
+            el("code", {}, "sigyn setup-link"), " on the server."));
 }
 
 /** @returns {Promise<{singleSignOn: boolean, passwords: boolean}>} */
@@ -47,7 +56,7 @@ export async function signIn({status, message}, done) {
     const form = document.getElementById("password")?.closest("form") ?? passwordForm(done);
     const input = /** @type {HTMLElement} */ (form.querySelector(":focus") ?? form.querySelector("input"));
     if (!singleSignOn) {
-        alone("Sign in", el("p", {}, "Sign-in is required. With a token, leave the user empty."), problem, form);
+        alone("Sign in", el("p", {}, "With a token, leave the user empty."), problem, form);
         return input.focus();
     }
     const start = () => signOn.start().catch((error) => { problem.textContent = error.message; });

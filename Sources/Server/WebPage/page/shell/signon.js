@@ -1,5 +1,5 @@
 // Single sign-on: the authorization code flow with PKCE. The server talks to the provider, and this tab keeps the tokens.
-import {authorizationKey, credentials, request, signOnKey} from "../common/api.js";
+import {authorizationKey, credentials, request, sessionName, signOnKey} from "../common/api.js";
 import {kept} from "../common/state.js";
 
 /**
@@ -75,6 +75,7 @@ async function finish(response) {
     try {
         store({attempted, tokens: await redeem({code, verifier: flow.verifier, redirect_uri: redirect})});
         sessionStorage.removeItem(authorizationKey);
+        kept.set(sessionName, "");
         kept.set(signedInName, true);
     } catch (error) { store({attempted, problem: messageOf(error)}); }
 }
@@ -99,8 +100,8 @@ export const problem = () => stored.problem ?? "";
 /// Whether to sign in without a click. Not after a failure or a recent attempt, which could loop.
 export const isAutomatic = () => kept.get(signedInName, false) && !problem() && Date.now() - (stored.attempted ?? 0) > automaticInterval;
 
-/// Drops the tokens, before a password takes their place.
-export const forget = () => store({});
+/// Drops the tokens, before a password takes their place. The sign-in form shows the problem.
+export const forget = (problem = "") => store({problem});
 
 /// Also ends the session at the provider, where the next click would otherwise sign in again.
 export async function signOut() {

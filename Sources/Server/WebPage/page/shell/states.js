@@ -1,12 +1,13 @@
 // What stands in place of lines: a start, an empty store, nothing found, who are you.
-import {getJSON, send} from "../common/api.js";
+import {getJSON} from "../common/api.js";
 import {countLines} from "../logql/counts.js";
-import {card, copy, el} from "../common/dom.js";
+import {card, el} from "../common/dom.js";
+import {linkTo, pageLink} from "../common/links.js";
 import {translate} from "../logql/plain.js";
 import {parse} from "../logql/query.js";
 import {read} from "../logql/search.js";
 import {countRejected} from "./rejections.js";
-import {address, view} from "../common/state.js";
+import {view} from "../common/state.js";
 import {tenantChoices} from "./tenants.js";
 import {number} from "../common/text.js";
 import {lasting, nowNanoseconds} from "../common/time.js";
@@ -23,33 +24,19 @@ function rejectedNote() {
     countRejected().then((count) => {
         note.hidden = !count;
         note.append(`${number(count)} ${count === 1 ? "push was" : "pushes were"} rejected in the last 24 hours. `,
-            el("button", {type: "button", class: "small", onclick: () => location.assign(address({page: "admin"}))}, "Show why"));
+            el("button", {type: "button", class: "small", onclick: () => location.assign(linkTo({page: "admin"}))}, "Show why"));
     });
     return note;
 }
-
-/// The address of this page without its file: what others push to.
-const here = () => new URL(".", location.href).href.replace(/\/$/, "");
 
 export function starting(reason) {
     alone("Sigyn is starting", el("p", {}, reason.replace(/^Sigyn is starting: /, "").replace(/^./, (letter) => letter.toUpperCase()), ". This page reloads automatically."));
 }
 
-/// - Parameter pushed: called when the button has pushed a line.
-function emptyStore(pushed, refused) {
-    const command = `curl -s ${here()}/loki/api/v1/push -H 'Content-Type: application/json' \\\n  -d '{"streams":[{"stream":{"service":"hello"},"values":[["'$(date +%s%N)'","hello, Sigyn"]]}]}'`;
-    const push = async () => {
-        const body = JSON.stringify({streams: [{stream: {service: "hello"}, values: [[`${Date.now()}000000`, "hello, Sigyn"]]}]});
-        try {
-            await send("loki/api/v1/push", {method: "POST", body, type: "application/json"});
-            pushed();
-        } catch (error) { refused(error); }
-    };
+function emptyStore() {
     alone("No logs yet", rejectedNote(),
-        el("p", {}, "Anything that can send to Grafana Loki can send here: Alloy, Promtail, Fluent Bit, OpenTelemetry collectors, and logship, which comes with Sigyn. The address is ", el("code", {}, here()), "."),
-        el("pre", {tabindex: "0", "aria-label": "A command that pushes one line"}, command),
-        el("div", {class: "choices"}, el("button", {type: "button", class: "strong", onclick: push}, "Push this line now"), el("button", {type: "button", onclick: () => copy(command, "Command copied")}, "Copy the command")),
-        el("p", {}), el("p", {}, "The first line that arrives opens this view."));
+        el("p", {}, "Connect a host, Docker, your application, or any agent for Loki or OpenTelemetry. The first line that arrives opens this view."),
+        el("button", {type: "button", class: "strong", onclick: () => location.assign(linkTo({page: "send"}))}, "Send your first logs"));
 }
 
 /// The newest line of the last day, week or month, as `{time, days}`; null if there is none.
@@ -72,7 +59,7 @@ function countsByPart({query, from, to}) {
 /**
  * @typedef {import("../logql/plain.js").Diagnosis} Diagnosis
  * @typedef {import("../logql/search.js").Question} Question
- * @typedef {{go: (changes: object) => void, query: (text: string) => void, begin: () => void, refused: (error: Error) => void}} Hooks
+ * @typedef {{go: (changes: object) => void, query: (text: string) => void, begin: () => void}} Hooks
  */
 
 /**
@@ -90,7 +77,7 @@ export async function nothingFound({text}, question, when, signal, hooks) {
     const isEmpty = !(await getJSON("labels?since=720h")).data?.length && (await diagnosis)?.cause === "store";
     if (signal.aborted) return;
     if (!isEmpty) return nothingHere(question, when, explanation(diagnosis, hooks), hooks.go);
-    emptyStore(hooks.begin, hooks.refused);
+    emptyStore();
     return setInterval(async () => { if (((await diagnose())?.cause ?? "store") !== "store") hooks.begin(); }, 2000);
 }
 
@@ -118,7 +105,7 @@ function nothingHere(question, when, diagnosis, go) {
         const found = await newest(question.query).catch((error) => ({error}));
         look.disabled = false;
         if (found?.error) answer.textContent = found.error.message;
-        else if (!found) answer.textContent = "Nothing in the last 30 days either.";
+        else if (!found) answer.replaceChildren("Nothing in the last 30 days either. Remove a term, or ", pageLink("see which services send logs", "admin", "services"), ".");
         else {
             answer.textContent = `The newest matching line is ${lasting(BigInt(Date.now()) * 1_000_000n - found.time)} old.`;
             look.replaceWith(el("button", {type: "button", class: "strong", onclick: () => go({typed: found.days === 1 ? "24h" : `${found.days}d`})}, found.days === 1 ? "Show the last day" : `Show the last ${found.days} days`));

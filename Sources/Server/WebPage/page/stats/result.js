@@ -1,6 +1,7 @@
 // Loads the result of `stats`, and shows it as large numbers, a table, a histogram or charts.
 import { send } from "../common/api.js";
 import { el } from "../common/dom.js";
+import { noDataAdvice } from "../common/links.js";
 import { gridOf, plot } from "../charts/plot.js";
 import { boundsOf, histogram, isHistogram } from "./buckets.js";
 import { linesOfRow, masked, parseClause } from "./clause.js";
@@ -261,7 +262,7 @@ function content(stats, context) {
 
 /** @type {(stats: Stats, context: Context) => HTMLElement[]} */
 export function renderStats(stats, context) {
-    if (!stats.rows.length) return [el("p", { class: "stats-note" }, "No data")];
+    if (!stats.rows.length) return [el("p", { class: "stats-note" }, noDataAdvice())];
     const shown = stats.step ? Math.min(seriesMax, stats.rows.length) : stats.rows.length;
     const parts = content(stats, context);
     if (shown < stats.groups) {

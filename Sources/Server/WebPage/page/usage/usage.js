@@ -1,6 +1,7 @@
 // The usage page: what tenants and services ingest and store, and what could be saved.
 import {getJSON, send} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
+import {manualLink, pageLink} from "../common/links.js";
 import {termName} from "../logql/plain.js";
 import {view} from "../common/state.js";
 import {loadStyles} from "../common/styles.js";
@@ -17,7 +18,7 @@ import {Tables, trackedSince} from "./tables.js";
 const service = "service_name", unqueriedDays = 30, day = 86_400n * second;
 /// The value of `by` in the address for one row per tenant.
 const byTenant = "-";
-const styles = loadStyles("usage/usage.css");
+const styles = Promise.all(["admin/admin.css", "usage/usage.css"].map(loadStyles));
 
 /** @type {(route: string, parameters: Record<string, string>, signal: AbortSignal) => Promise<any>} */
 const get = async (route, parameters, signal) =>
@@ -26,7 +27,7 @@ const get = async (route, parameters, signal) =>
 /** @param {{warnings?: string[]}} response */
 const warnings = ({warnings = []}) => warnings.map((text) => el("p", {class: "wrong"}, text));
 
-/** @type {(title: string, note: string, ...content: unknown[]) => HTMLElement} */
+/** @type {(title: string, note: unknown, ...content: unknown[]) => HTMLElement} */
 const section = (title, note, ...content) => el("section", {"aria-label": title, tabindex: "0"}, el("h3", {}, title), el("p", {}, note), content);
 
 /** @type {(by: string, hasTenants: boolean, go: Go) => HTMLElement} */
@@ -56,10 +57,13 @@ function overview(usage, tables) {
         el("div", {class: "figures"}, el("dl", {},
             figure("Lines", number(total.lines), `${usage.days[0]} to ${usage.days.at(-1)}, UTC`), figure("Raw", bytes(total.bytes), "before compression"),
             figure("Stored", bytes(total.storedBytes), "compressed; new lines count once they are flushed"))),
-        section(`By ${termName(usage.by ?? "tenant")}`, rows.length ? `Stored bytes are estimated where rows share segments. ${trackedSince(usage.trackedSince)}` : "No logs in this period.",
+        section(`By ${termName(usage.by ?? "tenant")}`, rows.length ? `Stored bytes are estimated where rows share segments. ${trackedSince(usage.trackedSince)}`
+            : ["No logs in this period. ", pageLink("Send logs", "send")],
             rows.length > 0 && tables.amounts(usage)),
-        tenants.length > 0 && section("Quotas", limited.length ? "A self-alert fires at 80%." : "No daily quota or size limit is set.", limited.length > 0 && tables.quotas(limited)),
-        tenants.length > 0 && section("Ingest rules", hasRules ? "They apply in this order: to new lines, or after an age to stored ones." : "No ingest rule is active.", hasRules && tables.rules(tenants)),
+        tenants.length > 0 && section("Quotas", limited.length ? "A self-alert fires at 80%."
+            : ["No daily quota or size limit is set. ", manualLink("Cap the cost", "how-to/reduce-volume")], limited.length > 0 && tables.quotas(limited)),
+        tenants.length > 0 && section("Ingest rules", hasRules ? "They apply in this order: to new lines, or after an age to stored ones."
+            : ["No ingest rule is active. ", manualLink("Drop, sample or mask lines", "reference/ingest-rules")], hasRules && tables.rules(tenants)),
     ];
 }
 
@@ -80,7 +84,7 @@ async function patterns(by, tables, signal) {
     /** @type {{services: Service[], warnings?: string[]}} */
     const response = await get("/patterns", {by}, signal);
     const services = response.services.filter((one) => one.patterns?.length);
-    return [warnings(response), services.length ? services.map((one) => tables.patterns(one)) : el("p", {}, "No patterns since yesterday.")];
+    return [warnings(response), services.length ? services.map((one) => tables.patterns(one)) : el("p", {}, "No patterns since yesterday. ", pageLink("Send logs", "send"))];
 }
 
 /** @type {(by: string, tables: Tables, signal: AbortSignal) => Promise<unknown[]>} */

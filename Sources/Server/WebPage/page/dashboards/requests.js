@@ -1,0 +1,130 @@
+// The dashboard for any access log. It shows one service at a time, because a proxy and the
+// application behind it log the same requests.
+import { byId, el } from "../common/dom.js";
+import { manualLink, pageLink } from "../common/links.js";
+import { view } from "../common/state.js";
+import { percent, short } from "../common/text.js";
+import { aggregate } from "../logql/counts.js";
+import { quote } from "../logql/query.js";
+import { read } from "../logql/search.js";
+import { showFile } from "./dashboard.js";
+import { findDuration } from "./durations.js";
+import { inSteps } from "./panels.js";
+import { count, requestPanels } from "./requestpanels.js";
+
+/**
+ * @typedef {import("./own.js").Context} Context
+ * @typedef {import("./dashboard.js").Variable} Variable
+ * @typedef {{value: string, text: string}} Option
+ */
+
+const optionsMax = 100;
+const sampleSize = 100;
+/** Labels that tell the logs of one service apart. */
+const logLabels = ["container", "job", "filename"];
+const isRequest = [
+    "| autoparse",
+    '| status=~"[0-9][0-9][0-9]"',
+    // A malformed request has no route.
+    '| route!="" or client_ip!=""',
+    // Caddy logs a failed request twice.
+    '| logger!~"http.(log.error|handlers).*"',
+].join(" ");
+
+/** @param {string} name */
+const chosen = (name) => /** @type {Record<string, string[]>} */ (view.variables)[name]?.[0];
+
+/** @type {(lines: string, by: string, context: Context) => ReturnType<typeof aggregate>} */
+async function busiest(lines, by, context) {
+    const expression = (/** @type {string} */ range) =>
+        `topk(${optionsMax}, ${count(lines, by, range)})`;
+    const rows = await aggregate({ query: lines, ...inSteps(context) }, expression, context.signal);
+    return rows.sort((a, b) => b.value - a.value);
+}
+
+/** @type {(name: string, label: string, options: Option[]) => Variable} */
+const menu = (name, label, options) => ({ type: "custom", name, label, options });
+
+/** @type {(context: Context) => Promise<Option[]>} */
+async function services(context) {
+    const rows = await busiest(`{service_name=~".+"} ${isRequest}`, "service_name", context);
+    const counts = new Map(rows.map(({ labels, value }) => [labels.service_name, value]));
+    const options = [...counts].map(([value, total]) => ({
+        value,
+        text: `${value} (${short(total)})`,
+    }));
+    const value = chosen("service");
+    return value && !counts.has(value) ? [...options, { value, text: value }] : options;
+}
+
+/** @type {(lines: string, context: Context) => Promise<Option[]>} each value is a label filter */
+async function logsOf(lines, context) {
+    const rows = await busiest(lines, logLabels.join(), context);
+    for (const label of logLabels) {
+        const values = [...new Set(rows.map(({ labels }) => labels[label] ?? ""))];
+        const options = values.map((text) => ({
+            value: `${label}=${quote(text)}`,
+            text: text || "(other)",
+        }));
+        if (options.length > 1) return options;
+    }
+    return [];
+}
+
+/** @param {ReturnType<typeof findDuration>} duration */
+function durationNote(duration) {
+    const help = manualLink("Log durations", "reference/dashboards:requests");
+    if (!duration) return ["No durations were found. ", help, " to see latency."];
+    const coverage =
+        duration.share < 0.95 && `, which ${percent(duration.share)} of the latest requests have`;
+    const unit = !duration.unit && [" Its unit is unknown. ", help, " with a unit."];
+    return [`Latency is ${duration.origin}`, coverage, ".", unit];
+}
+
+function showEmpty() {
+    const text = [
+        "No access logs in this range. Choose a longer one, or ",
+        pageLink("send the logs", "send", "files"),
+        " of nginx, Apache, gunicorn, Caddy, Traefik, a load balancer or your application.",
+    ];
+    byId("dashboard").dataset.name = "";
+    byId("dashboard").replaceChildren(el("p", { class: "board-note" }, text));
+    return "Requests";
+}
+
+/** @type {(context: Context, progress: (share: number) => void) => Promise<string>} */
+export async function showRequests(context, progress) {
+    const all = await services(context);
+    if (!all.length) return showEmpty();
+    const service = chosen("service") || all[0].value;
+    const whole = `{service_name=${quote(service)}} ${isRequest}`;
+    const logs = await logsOf(whole, context);
+    const log = logs.find(({ value }) => value === chosen("log"));
+    const lines = log ? `${whole} | ${log.value}` : whole;
+    const sample = await read(
+        { query: lines, ...inSteps(context), limit: sampleSize },
+        context.signal,
+    );
+    const duration = findDuration(sample);
+    // A zoom or a link keeps the service, even if another is busier then.
+    view.variables = { ...view.variables, service: [service], log: log ? [log.value] : [] };
+    const list = [
+        menu("service", "Service", all),
+        ...(logs.length ? [menu("log", "Log", [{ value: "", text: "All" }, ...logs])] : []),
+        { type: "adhoc", name: "filters", label: "Filter" },
+    ];
+    const sum = `This adds up ${logs.length} logs. If a request passes through several, select one. `;
+    const note = [
+        logs.length > 0 && !log && el("b", {}, sum),
+        all.length > 1 &&
+            "One service at a time, since a proxy and its application log the same requests. ",
+        durationNote(duration),
+    ];
+    const file = {
+        title: "Requests",
+        templating: { list },
+        panels: requestPanels(lines, duration),
+        note,
+    };
+    return showFile(`requests ${lines} ${duration?.stages}`, file, context, progress);
+}

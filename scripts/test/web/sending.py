@@ -1,0 +1,153 @@
+"""The snippets of "Send logs", run as copied: behind a proxy, with a token and an odd tenant."""
+
+import contextlib
+import os
+import shutil
+import signal
+import subprocess
+from pathlib import Path
+
+import pytest
+from accounts import STATUSES, administrator, press, setup_link
+from browser import push, shared, test
+from proxies import nginx
+
+from harness import installed
+from server_process import LOOPBACK, ROOT, isolated_environment
+
+TENANT = "ann's(*)!"
+SERVICE = "café-1"
+LINE = "hello, Sigyn"
+CLIPBOARD = ["clipboard-read", "clipboard-write"]
+OPENTELEMETRY_APPLICATION = f"""
+from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
+from opentelemetry.sdk._logs import LoggerProvider
+from opentelemetry.sdk._logs.export import SimpleLogRecordProcessor
+provider = LoggerProvider()
+provider.add_log_record_processor(SimpleLogRecordProcessor(OTLPLogExporter()))
+provider.get_logger("shop").emit(body="{LINE}")
+"""
+
+
+@shared
+def closed_server(web):
+    """Returns a server with other logs, and its administrator's session."""
+    server = web.server("sending", auth_enabled=True)
+    push(server, ["earlier"], headers={"X-Scope-OrgID": TENANT})
+    page = administrator(web, setup_link(server)).page
+    return server, page.evaluate("localStorage['sigyn-session/']")
+
+
+class Sender:
+    """A person with the page and a shell."""
+
+    def __init__(self, web, url, session, directory):
+        self.directory = directory
+        self.processes = []
+        self.environment = isolated_environment(directory)
+        paths = [str(web.binaries), f"{ROOT}/.language-tools/bin", os.environ["PATH"]]
+        self.environment["PATH"] = os.pathsep.join(paths)
+        origin = url.replace("logs.test", LOOPBACK)
+        item = {"name": "sigyn-session/full/", "value": session}
+        state = {"origins": [{"origin": origin, "localStorage": [item]}]}
+        address = f"{origin}/full/#page=send&org={TENANT}"
+        self.page = web.view(address, allow=STATUSES, permissions=CLIPBOARD, storage_state=state).page
+
+    def copy(self, title):
+        page = self.page
+        page.get_by_role("link", name=title, exact=True).click()
+        page.get_by_role("heading", name=f"Copy the snippet: {title}").wait_for()
+        logs = self.directory / "ann's logs: #1"
+        logs.mkdir()
+        (logs / "shop.log").write_text(LINE + "\n")
+        for name, value in {"service": SERVICE, "files": f"{logs}/*.log"}.items():
+            for control in page.locator(f".steps [name={name}]").all():
+                control.fill(value)
+        press(page, "Create token")
+        page.get_by_role("button", name="Copy").click()
+        page.get_by_text("Waiting for a line").wait_for()
+        return page.evaluate("navigator.clipboard.readText()")
+
+    def run(self, script):
+        options = {"cwd": self.directory, "env": self.environment, "start_new_session": True}
+        self.processes.append(subprocess.Popen(["sh", "-c", script], **options))
+        self.page.locator(".arrival pre", has_text=LINE).wait_for()
+
+    def close(self):
+        for process in self.processes:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+        self.page.close()
+
+
+@pytest.fixture
+def sender(web, tmp_path):
+    server, session = closed_server(web)
+    with nginx(server) as (url, _), contextlib.closing(Sender(web, url, session, tmp_path)) as own:
+        yield own
+
+
+@test
+@pytest.mark.parametrize("title", ["curl", "Log files"])
+def shell(sender, title):
+    """commands run in a POSIX shell"""
+    sender.run(sender.copy(title))
+
+
+@test
+@pytest.mark.parametrize(
+    "title", ["Python", "Node.js", "Go", "Java", "Ruby", "PHP", "Fluent Bit", "Vector"]
+)
+def program(sender, title):
+    """a file runs with the command in its caption"""
+    text = sender.copy(title)
+    command = sender.page.inner_text("figcaption span")
+    name, *_, file = command.split()
+    if not shutil.which(name, path=sender.environment["PATH"]):
+        pytest.skip(f"{name} is not installed")
+    (sender.directory / file).write_text(text)
+    sender.environment |= {"CGO_ENABLED": "0", "GOCACHE": f"{ROOT}/.work/go-cache"}
+    sender.run(command)
+
+
+@test
+def opentelemetry(sender):
+    """the variables configure OpenTelemetry's own SDK"""
+    python = installed("setup/venv", ".venv-recipes", "requirements-recipes.txt") / "python3"
+    sender.run(f"{sender.copy('OpenTelemetry')}\n{python} -c '{OPENTELEMETRY_APPLICATION}'")
+
+
+@test
+def linux_host(sender):
+    """the commands point the packaged configuration, with one test file as its source, here"""
+    script = sender.copy("Linux host")
+    script = script.replace("/etc/logship/", "").replace("-g logship", f"-g {os.getgid()}")
+    packaged = Path(ROOT, "packaging/logship.yaml").read_text().partition("\nsources:")[0]
+    packaged = packaged.replace("/var/lib/logship", "state").replace(":9080", ":0")
+    packaged = packaged.replace("http://127.0.0.1:3100", sender.page.url.partition("/full")[0])
+    source = f"sources: [{{type: file, paths: ['{sender.directory}/*/*.log']}}]"
+    (sender.directory / "logship.yaml").write_text(f"{packaged}\n{source}")
+    stand_ins = 'sudo() { "$@"; }; systemctl() { HOSTNAME=new-host logship run; }'
+    sender.run(f"{stand_ins}\n{script}")
+    assert (sender.directory / "target.yaml").stat().st_mode & 0o777 == 0o640
+
+
+@test
+def docker(sender):
+    """logship accepts the configuration for Docker"""
+    script = sender.copy("Docker").replace("/var/run", str(sender.directory))
+    command = ["sh", "-c", script.replace("logship run", "logship check")]
+    subprocess.run(command, cwd=sender.directory, env=sender.environment, check=True)
+
+
+@test
+def mistakes(sender):
+    """invalid input gives no snippet, and a rejected push is shown instead of its line"""
+    page = sender.page
+    page.get_by_label("Token", exact=True).fill("$(wrong)")
+    page.get_by_text("A token has no spaces").wait_for()
+    assert page.locator(".copyable").count() == 0
+    page.get_by_label("Token", exact=True).fill("wrong")
+    press(page, "Send from here")
+    page.locator(".arrival", has_text="was rejected").wait_for()

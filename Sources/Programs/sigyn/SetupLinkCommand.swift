@@ -18,7 +18,7 @@ struct SetupLinkCommand: ParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "The server's URL in your browser [its listen address].", valueName: "url"))
+            "The server's URL [ruler.external_url, or server.listen].", valueName: "url"))
     var url: String?
 
     @Flag(help: "Print nothing if the server already requires credentials.")

@@ -6,7 +6,7 @@ public struct WebOrigin: Hashable, Sendable {
     /// In small letters; an IPv6 address in brackets and in its shortest form.
     public let host: String
     /// Nil: none is named, and the scheme has none of its own.
-    public let port: Int?
+    let port: Int?
 
     /// Nil for `null`, which every page without an origin of its own sends, and for anything with a path.
     public init?(_ text: String) {

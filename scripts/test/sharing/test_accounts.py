@@ -3,7 +3,7 @@
 import json
 import time
 
-from client import DAY, SIGYN, timestamp
+from client import DAY, SIGYN
 from sharing.accounts import (
     PASSWORD,
     AccountTest,
@@ -45,7 +45,7 @@ class SetupTests(AccountTest):
         self.until(tail.ended.is_set)
         session = admin.get(SIGYN + "session")
         self.assertTrue(session["audit"] and session["manages"] and session["changesPassword"])
-        self.assertGreater(session["expires"], timestamp(time.time_ns() + 29 * DAY))
+        self.assertGreater(int(session["expires"]), time.time_ns() + 29 * DAY)
         node.stop(kill=True)
         node.start()
         self.assertEqual((status(node), status(admin)), (401, 200))
@@ -191,12 +191,12 @@ class ManagementTests(AccountTest):
         self.logq("tokens set agent --tenant a")
         self.assert_response(agent.push_line("again"), 204)
 
-    def test_links_use_the_external_url_unless_it_may_be_grafanas(self) -> None:
+    def test_links_use_the_external_url_unless_it_is_grafanas(self) -> None:
         self.logq("login --username root", PASSWORD)
-        own = f"http://logs.example:{self.node.port}"
-        for name, url, base in (("a", own, own), ("b", "http://logs.example:3000", self.node.url)):
+        url = "https://logs.example/sigyn"
+        for name, uid, base in (("a", "", url), ("b", "loki", self.node.url)):
             self.node.stop()
-            self.node.config["ruler"] = {"external_url": url}
+            self.node.config["ruler"] = {"external_url": url, "datasource_uid": uid}
             self.node.start()
             for link in (self.logq(f"users add {name}"), self.on_host(self.node, "setup-link")):
                 self.assertEqual(link.partition("/#setup=")[0], base)

@@ -26,13 +26,10 @@ public struct HostAccess {
         return (config.tls.isOn ? "https://" : "http://") + authority
     }
 
-    /// `ruler.external_url`, if it has this server's scheme and port. Otherwise it may be
-    /// Grafana's, which must not get a link's secret.
+    /// `ruler.external_url`, unless a data source shows that it is Grafana's, as for notifications.
     public var publicURL: String? {
-        let url = config.ruler.externalURL
-        let base = url.hasSuffix("/") ? String(url.dropLast()) : url
-        guard let origin = WebOrigin(base), let own = WebOrigin(serverURL) else { return nil }
-        return origin.scheme == own.scheme && origin.port == own.port ? base : nil
+        let ruler = config.ruler
+        return ruler.externalURL.isEmpty || !ruler.datasourceUID.isEmpty ? nil : ruler.externalBase
     }
 
     /// Whether the server requires credentials.

@@ -223,8 +223,9 @@ class ManagementTests(AccountTest):
         self.assertEqual(status(other), 401)
         self.logq("instant-query vector(1)")
         self.logq("logout")
+        self.logq("users password --username root", f"{PASSWORD}\n{PASSWORD}\n")
         users = sign_in(self.node, "root").get(SIGYN + "users")["users"]
-        self.assertEqual([user["sessions"] for user in users], [1, 0])
+        self.assertEqual([user["sessions"] for user in users], [2, 0])
 
 
 class FileTests(AccountTest):

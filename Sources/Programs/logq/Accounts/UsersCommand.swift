@@ -60,6 +60,9 @@ struct UsersCommand: ParsableCommand, AccountKind {
             let request = JSONValue.members([
                 ("current_password", .text(current)), ("password", .text(PasswordPrompt.readNew())),
             ])
+            var server = server
+            // With --username, it also authenticates the request.
+            server.password = current
             let response = try server.changeAccount("password", .post(request))
             guard ServerSettings.identities.allSatisfy({ settings[$0] == nil }),
                 let file = LoginFile(address: try server.client().address)

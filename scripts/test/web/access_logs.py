@@ -1,9 +1,13 @@
 """The dashboard Requests, with the same ten requests in each format."""
 
+import itertools
 import json
+import time
 
 import pytest
 from browser import push, shared, test
+
+from client import HOUR
 
 STATUSES = [200] * 7 + [404, 502, 502]
 COMMON = '10.0.0.7 - - [01/Mar/2026:10:00:03 +0000] "GET PATH HTTP/1.1" CODE 12'
@@ -89,3 +93,18 @@ def proxy_and_application(web):
     view.page.locator("button.stat").nth(1).click()
     view.rows(2)
     assert len(view.texts("#lines .line")) == 2
+
+
+@test
+def scanned_for_a_day(web):
+    """thousands of routes and malformed requests count, and a long range offers a quiet service"""
+    server = web.server("scanned")
+    template = COMBINED.replace("CODE", "404") + " rt=0.250"
+    words = map("".join, itertools.product("abcdefghij", repeat=4))
+    lines = [template.replace("PATH", f"/{word}") for word in itertools.islice(words, 3000)]
+    push(server, [*lines, template.replace("GET PATH HTTP/1.1", r"\x16\x03")], {"service": "edge"})
+    push(server, [(time.time_ns() - 5 * HOUR, lines[0])], {"service": "quiet"})
+    view = web.view(server.url + "/#dashboard=requests&t=24h")
+    assert figures(view) == ["3,001", "0%", "100%", "250 ms"]
+    view.page.select_option("#variable-service", "quiet")
+    assert figures(view)[0] == "1"

@@ -1,12 +1,14 @@
 """From the setup link to a team, in the browser alone; and how people and tokens lose access."""
 
 import contextlib
+import re
 import subprocess
 
+import pytest
 from browser import test
 
 from listener import Handler, Listener
-from server_process import LOOPBACK
+from server_process import LOOPBACK, ROOT, ServerProcess, free_port, isolated_environment, until
 
 PASSWORD = "naïve pässword"
 STATUSES = {400, 401, 403, 409}
@@ -76,8 +78,23 @@ def expect_signed_out(page):
     page.get_by_role("heading", name="Sign in").wait_for()
 
 
+@pytest.fixture
+def link(web, tmp_path):
+    """The setup link that `make run DEMO=0` prints."""
+    settings = {"DEMO": "0", "LISTEN": f"{LOOPBACK}:{free_port()}", "DATA_DIR": f"{tmp_path}/data"}
+    command = [f"{ROOT}/scripts/demo/run", web.binaries]
+    run = ServerProcess(command, "", tmp_path / "log", isolated_environment(tmp_path) | settings)
+    try:
+        until(lambda: "#setup=" in run.log.read_text(), "the link is printed")
+        yield re.findall(r"\S+#setup=\S+", run.log.read_text())[0]
+    finally:
+        for view in web.views:
+            view.allowed |= {0, 503}
+        run.stop()
+
+
 @test
-def first_day(web):
+def first_day(web, link):
     """the checklist leads to a first line, a tested receiver, rules and a second user"""
     messages = []
 
@@ -88,7 +105,6 @@ def first_day(web):
             self.send_header("Content-Length", "0")
             self.end_headers()
 
-    link = setup_link(web.server("first-day"))
     view = administrator(web, link)
     page = view.page
 

@@ -201,6 +201,8 @@ def states(web):
         ("more", demo.url, panel("#more"), ()),
         ("keys", demo.url, menu_item("Keyboard shortcuts"), ()),
         ("admin", demo.url + "/#page=admin", lambda view: view.page.get_by_text("Free disk").wait_for(), ()),
+        ("send", demo.url + "/#page=send&section=files", lambda view: view.page.locator(".arrival b").wait_for(), ()),
+        ("manual", demo.url + "/#page=manual&section=start/production", lambda view: view.page.locator(".manual").wait_for(), ()),
         ("usage", demo.url + "/#page=usage", usage.loaded, ()),
         ("usage-tenants", usage.company(web).url + "/#page=usage", usage.loaded, ()),
         ("alerts", demo.url + "/#page=alerts", alerts, ()),

@@ -12,7 +12,7 @@ from accounts import STATUSES, administrator, press, setup_link
 from browser import push, shared, test
 from proxies import nginx
 
-from harness import installed
+from harness import installed, make_certificate
 from server_process import LOOPBACK, ROOT, isolated_environment
 
 TENANT = "ann's(*)!"
@@ -51,7 +51,9 @@ class Sender:
         item = {"name": "sigyn-session/full/", "value": session}
         state = {"origins": [{"origin": origin, "localStorage": [item]}]}
         address = f"{origin}/full/#page=send&org={TENANT}"
-        self.page = web.view(address, allow=STATUSES, permissions=CLIPBOARD, storage_state=state).page
+        self.page = web.view(
+            address, allow=STATUSES, permissions=CLIPBOARD, storage_state=state
+        ).page
 
     def copy(self, title):
         page = self.page
@@ -96,9 +98,7 @@ def shell(sender, title):
 
 
 @test
-@pytest.mark.parametrize(
-    "title", ["Python", "Node.js", "Go", "Java", "Ruby", "PHP", "Fluent Bit", "Vector"]
-)
+@pytest.mark.parametrize("title", ["Python", "Node.js", "Go", "Java", "Ruby", "PHP", "Fluent Bit"])
 def program(sender, title):
     """a file runs with the command in its caption"""
     text = sender.copy(title)
@@ -139,6 +139,27 @@ def docker(sender):
     script = sender.copy("Docker").replace("/var/run", str(sender.directory))
     command = ["sh", "-c", script.replace("logship run", "logship check")]
     subprocess.run(command, cwd=sender.directory, env=sender.environment, check=True)
+
+
+@test
+def alloy(sender):
+    """logship, which reads Alloy's configuration, delivers with it"""
+    (sender.directory / "config.alloy").write_text(sender.copy("Alloy"))
+    sender.run("logship convert config.alloy | sed s,/var/lib/,./, > logship.yaml && logship run")
+
+
+@test
+def with_tls(web, tmp_path):
+    """the snippet of an open server with TLS has its scheme, and no token"""
+    certificate, key = make_certificate(tmp_path, "sigyn")
+    tls = {"certificate_file": certificate, "key_file": key, "local_clients": "optional"}
+    url = web.server("sending-tls", tls=tls).url.replace("http:", "https:")
+    page = web.view(url + "/#page=send", ignore_https_errors=True).page
+    script = page.inner_text(".copyable pre")
+    assert url in script and "Authorization" not in script
+    environment = isolated_environment(tmp_path) | {"CURL_CA_BUNDLE": certificate}
+    subprocess.run(["sh", "-c", script], env=environment, check=True)
+    page.locator(".arrival pre", has_text=LINE).wait_for()
 
 
 @test

@@ -28,7 +28,7 @@ const steps = [
         const { receivers } = await api("admin/receivers", { signal });
         return {
             control: pageLink("Get notified", "admin", "receivers"),
-            note: receivers.length ? "Test your receiver" : "By Slack, PagerDuty, e-mail or others",
+            note: receivers.length ? "Test your receiver" : "By chat, pager or e-mail",
             isDone: receivers.some(({ tested }) => tested !== false),
         };
     },

@@ -9,7 +9,7 @@ import { action, api, badge, copyable, warnings } from "./parts.js";
  * @typedef {import("./grants.js").Grant & {name: string, source: string, created?: string,
  *     created_by?: string, problem?: string, invited?: boolean, sessions?: number,
  *     link?: string, token?: string, warnings?: string[]}} Entry
- * @typedef {{title: string, note: string, label: string, secret: string}} Disclosure
+ * @typedef {{title: string, note: unknown, label: string, secret: string}} Disclosure
  */
 
 export class Credentials {

@@ -10,7 +10,7 @@ import { advanced, checkbox, field, input, select } from "./forms.js";
 
 const roles = [
     ["viewer", "Viewer", "searches logs"],
-    ["editor", "Editor", "also changes alerts and dashboards"],
+    ["editor", "Editor", "searches, and edits alerts"],
     ["admin", "Administrator", "may do everything"],
     ["sender", "Sender", "only sends logs"],
 ];

@@ -63,16 +63,15 @@ export async function showPage(page) {
     const name = Object.hasOwn(sections, view.section) ? view.section : "";
     const isAdmin = Boolean(session.permissions?.includes("admin"));
     const context = { ...page, zone: view.zone, isAdmin };
-    const [content, guide] = await Promise.all([
-        contentOf(sections[name], context),
-        checklist(page, !name),
-        styles,
-    ]);
+    const [guide] = await Promise.all([checklist(page, !name), styles]);
+    // Last, because it polls only while it is shown.
+    const content = await contentOf(sections[name], context);
     if (signal.aborted) return;
     const heading = el(
         "div",
         { class: "controls" },
         el("h2", {}, "Admin"),
+        action("Refresh", page.refresh, { kind: "quiet" }),
         action("Usage", () => page.go({ page: "usage", section: "" })),
         session.audit && action("Audit log", () => page.selectTenant(auditTenant)),
     );

@@ -1,5 +1,5 @@
 // The users who sign in with a password, and their sessions.
-import { manualLink } from "../common/links.js";
+import { isLocal, manualLink } from "../common/links.js";
 import { openPassword } from "./account.js";
 import { Credentials } from "./credentials.js";
 import { action, api, badge, empty, section, table, warnings } from "./parts.js";
@@ -27,7 +27,14 @@ const remove = {
 /** @param {Entry} user */
 const invitation = ({ name, link = "" }) => ({
     title: `Send this link to ${name}`,
-    note: "It lets them choose a password. It works once, within 7 days, and is shown only now.",
+    note: [
+        "It lets them choose a password. It works once, within 7 days, and is shown only now.",
+        isLocal && [
+            " Other machines need a tunnel or ",
+            manualLink("a public address", "start/production:tls"),
+            ".",
+        ],
+    ],
     label: "Invitation link",
     secret: new URL(link, location.href).href,
 });

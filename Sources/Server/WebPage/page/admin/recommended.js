@@ -21,7 +21,7 @@ export async function openRecommended(done) {
             "p",
             {},
             "They will be listed under Alerts. ",
-            manualLink("How they work", "how-to/on-call"),
+            manualLink("How they work", "start/production:recommended-rules"),
         ),
     ];
     formDialog("Recommended rules", content, {

@@ -1,6 +1,6 @@
 // The page of a setup link, which makes an administrator, and of a user's invitation.
 import { Refusal, request } from "../common/api.js";
-import { el, notice } from "../common/dom.js";
+import { el } from "../common/dom.js";
 import { keepSession } from "../shell/session.js";
 import { alone } from "../shell/states.js";
 import { newPassword } from "./account.js";
@@ -20,7 +20,7 @@ async function call(secret, options) {
 function introduction({ user, open }) {
     if (user) return "Choose a password for your account.";
     if (!open) return "Create an administrator, or name an existing one to reset their password.";
-    return "Create the first administrator. From then on, people sign in and senders need a token.";
+    return "Create your account. As the administrator, you then connect logs and invite others.";
 }
 
 /** @type {(secret: string, link: Link, begin: () => Promise<void>) => void} */
@@ -36,7 +36,6 @@ function showForm(secret, link, begin) {
         if (link.open) startGuide();
         history.replaceState(null, "", isInvited ? "#" : "#page=admin");
         await begin();
-        if (login.warnings?.length) notice(login.warnings.join("\n"), null, "", true);
     };
     const cautions = link.warnings.map((text) => el("p", { class: "caution" }, text));
     const fields = [field("User name", user), newPassword("Password"), cautions];

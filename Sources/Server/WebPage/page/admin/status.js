@@ -1,5 +1,5 @@
 // The server's own figures, from /metrics and /config.
-import { send } from "../common/api.js";
+import { Refusal, send } from "../common/api.js";
 import { el } from "../common/dom.js";
 import { bytes, number } from "../common/text.js";
 import { messageOf, warnings } from "./parts.js";
@@ -89,10 +89,13 @@ function counts(metrics, name, title) {
     return parts.length ? el("p", {}, `${title}: ${parts.join(", ")}.`) : "";
 }
 
-/** @param {AbortSignal} signal returns figures that update themselves while they are shown */
-export async function serverStatus(signal) {
+/**
+ * Returns figures that update themselves while they are shown.
+ * @type {(isAdmin: boolean, signal: AbortSignal) => Promise<HTMLElement>}
+ */
+export async function serverStatus(isAdmin, signal) {
     const box = el("div", { class: "figures status" });
-    const kept = await retention();
+    const kept = isAdmin && (await retention());
     /** @param {Metrics} [before] */
     const update = async (before) => {
         let now = before;
@@ -104,6 +107,9 @@ export async function serverStatus(signal) {
                 counts(now, "sigyn_bound_refusals_total", "Limits reached"),
             );
         } catch (error) {
+            if (error instanceof Refusal && [401, 403].includes(error.status)) {
+                return box.replaceChildren(el("p", {}, "Only administrators see these figures."));
+            }
             box.replaceChildren(...warnings([messageOf(error)]));
         }
         setTimeout(

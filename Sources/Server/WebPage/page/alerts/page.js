@@ -97,6 +97,9 @@ export async function showPage({box, signal, session, show, refresh}) {
         // What fires now matters most when queries fail.
         loadHistory(from, to, signal).catch((/** @type {Error} */ error) => ({episodes: [], isTruncated: false, error})), styles,
     ]);
+    /** @type {{groups: {installed: boolean}[]}} only an offer depends on them */
+    const {groups} = await get("recommended_rules", signal).catch(() => ({groups: []}));
+    const lacksRecommended = groups.some(({installed}) => !installed);
     if (signal.aborted) return;
     const episodes = withCurrent(past.episodes, alerts, from, to);
     const unroutedSelectors = new Set(unrouted.map((/** @type {Alert} */ {labels}) => selector(labels)));
@@ -119,7 +122,7 @@ export async function showPage({box, signal, session, show, refresh}) {
         el("div", {class: "heading"}, el("h2", {}, "Alerts"), button("New silence", () => openSilence({}, page), !page.mayChange)),
         section("Now", alerts.length ? "" : `No alert is firing.${rules.length ? "" : " No rule watches your logs yet: add one below."}`, list(alerts, (/** @type {Alert} */ alert) => alertRow(alert, unroutedSelectors.has(selector(alert.labels)), page))),
         section("Rules", ["To add one, ", el("a", {href: linkTo({q: "is:error"})}, "run a search"), " and choose Create alert."], ruleList(rules, page),
-            button("Add recommended rules", () => offerRecommended(refresh), !page.mayChange)),
+            lacksRecommended && button("Add recommended rules", () => offerRecommended(refresh), !page.mayChange)),
         section("History", "error" in past ? `Cannot read the history: ${past.error.message}` : period, episodeTable(episodes.slice(-rowsShown), zone, page.openEnd)),
         section("Silences", current.length ? "" : "None. Choose New silence to pause notifications, such as during maintenance.", list(current, (/** @type {any} */ silence) => silenceRow(silence, page))),
         section("Receivers", receivers.length ? pageLink("Manage receivers", "admin", "receivers")

@@ -2,6 +2,9 @@
 import { el } from "./dom.js";
 import { address, moved, view } from "./state.js";
 
+/** Whether the address of this page is of no use on another machine. */
+export const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
+
 /** @param {Record<string, string>} parts of the current view, only the tenant is added */
 export function linkTo(parts) {
     const given = Object.entries({ org: view.tenant, ...parts }).filter(([, value]) => value);

@@ -63,8 +63,8 @@ export function requestPanels(lines, duration) {
     const unit = "percentunit";
     const thresholds = { steps: [{ color: "red", value: 0.01 }] };
     const [p95, ...latency] = duration ? latencyPanels(lines, duration) : [];
-    const noFailures = "No request in this range has a 5xx status.";
-    const noRejections = "No request in this range has a 4xx status.";
+    const noFailures = "No 5xx responses.";
+    const noRejections = "No 4xx responses.";
     return [
         panel("stat", "Requests", count(lines)),
         panel("stat", "5xx ratio", `${count(failed)} / ${count(lines)}`, { unit, thresholds }),

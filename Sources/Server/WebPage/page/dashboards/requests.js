@@ -1,9 +1,11 @@
 // The dashboard for any access log. It shows one service at a time, because a proxy and the
 // application behind it log the same requests.
+import { postJSON } from "../common/api.js";
 import { byId, el } from "../common/dom.js";
 import { manualLink, pageLink } from "../common/links.js";
 import { view } from "../common/state.js";
-import { percent, short } from "../common/text.js";
+import { percent } from "../common/text.js";
+import { second } from "../common/time.js";
 import { aggregate } from "../logql/counts.js";
 import { quote } from "../logql/query.js";
 import { read } from "../logql/search.js";
@@ -18,10 +20,11 @@ import { count, requestPanels } from "./requestpanels.js";
  * @typedef {{value: string, text: string}} Option
  */
 
+const hour = 3600n * second;
 const optionsMax = 100;
 const sampleSize = 100;
 /** Labels that tell the logs of one service apart. */
-const logLabels = ["container", "job", "filename"];
+const logLabels = ["container", "job", "lb", "distribution", "filename"];
 const isRequest = [
     "| autoparse",
     '| status=~"[0-9][0-9][0-9]"',
@@ -45,16 +48,24 @@ async function busiest(lines, by, context) {
 /** @type {(name: string, label: string, options: Option[]) => Variable} */
 const menu = (name, label, options) => ({ type: "custom", name, label, options });
 
-/** @type {(context: Context) => Promise<Option[]>} */
+/**
+ * The services with requests, the busiest first. Finding them reads all lines, so the last hour
+ * stands for a long range, and the other services follow unchecked.
+ * @type {(context: Context) => Promise<Option[]>}
+ */
 async function services(context) {
-    const rows = await busiest(`{service_name=~".+"} ${isRequest}`, "service_name", context);
-    const counts = new Map(rows.map(({ labels, value }) => [labels.service_name, value]));
-    const options = [...counts].map(([value, total]) => ({
-        value,
-        text: `${value} (${short(total)})`,
-    }));
-    const value = chosen("service");
-    return value && !counts.has(value) ? [...options, { value, text: value }] : options;
+    const { from, to, signal } = context;
+    const active = async (/** @type {bigint} */ start) => {
+        const lines = `{service_name=~".+"} ${isRequest}`;
+        const rows = await busiest(lines, "service_name", { ...context, from: start });
+        return rows.map(({ labels }) => labels.service_name);
+    };
+    const names = to - from > 2n * hour ? await active(to - hour) : [];
+    const others = names.length
+        ? (await postJSON("label/service_name/values", { start: from, end: to }, signal)).data
+        : await active(from);
+    const all = new Set([...names, ...others, chosen("service")].filter(Boolean));
+    return [...all].map((value) => ({ value, text: value }));
 }
 
 /** @type {(lines: string, context: Context) => Promise<Option[]>} each value is a label filter */
@@ -118,7 +129,7 @@ export async function showRequests(context, progress) {
         logs.length > 0 && !log && el("b", {}, sum),
         all.length > 1 &&
             "One service at a time, since a proxy and its application log the same requests. ",
-        durationNote(duration),
+        sample.length ? durationNote(duration) : "This service has no requests in this range.",
     ];
     const file = {
         title: "Requests",

@@ -96,8 +96,8 @@ service:
 /** @type {Record<string, Snippet>} */
 export const agents = {
     "fluent-bit": agent("Fluent Bit", "fluent-bit -c fluent-bit.yaml", "fluent-bit", fluentBit),
-    vector: agent("Vector", "vector --config vector.yaml", "vector", vector),
-    alloy: agent("Alloy", "alloy run config.alloy", "alloy-and-promtail", alloy),
+    vector: agent("Vector", "vector --config vector.yaml", "vector-alloy-and-promtail", vector),
+    alloy: agent("Alloy", "alloy run config.alloy", "vector-alloy-and-promtail", alloy),
     collector: agent(
         "OTel Collector",
         "otelcol-contrib --config collector.yaml",

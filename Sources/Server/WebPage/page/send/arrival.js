@@ -14,7 +14,7 @@ import { cursorOf, read } from "../logql/search.js";
  * @typedef {Map<string, Sender>} Observation a key that is new means that a line has arrived
  */
 
-const interval = 2000;
+const intervalMax = 10_000;
 const hour = 3600n * second;
 const charactersMax = 500;
 
@@ -62,6 +62,8 @@ export class Arrival {
     box = el("div", { class: "arrival", role: "status" });
     /** @type {Observation | undefined} */
     #before;
+    /** Grows, because each check is an audited query. */
+    #interval = 1000;
     /** @type {string | undefined} the time of the latest rejection before the wait */
     #rejectedBefore;
 
@@ -77,7 +79,16 @@ export class Arrival {
         } catch (error) {
             this.#show(el("p", { class: "wrong" }, `Cannot check for lines: ${messageOf(error)}`));
         }
-        setTimeout(() => this.box.offsetParent && this.watch(), interval);
+        this.#interval = Math.min(this.#interval + 50, intervalMax);
+        this.#schedule();
+    }
+
+    #schedule() {
+        setTimeout(() => {
+            if (!this.box.offsetParent) return;
+            if (document.hidden) this.#schedule();
+            else this.watch();
+        }, this.#interval);
     }
 
     /** @param {unknown[]} content a screen reader would repeat it, so equal text stays */
@@ -101,6 +112,7 @@ export class Arrival {
         if (sender) {
             this.#show(await success(sender), caveat);
             this.box.classList.add("done");
+            if (!isShared) this.box.scrollIntoView({ block: "nearest" });
             return true;
         }
         const title = `Waiting for a line from ${this.service || "a new host or service"}…`;

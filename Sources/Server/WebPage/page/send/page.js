@@ -4,7 +4,7 @@ import { field, form, input } from "../admin/forms.js";
 import { action, api, copyable, section, showSheet, styles } from "../admin/parts.js";
 import { request } from "../common/api.js";
 import { el } from "../common/dom.js";
-import { manualLink, pageLink } from "../common/links.js";
+import { isLocal, manualLink, pageLink } from "../common/links.js";
 import { view } from "../common/state.js";
 import { loadStyles } from "../common/styles.js";
 import { askTenant } from "../shell/states.js";
@@ -104,9 +104,8 @@ class Steps {
 
     #details() {
         const { asks } = this.snippet;
-        const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
         const reach = isLocal
-            ? ["Other machines need ", manualLink("a public address", "start/production"), "."]
+            ? ["Other machines need ", manualLink("a public address", "start/production:tls"), "."]
             : "As the sender reaches it.";
         const service =
             asks.includes("service") &&
@@ -204,13 +203,9 @@ export async function showPage(page) {
     if (view.tenant && !session.multiTenant) return location.replace("#page=send");
     if (tenant !== entered.tenant) Object.assign(entered, { tenant, token: "" });
     const name = Object.hasOwn(snippets, view.section) ? view.section : "curl";
-    const steps = new Steps(name, page);
-    const [content, guide] = await Promise.all([
-        steps.render(),
-        checklist(page),
-        styles,
-        ownStyles,
-    ]);
+    const [guide] = await Promise.all([checklist(page), styles, ownStyles]);
+    // Last, because it polls only while it is shown.
+    const content = await new Steps(name, page).render();
     if (signal.aborted) return;
     const heading = el("div", { class: "controls" }, el("h2", {}, "Send logs"));
     const columns = el("div", { class: "sending" }, navigation(name), content);

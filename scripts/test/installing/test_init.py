@@ -144,8 +144,26 @@ class SetupTests(InitTest):
         self.assertIn("systemctl", self.init(status=1))
         broken.unlink()
         (self.directory / "etc/logship/local-token").unlink()
-        self.assertIn("ServiceOutage", self.init("--password-file", self.write("p", "new secret")))
+        self.init("--password-file", self.write("p", "new secret"))
         self.signed_in("admin", "new secret").get("/loki/api/v1/labels")
+        self.assert_all_lines_arrive()
+
+    def test_a_cluster(self):
+        self.fake_aws()
+        self.environment["AWS_REGION"] = "us-east-1"
+        self.node.environment = self.environment
+        shared = f"storage.store: s3://logs/a\ncatalog.store: s3\ncluster.listen: {LOOPBACK}:0\n"
+        self.config.write_text(self.base + shared)
+        self.node.start()
+        self.assertIn("no size limit, unchanged", self.init("--backup", "s3://logs/backups"))
+        self.until(self.missing, equals={"TLS", "retention", "receivers"})
+
+    def test_tenants(self):
+        self.config.write_text(self.base + "auth_enabled: true\n")
+        self.node.start()
+        self.start_agent(f"{{url: '{self.node.url}', tenant: a}}")
+        self.assertIn("rules: not installed", self.init())
+        self.environment["LOKI_ORG_ID"] = "a"
         self.assert_all_lines_arrive()
 
     def test_questions(self):

@@ -42,8 +42,12 @@ struct AgentStep {
             try config.write(addingOverrideFile(to: target, in: text), mode: 0o640)
         }
         let isService = setup.installation.hasServices && setup.options.agentConfig == nil
-        if isService { try setup.installation.systemctl("try-reload-or-restart", "logship") }
-        report("its token is in \(tokenFile.path)" + (isService ? "" : "; start or reload logship"))
+        // A package that was removed leaves its configuration, but no service.
+        let isReloaded =
+            isService
+            && (try? setup.installation.systemctl("try-reload-or-restart", "logship")) != nil
+        report(
+            "its token is in \(tokenFile.path)" + (isReloaded ? "" : "; start or reload logship"))
     }
 
     private func report(_ text: String) { setup.console.report("agent", text) }

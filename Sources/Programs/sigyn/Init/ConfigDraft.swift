@@ -34,7 +34,7 @@ struct ConfigDraft {
 
     /// Runs the checks of a start, in a process that becomes the server's user.
     func check(for user: SystemUser) throws {
-        let copy = HostFile(file.path + ".new")
+        let copy = HostFile(file.path + ".draft-\(getpid())")
         try copy.write(editor.text, mode: 0o640, group: user.group)
         defer { unlink(copy.path) }
         guard try ChildProcess([ChildProcess.ownProgram, "check", "--config", copy.path]).finish()

@@ -156,6 +156,10 @@ struct Setup {
         let backup = config.backup
         let schedule = "every \(DurationText.prometheus(backup.interval)) to \(backup.location)"
         console.report("backups", backup.location.isEmpty ? "none" : schedule)
+        let earlier = original.config.backup.location
+        if !earlier.isEmpty && earlier != backup.location {
+            console.report("earlier backups", "stay in \(earlier) until you remove them")
+        }
         console.report("configuration", installation.config.path)
         console.report("web UI", config.pageURL)
         guard installation.hasServices else {

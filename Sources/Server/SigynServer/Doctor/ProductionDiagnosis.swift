@@ -49,7 +49,8 @@ struct ProductionDiagnosis {
             return config.retention.period > 0 ? nil : "logs are kept forever; set retention.period"
         }
         return "no size limit keeps the disk from filling up; add `retention.size_max: "
-            + "\(MemoryPlan.text(try config.sizeThatFitsDisk()))` to the configuration"
+            + "\(MemoryPlan.text(try config.sizeThatFitsDisk()))` to the configuration, "
+            + "which deletes the oldest logs beyond that"
     }
 
     private func backups() throws -> String? {

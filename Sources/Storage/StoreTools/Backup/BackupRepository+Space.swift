@@ -28,7 +28,7 @@ extension BackupRepository {
                 remaining.removeAll { deleted.contains($0.name) }
             }
         }
-        guard try spareBytes() >= reserveBytes else {
+        guard try spareBytes() - marginBytes / 2 >= reserveBytes else {
             throw StorageError(
                 .unavailable,
                 "\(directory) has no room for \(newBytes) more bytes: "

@@ -1,16 +1,19 @@
 """Each line gets the service, host, level and time of its origin."""
 
 import json
+import re
 import signal
 import socket
 import time
 from pathlib import Path
 
 from client import HOUR, SECOND
+from harness import installed
 from server_process import LOOPBACK, free_port
 from shipping.agent import ShippingTest
 
-PACKAGED = Path(__file__).parents[3] / "packaging/logship.yaml"
+ROOT = Path(__file__).parents[3]
+PACKAGED = ROOT / "packaging/logship.yaml"
 CELERY = "[%F %T,000: ERROR/MainProcess]"
 DJANGO = "ERROR %F %T,000"
 SYSLOG = "%b %e %T"
@@ -167,6 +170,33 @@ class SyslogTests(OriginTest):
         self.append("logs/remote.log", *self.messages())
         self.follow()
         self.expect_origins()
+
+    def test_rsyslog_with_the_queue_of_the_manual_waits_for_the_agent(self):
+        installed("test/clients/install")
+        port, inlet = free_port(), self.directory / "log"
+        manual = (ROOT / "docs/reference/sources.md").read_text()
+        action = re.search(r"action\(.*?\)", manual, re.DOTALL)[0]
+        configuration = self.directory / "rsyslog.conf"
+        configuration.write_text(
+            f'global(workDirectory="{self.directory}")\n'
+            'module(load="imuxsock" SysSock.Use="off")\n'
+            f'input(type="imuxsock" Socket="{inlet}")\n'
+            "local3.* " + action.replace("HOST", LOOPBACK).replace("1514", str(port)) + "\n"
+        )
+        root = ROOT / ".clients/rsyslog"
+        libraries = next(root.glob("usr/lib/*-linux-gnu"))
+        command = [root / "usr/sbin/rsyslogd", "-n", "-iNONE", "-f", configuration]
+        self.spawn("rsyslog", *command, "-M", libraries / "rsyslog", LD_LIBRARY_PATH=str(libraries))
+        self.until(inlet.exists, "rsyslog starts")
+        texts = [TRACE, "ERROR order #012 is late"]
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sender:
+            for text in texts:
+                sender.sendto(f"<155>shop[7]: {text}".encode(), str(inlet))
+        source = {"type": "syslog", "tcp": f"{LOOPBACK}:{port}", "use_message_time": True}
+        self.configure([source | {"detect": True}])
+        self.start_agent()
+        # rsyslog repeats the message whose first attempt failed.
+        self.until(lambda: {line for line, _ in self.entries()}, equals=set(texts))
 
 
 class PackagedTests(OriginTest):

@@ -52,7 +52,7 @@ def manual(web):
         assert not re.findall(r".{0,40}(?:```|\]\(|\|---|Page not found)", found["prose"]), name
         links.update(found["links"])
         targets.update(found["anchors"])
-    assert links - targets == set()
+    assert links <= targets, " ".join(sorted(links - targets))
 
 
 @test

@@ -5,7 +5,9 @@ import { headers, lines, pushURL, quoted, shellWord } from "./target.js";
 
 /** @type {(target: Target) => string[]} */
 function targetSettings({ url, token, tenant }) {
-    const given = Object.entries({ url, bearer_token: token, tenant }).filter(([, value]) => value);
+    // logship completes only a URL without a path.
+    const settings = { url: `${url}/loki/api/v1/push`, bearer_token: token, tenant };
+    const given = Object.entries(settings).filter(([, value]) => value);
     return given.map(([key, value]) => `${key}: ${quoted(value)}`);
 }
 

@@ -336,7 +336,8 @@ public final class Ruler: Sendable {
     }
 
     public func alerts(_ view: RuleView) -> [[UInt8]] {
-        live(view.tenant).map(\.state.run).filter { view.shows($0.group) }.flatMap(\.alertsJSON)
+        let ofRules = live(view.tenant).map(\.state.run).filter { view.shows($0.group) }.flatMap(\.alertsJSON)
+        return ofRules + (view.showsAll ? GroupRun.agentAlertsJSON(of: selfAlerts.reports(of: view.tenant).map(\.run)) : [])
     }
 
     func live(in view: RuleView) -> [GroupLoop] { live(view.tenant).filter { view.shows($0.state.run.group) } }

@@ -37,7 +37,7 @@ def hosts(client, name):
 class SingleNodeTests(ProcessTest):
     def test_services_keep_their_figures_through_a_restart(self):
         node = self.serve({"limits": {"max_line_size": "100B"}})
-        now = time.time_ns()
+        now = int(time.time()) * SECOND
         late = now - 3600 * SECOND
         entries = [(late, {"app": "cdn"}, "late"), (now, {"app": "shop"}, "live")]
         entries += [(now - 2 * DAY, {"app": "shop"}, "history"), (now, {"app": "shop"}, "x" * 200)]
@@ -58,10 +58,10 @@ class SingleNodeTests(ProcessTest):
         node.stop()
         node.start()
         self.assertEqual(services(node), found)
-        node.push([(now + 1, {"app": "shop"}, "last")]).checked("the push")
+        node.push([(now + SECOND, {"app": "shop"}, "last")]).checked("the push")
         node.stop(kill=True)
         node.start()
-        self.assertEqual(services(node)["shop"]["lastLine"], str(now + 1))
+        self.assertEqual(services(node)["shop"]["lastLine"], str(now + SECOND))
 
     def test_silence_alerts_unless_the_host_was_removed(self):
         node = self.serve()
@@ -95,8 +95,8 @@ class SingleNodeTests(ProcessTest):
         pusher, reader, other, team, dev = (
             Client(node.url, {"Authorization": f"Bearer {name}"}) for name in entries
         )
-        now = time.time_ns()
-        pusher.push([(now - 5, {"app": "shop", "env": "dev"}, "a"), (now, {"app": "shop"}, "b")])
+        now = int(time.time()) * SECOND
+        pusher.push([(now - SECOND, {"app": "shop", "env": "dev"}, "a"), (now, {"app": "shop"}, "b")])
         pusher.push([(now, {"app": "bank"}, "c"), (1, {"app": "vault"}, "d")])
         self.assert_response(report(pusher, sources=FAILING), 202)
         self.assert_response(report(reader), 403)
@@ -104,7 +104,7 @@ class SingleNodeTests(ProcessTest):
         self.assertEqual(list(services(reader)), ["bank", "shop", "vault"])
         self.assertEqual(services(team), {"shop": services(reader)["shop"]})
         self.assertEqual(services(other), {})
-        visible = {"tenant": "a", "service": "shop", "lastLine": str(now - 5)}
+        visible = {"tenant": "a", "service": "shop", "lastLine": str(now - SECOND)}
         hidden = {"latenessSeconds": None, "rejections": None}
         self.assertEqual(services(dev), {"shop": visible | hidden})
         for client, status in ((other, 404), (team, 403), (dev, 403)):

@@ -15,6 +15,8 @@ public struct SelfAlertCondition: Sendable {
     public static let ruleFailing = "SigynRuleFailing"
     public static let ruleBlind = "SigynRuleBlind"
     public static let ruleFileInvalid = "SigynRuleFileInvalid"
+    public static let sourceFailing = "SigynSourceFailing"
+    public static let agentDown = "SigynAgentDown"
 
     public var labels: Labels
     /// Nil keeps the annotations of the announced alert.

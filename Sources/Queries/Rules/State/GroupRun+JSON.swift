@@ -34,6 +34,14 @@ extension GroupRun {
 
     /// Alerts that are pending or firing, one object each.
     public var alertsJSON: [[UInt8]] { rules.flatMap { $0.alerts.map(\.json) } }
+
+    /// The same for the self-alerts about agents. Like a rule's alerts, they concern the tenant's own systems, and not the server.
+    public static func agentAlertsJSON(of reports: [GroupRun]) -> [[UInt8]] {
+        let names = [SelfAlertCondition.sourceFailing, SelfAlertCondition.agentDown]
+        var seen: Set<Labels> = []
+        let alerts = reports.flatMap(\.announced.active).filter { names.contains($0.labels["alertname"] ?? "") }
+        return alerts.filter { seen.insert($0.labels).inserted }.map(\.json)
+    }
 }
 
 extension RuleRun {

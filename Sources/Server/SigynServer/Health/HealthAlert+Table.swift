@@ -52,11 +52,11 @@ extension HealthAlert {
             """,
             "A limit rejects every push."),
         HealthAlert(
-            "SigynSourceFailing", .warning, .ofAgents(\.failingSources),
+            SelfAlertCondition.sourceFailing, .warning, .ofAgents(\.failingSources),
             "max by (job) (sigyn_sources_failing) > 0",
             "logship cannot read a source; see the Admin page."),
         HealthAlert(
-            "SigynAgentDown", .warning, .ofAgents(\.agentsDown),
+            SelfAlertCondition.agentDown, .warning, .ofAgents(\.agentsDown),
             "max by (job) (sigyn_agents_down) > 0",
             "logship cannot start, or has stopped reporting; see the Admin page."),
     ]

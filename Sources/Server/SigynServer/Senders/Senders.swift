@@ -11,6 +11,7 @@ final class Senders: Sendable {
     private static let roundsPerActivitySave = 60
     /// After a longer round, the node was suspended or stalled, or its clock was set.
     private static let roundTimeMax = 60 * interval
+    private static let stopPatience = 3 * interval
 
     let agents: AgentTable
     let activity: ActivityTable
@@ -44,7 +45,7 @@ final class Senders: Sendable {
                 rounds += 1
                 save(includesActivity: rounds.isMultiple(of: Self.roundsPerActivitySave))
             }
-            Budget.$current.withValue(Budget(timeout: Self.interval)) {
+            Budget.$current.withValue(Budget(timeout: Self.stopPatience)) {
                 save(includesActivity: true)
             }
         }
@@ -53,7 +54,7 @@ final class Senders: Sendable {
     /// Blocks briefly while the last changes are stored.
     func stop() {
         thread.change { $0.isStopping = true }
-        _ = thread.wait(nanoseconds: Self.interval) { $0.isRunning ? nil : true }
+        _ = thread.wait(nanoseconds: Self.stopPatience) { $0.isRunning ? nil : true }
     }
 
     private func save(includesActivity: Bool) {

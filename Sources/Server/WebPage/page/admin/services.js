@@ -142,11 +142,10 @@ export async function render(context) {
     const note =
         "Those with lines in the last 7 days. Lateness is the time that lines take to arrive. " +
         "Rejections are shown for a day.";
-    const actions = action("Refresh", context.refresh);
     const services = stored.services && serviceTable(stored.services, zone);
     return [
         failures.length > 0 && section("Failures", {}, table(["Host", "Problem"], failures)),
-        section("Services", { note, actions }, warnings(stored.warnings), services),
+        section("Services", { note }, warnings(stored.warnings), services),
         section("Agents", {}, warnings(reported.warnings), agentTable(reported.agents, context)),
     ];
 }

@@ -47,7 +47,7 @@ ACCIDENTS := scripts/setup/python -m accidents
 
 .DEFAULT_GOAL := help
 .PHONY: help run test build quick lint format server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
-.PHONY: test-recipes test-fluent-bit conformance cluster-conformance samples faults crash cluster-crash accidents accidents-safeguards upgrade-test
+.PHONY: drill test-recipes test-fluent-bit conformance cluster-conformance samples faults crash cluster-crash accidents accidents-safeguards upgrade-test
 .PHONY: soak cluster-soak streams tenants test-assertions sanitize fuzz bench latency steady install package package-test logship lambda references man dashboards clean
 
 help:
@@ -132,6 +132,13 @@ shipping-test: BUILD = dev
 shipping-test:    ## test logship with rotations, outages, reloads, kills and a Docker mock [ROUNDS=3 SEED=1]
 	@$(MAKE) build BUILD=$(BUILD)
 	@$(PYTEST) -n 3 scripts/test/shipping
+
+drill: BUILD = dev
+drill:            ## run a real shop through 13 incidents, with Sigyn as installed; 15 minutes [ONLY=word SHORT=1]
+	@$(MAKE) build BUILD=$(BUILD)
+	@scripts/setup/system-packages drill
+	@scripts/setup/venv .venv-drill requirements-drill.txt >/dev/null
+	@$(PYTEST) scripts/test/drill -m $(if $(SHORT),drill_short,drill)
 
 kubernetes-test: build ## test logship's discovery against kube-apiserver and etcd, installed with micromamba
 	@scripts/setup/conda-tools kubernetes-tools >/dev/null

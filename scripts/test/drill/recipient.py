@@ -1,0 +1,70 @@
+"""The person on call, with a Slack channel and PagerDuty."""
+
+import html
+import json
+import re
+import time
+from dataclasses import dataclass
+from typing import Any
+
+from listener import Handler, Listener
+from server_process import LOOPBACK
+
+
+@dataclass(frozen=True)
+class Message:
+    time: float
+    text: str
+
+    @property
+    def visible_text(self) -> str:
+        """Omits the addresses of links: what only they contain, the reader does not see."""
+        text = re.sub(r"<https?://[^|>]*\|([^>]*)>", r"[\1]", self.text)
+        return html.unescape(text).replace("\N{ZERO WIDTH SPACE}", "")
+
+    @property
+    def is_resolution(self) -> bool:
+        return "is resolved" in self.text.partition("\n")[0]
+
+
+@dataclass
+class Page:
+    """One incident in PagerDuty."""
+
+    time: float
+    service: str
+    summary: str
+    closed: float | None = None
+
+
+class Recipient(Listener):
+    def __init__(self) -> None:
+        self.messages: list[Message] = []
+        self.pages: list[Page] = []
+        self._open_pages: dict[str, Page] = {}
+        recipient = self
+
+        class Post(Handler):
+            def do_POST(self) -> None:
+                body = json.loads(self.body())
+                if self.path == "/pager":
+                    recipient._receive_event(body)
+                    self.reply(202)
+                else:
+                    recipient.messages.append(Message(time.time(), body["text"]))
+                    self.reply(200, b"ok")
+
+        super().__init__(LOOPBACK, Post)
+        self.chat_url = f"http://{self.address}/chat"
+        self.pager_url = f"http://{self.address}/pager"
+
+    def _receive_event(self, event: dict[str, Any]) -> None:
+        key = event["dedup_key"]
+        if event["event_action"] == "resolve":
+            if page := self._open_pages.pop(key, None):
+                page.closed = time.time()
+        elif key not in self._open_pages:
+            payload = event["payload"]
+            service = payload["custom_details"]["labels"].get("service_name", "")
+            self._open_pages[key] = Page(time.time(), service, payload["summary"])
+            self.pages.append(self._open_pages[key])

@@ -1,0 +1,49 @@
+"""The scenarios run at the same time, each on its own host, so no outage disturbs another."""
+
+from functools import partial
+
+from drill.incidents import BUGS, OUTAGES, Outage
+from drill.run import Run, Scenario
+
+# Includes an evaluation of the recommended rule that pages.
+PAGE_INTERVAL_SECONDS = 35
+
+
+def short(run: Run) -> None:
+    run.live_a_day()
+    run.host.sleep(PAGE_INTERVAL_SECONDS)
+    run.suffer(OUTAGES[0], seconds_to_repair=0)
+    # For the audit, which then has each kind of stack trace.
+    for bug in BUGS:
+        bug.trigger(run.visitors)
+
+
+def quiet(run: Run) -> None:
+    """Lasts until the nightly job has been silent for over ten minutes."""
+    for _ in range(3):
+        run.live_a_day()
+    run.visitors.per_second = 0.5
+    run.host.sleep(11 * 60)
+    run.settle()
+
+
+def bugs(run: Run) -> None:
+    """The bugs share a host, because a known error must not hide a new one."""
+    run.live_a_day()
+    run.settle()
+    for bug in BUGS:
+        run.meet(bug)
+
+
+def one_outage(outage: Outage, run: Run) -> None:
+    run.live_a_day()
+    run.settle()
+    phase = run.suffer(outage, seconds_to_repair=PAGE_INTERVAL_SECONDS)
+    run.await_closing(phase)
+
+
+SHORT = Scenario("short", short)
+QUIET = Scenario("quiet", quiet, host_zone="Europe/Berlin", django_zone="Asia/Kolkata")
+WITH_BUGS = Scenario("bugs", bugs)
+WITH_OUTAGE = {outage: Scenario(outage.name, partial(one_outage, outage)) for outage in OUTAGES}
+SCENARIOS = (SHORT, QUIET, WITH_BUGS, *WITH_OUTAGE.values())

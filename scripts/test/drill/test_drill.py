@@ -1,0 +1,153 @@
+"""What a team gets from Sigyn as installed (docs/design/testing.md#the-drill)."""
+
+import re
+from collections import Counter
+
+import pytest
+
+from drill.audit import FILES
+from drill.incidents import BUGS, INCIDENTS, OUTAGES, Bug, Outage, wrong_causes
+from drill.installation import manual_blocks, manual_commands
+from drill.recipient import Message
+from drill.record import ORDINARY, SETUP, Record
+from drill.run import Scenario
+from drill.scenarios import QUIET, SCENARIOS, SHORT, WITH_BUGS, WITH_OUTAGE
+
+pytestmark = [pytest.mark.drill, pytest.mark.xdist_group("drill")]
+
+
+def case(scenario: Scenario, *values: object, name: str = "") -> object:
+    marks = [pytest.mark.drill_short] if scenario is SHORT else []
+    return pytest.param(scenario, *values, id=name or scenario.name, marks=marks)
+
+
+def on(*scenarios: Scenario) -> pytest.MarkDecorator:
+    return pytest.mark.parametrize("scenario", [case(scenario) for scenario in scenarios])
+
+
+def not_yet(reason: str, *, strict: bool) -> pytest.MarkDecorator:
+    """An expected failure, which excuses no error of the drill itself."""
+    return pytest.mark.xfail(reason=reason, strict=strict, raises=AssertionError)
+
+
+BUG_CASES = [case(WITH_BUGS, bug, name=f"bugs-{bug.name}") for bug in BUGS]
+OUTAGE_CASES = [case(scenario, outage) for outage, scenario in WITH_OUTAGE.items()]
+each_bug = pytest.mark.parametrize("scenario, bug", BUG_CASES)
+each_outage = pytest.mark.parametrize("scenario, outage", OUTAGE_CASES)
+
+
+class TestSetup:
+    @pytest.mark.drill_short
+    def test_takes_at_most_five_commands(self) -> None:
+        assert 0 < len(manual_commands()) <= 5
+
+    @pytest.mark.drill_short
+    def test_edits_no_file(self) -> None:
+        assert {language for language, _ in manual_blocks()} <= {"sh", "text", ""}
+        for command in manual_commands():
+            assert re.fullmatch(r"(sudo )?(apt install|sigyn|logq) [^;&|<>$`#]+(#.*)?", command)
+
+    @on(SHORT)
+    def test_sends_a_test_notification(self, record: Record) -> None:
+        [message] = record.phases[SETUP].messages
+        assert "test" in message.visible_text.lower()
+
+    @on(SHORT)
+    def test_admits_a_second_user_and_no_stranger(self, record: Record) -> None:
+        assert set(record.second_users_services) == {service for service, _ in FILES.values()}
+        assert record.strangers_status == 401
+
+
+@on(*SCENARIOS)
+class TestEntries:
+    def test_are_stored_once_and_whole(self, record: Record) -> None:
+        missing, surplus = record.audit.missing[:3], record.audit.surplus[:3]
+        assert not missing and not surplus, f"written: {missing}\nstored: {surplus}"
+
+    @pytest.mark.parametrize("attribute", ["service", "level", "time"])
+    def test_have_the_right(self, record: Record, attribute: str) -> None:
+        examples = record.audit.wrong[attribute][:3]
+        assert not examples, f"written and stored: {examples}"
+
+
+class TestOrdinaryLife:
+    @on(*SCENARIOS)
+    def test_pages_nobody(self, record: Record) -> None:
+        assert record.phases[ORDINARY].pages == []
+
+    @not_yet("issues 90 and 91: missing images and nightly jobs notify", strict=True)
+    @on(QUIET)
+    def test_sends_no_message(self, record: Record) -> None:
+        assert record.phases[ORDINARY].messages == []
+
+
+@each_bug
+class TestBug:
+    @not_yet("issue 90: on a service's first day, only a burst notifies", strict=True)
+    def test_gives_one_message_within_90_seconds(self, record: Record, bug: Bug) -> None:
+        phase = record.phases[bug.name]
+        assert phase.seconds_until_told <= 90
+        assert len(phase.messages) == 1
+        assert phase.pages == []
+
+    @not_yet("issue 90: messages have no headline", strict=True)
+    def test_message_has_exception_text_and_file(self, record: Record, bug: Bug) -> None:
+        phase = record.phases[bug.name]
+        assert phase.names_cause, phase.first_message.visible_text
+
+
+class TestOutage:
+    @pytest.mark.parametrize("scenario, outage", [case(SHORT, OUTAGES[0]), *OUTAGE_CASES])
+    def test_pages(self, record: Record, outage: Outage) -> None:
+        paged = {page.service for page in record.phases[outage.name].pages}
+        assert paged & {service for service, _ in FILES.values()}
+
+    @not_yet("issue 91", strict=False)
+    @each_outage
+    def test_pages_within_two_minutes(self, record: Record, outage: Outage) -> None:
+        assert record.phases[outage.name].seconds_until_paged <= 120
+
+    @not_yet("issue 91", strict=False)
+    @each_outage
+    def test_pages_at_most_once_per_affected_service(self, record: Record, outage: Outage) -> None:
+        pages = Counter(page.service for page in record.phases[outage.name].pages)
+        assert set(pages.values()) == {1}
+        assert pages.keys().isdisjoint(["export", *outage.healthy_services])
+
+    @not_yet("issue 91", strict=False)
+    @each_outage
+    def test_closes_after_the_repair(self, record: Record, outage: Outage) -> None:
+        phase = record.phases[outage.name]
+        assert phase.pages
+        for page in phase.pages:
+            assert page.closed and page.closed > phase.repaired
+
+
+class TestFirstMessage:
+    @not_yet("issue 91: messages name no cause", strict=True)
+    def test_names_10_of_12_causes(self, drill_records: dict[Scenario, Record]) -> None:
+        hosts = dict.fromkeys(BUGS, WITH_BUGS) | WITH_OUTAGE
+        phases = [drill_records[hosts[incident]].phases[incident.name] for incident in INCIDENTS]
+        unnamed = [phase.incident.name for phase in phases if not phase.names_cause]
+        assert len(unnamed) / len(phases) <= 2 / 12, unnamed
+
+    @not_yet("issue 91: any recent line is quoted", strict=False)
+    @pytest.mark.parametrize("scenario, incident", [*BUG_CASES, *OUTAGE_CASES])
+    def test_asserts_no_wrong_cause(self, record: Record, incident: Bug | Outage) -> None:
+        assert record.phases[incident.name].wrong_causes == []
+
+    @pytest.mark.drill_short
+    @pytest.mark.parametrize(
+        "text, is_named, blamed",
+        [
+            ("OperationalError: too many clients (412 times, new)", True, []),
+            ("postgresql is failing: OperationalError, status 500", False, []),
+            ("<http://logs/?q=too many clients|lines>", False, []),
+            ("password authentication failed", False, ["password_changes"]),
+            ("too many clients. Not Found: /.env", True, ["a scanner"]),
+        ],
+    )
+    def test_is_judged_by_its_words(self, text: str, is_named: bool, blamed: list[str]) -> None:
+        visible = Message(0, text).visible_text
+        assert OUTAGES[0].is_named_in(visible) == is_named
+        assert wrong_causes(OUTAGES[0], visible) == blamed

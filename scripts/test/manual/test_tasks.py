@@ -120,7 +120,7 @@ class TaskTests(ManualTest):
         chat = self.closing(Receiver())
         self.environment["SIGYN_RULER_EVALUATION_INTERVAL"] = "1s"
         self.start()
-        secret = re.search(r"#setup=(\S+)", self.shell(f"sigyn setup-link --config sigyn.yaml --data {self.data}"))[1]
+        secret = re.search(r"#setup=(\S+)", self.shell("sigyn setup-link --config sigyn.yaml --data /var/lib/sigyn"))[1]
         self.shell(f"logq receivers add slack --bearer-token {secret} <<< {chat.url}")
         rules = block("how-to/alerting.md", "yaml", "groups:")
         self.write("orders.yaml", rules)

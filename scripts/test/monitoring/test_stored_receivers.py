@@ -89,6 +89,21 @@ class DeliveryTests(StoredTest):
         self.fire("A")
         self.until(lambda: self.endpoint.bodies("beat") and self.endpoint.bodies("write"))
 
+    def test_a_test_fails_if_the_chat_has_not_taken_the_message(self):
+        replies = [b"ok", b"<!DOCTYPE html><title>Sign in", b'{"ok":false,"error":"not_authed"}']
+
+        class Chat(Handler):
+            def do_POST(self):
+                self.body()
+                self.reply(200, replies.pop(0))
+
+        self.use(self.node())
+        url = f"http://{self.closing(Listener(LOOPBACK, Chat)).address}"
+        self.command("add", "slack", url, "--matchers", '{team="none"}')
+        for status, text in [(0, "has accepted"), (2, "leads to a web page"), (2, "not_authed")]:
+            self.assertIn(text, self.command("test", status=status))
+            self.assertEqual(self.entries()[0]["tested"], status == 0)
+
     def test_edits_neither_repeat_nor_drop(self):
         self.use(self.node())
         self.endpoint.down = {"typo"}
@@ -231,6 +246,8 @@ class GuardTests(StoredTest):
             "invalid kind": [{"kind": "pigeon"}, {"kind": 1}],
             "invalid header Host": [{"headers": {"HOST": "other"}}],
             "invalid matchers": [{"matchers": "{"}],
+            "invalid default": [{"default": "off"}],
+            "invalid routing_key": [{"kind": "pagerduty", "routing_key": self.endpoint.url}],
             "invalid tenants": [{"tenants": []}],
             "invalid timeout": [{"timeout": "1h"}],
             "needs url": [{"url": None}],

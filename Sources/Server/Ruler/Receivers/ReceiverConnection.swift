@@ -95,13 +95,20 @@ final class ReceiverConnection: Sendable {
         let body = String(decoding: http.body.prefix(2000), as: UTF8.self)
         var response = ReceiverResponse(kind: ResponseClass(status: http.status, body: body), status: http.status)
         switch receiver.kind {
+        // Unlike the file's `form`, its kind names the service. A web page is then a channel's address, or a login.
+        case .chat(let form) where receiver.isStored && form != .json:
+            if response.kind == .accepted && body.hasPrefix("{\"ok\":false") { response.kind = .failed }
+            if http.status == 200 && ResponseClass.isPage(body) {
+                response.reason = "the URL leads to a web page: expected an incoming webhook"
+                return response
+            }
         case .chat, .webhook, .heartbeat: response.kind = ResponseClass(status: http.status, body: body, mayReturnPages: true)
         // SNS returns 400 for throttling, expired credentials and errors of KMS, too.
         case .sns: response.kind = body.contains("<MessageId>") ? .accepted : body.contains("InvalidParameter") ? .rejected : .failed
         case .alertmanager, .remoteWrite, .pagerDuty, .mail: break
         }
         let text = receiver.masking(body).split(whereSeparator: \.isWhitespace).joined(separator: " ").cut(to: 300)
-        response.reason = Secret.redactingURLs(in: "HTTP \(http.status): \(text)")
+        response.reason = Secret.redactingURLs(in: "HTTP \(http.status)" + (text.isEmpty ? "" : ": " + text))
         response.retryAfterSeconds = RetryAfter.seconds(http.headers["retry-after"])
         return response
     }

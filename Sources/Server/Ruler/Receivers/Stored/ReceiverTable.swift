@@ -77,18 +77,18 @@ public final class ReceiverTable: Sendable {
             notifier.test(name, tenant: tenant)
         }
         guard let response = result.get() else { throw unknown(name, tenant: tenant) }
-        guard response.kind == .accepted else {
-            throw APIError(502, "cannot send to \(name): \(response.reason)\n")
+        let isAccepted = response.kind == .accepted
+        if isCurrent, let before, before.isTested != isAccepted {
+            await store.change { [self] () throws(Never) in mark(before, asTested: isAccepted) }
         }
-        guard isCurrent, let before, !before.isTested else { return }
-        await store.change { [self] () throws(Never) in markTested(before) }
+        if !isAccepted { throw APIError(502, "cannot send to \(name): \(response.reason)\n") }
     }
 
-    private func markTested(_ tested: StoredReceiver) {
+    private func mark(_ tested: StoredReceiver, asTested isTested: Bool) {
         guard var entry = rows[tested.name] ?? nil, entry.revision == tested.revision else {
             return
         }
-        entry.isTested = true
+        entry.isTested = isTested
         do throws(APIError) { try commit([DocumentKey("", entry.name): entry]) } catch {
             log.warning("cannot record a receiver's test", metadata: ["error": "\(error.message)"])
         }

@@ -25,6 +25,10 @@ extension ReceiversFile {
         if receiver.headers["host"] != nil {
             throw ConfigError("invalid header Host: only ruler.receivers_file can set it")
         }
+        if node["routing_key"]?.string?.contains(where: { $0 == "/" || $0.isWhitespace }) == true {
+            throw ConfigError(
+                "invalid routing_key: expected the integration key, not a URL or spaces")
+        }
         if receiver.hasEmptyTenants {
             throw ConfigError("invalid tenants: list some, or remove the key to serve all")
         }

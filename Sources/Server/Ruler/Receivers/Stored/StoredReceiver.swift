@@ -26,7 +26,7 @@ struct StoredReceiver: Document {
     let receiver: Receiver
     /// Random, so that it says nothing about the secrets.
     private(set) var revision = String(UInt64.random(in: 1 << 60 ... .max), radix: 16)
-    /// Whether it has accepted a test with its current secrets.
+    /// Whether it has accepted the last test, with its current secrets.
     var isTested = false
 
     var name: String { receiver.name }
@@ -61,6 +61,10 @@ struct StoredReceiver: Document {
             throw ConfigError("invalid kind: expected one of \(kinds)")
         }
         if settings["form"] != nil { throw ConfigError("cannot set form: the kind selects it") }
+        // The file also accepts texts such as `off`, which the API's clients would misread.
+        for key in ["default", "require_tls", "send_resolved"] where settings[key]?.string != nil {
+            throw ConfigError("invalid \(key): expected true or false, without quotes")
+        }
         var entry = (settings.object ?? []) + [(name: "name", value: .text(name))]
         if section == .chats { entry.append((name: "form", value: .text(kind))) }
         receiver = try ReceiversFile.stored(.members(entry), in: section)

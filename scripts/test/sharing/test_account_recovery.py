@@ -57,6 +57,18 @@ class RecoveryTests(AccountTest):
         node.start()
         self.assertEqual([status(each) for each in (admin, revoked, newer)], [401, 200, 401])
 
+    def test_an_open_server_audits_a_receiver_and_a_restore_names_it(self) -> None:
+        node = self.serve()
+        holder = bearer(node, self.on_host(node, "setup-link"))
+        post(holder, "admin/receivers/chat", kind="slack", url=node.url + "/hook-secret")
+        records = "".join(node.lines('{event="receiver"}', {"X-Scope-OrgID": "@audit"}))
+        self.assertIn("receivers/chat", records)
+        self.on_host(node, "backup", "backups")
+        lose_disk(node)
+        plan = self.on_host(node, "restore", "backups", "--dry-run")
+        self.assertIn('1 receiver: "chat"', plan)
+        self.assertNotIn("hook-secret", plan + records)
+
     def test_the_bucket_keeps_a_new_disk_closed(self) -> None:
         aws = self.fake_aws()
         node = self.serve(settings=BUCKET)

@@ -173,7 +173,7 @@ class ErrorIndexTest(SharingTest):
         User(node).push([(self.now - MINUTE, {"a": "first"}, "INFO hello")]).checked("the push")
         self.push_round(node, 1)
         User(node).flush()
-        queries = ['{a="first"}', '{pod=~".+"} |= "paid"', '{pod=~".+"} | detected_level="unknown"']
+        queries = ['{a="first"}', '{pod=~".+"} |= "paid"', '{pod=~".+"} | detected_level="warn"']
         for query in [*queries, '{pod=~".+"} | zone="a"', '{pod="2"}']:
             self.delete(node, query)
             self.await_erasure(node)

@@ -51,10 +51,11 @@ struct EntryShape: Sendable {
         _ line: EntryLine, _ text: UnsafeRawBufferPointer, after entry: [UInt8]
     ) -> Bool {
         defer { lineCount += 1 }
-        if isComplete || SlowQueryLine.isBanner(text) { return false }
+        if isComplete || line.header.time == nil && SlowQueryLine.isBanner(text) { return false }
         if first.header.slowQuery != nil { return acceptSlowQuery(line.header, text) }
         if line.header.slowQuery != nil { return false }
         if Self.isPostgresDetail(text, of: entry) { return true }
+        if line.header.time != nil && line.body == nil { return false }
         if lineCount == 1, line.role != .frame, Self.hasSeveralLines(entry) { return false }
         // Rails repeats only its tags on the further lines of a message.
         if let body = line.body, let writer = first.body?.prefix.writer,
@@ -70,11 +71,11 @@ struct EntryShape: Sendable {
             state = .message
             return true
         }
-        if firstLine == nil { firstLine = FirstLine(of: entry) }
+        if firstLine == nil { firstLine = FirstLine(first, of: entry) }
         if !hasHeader { findException(in: entry, before: line.kind) }
         let candidate = Candidate(
             header: line.header, kind: line.kind, text: text, isLogged: hasHeader)
-        return !isShapedLikeHeader(candidate) && accept(candidate, after: entry)
+        return accept(candidate, after: entry)
     }
 
     /// Whether the first line has both a time and a level.
@@ -93,8 +94,7 @@ struct EntryShape: Sendable {
         guard header.syntax == .text, !header.isSingleLine, !header.isBareMessage,
             let firstLine, !firstLine.isRequest
         else { return false }
-        let hasLevel = firstLine.hasLoggedLevel && [.other, .possibleHeader].contains(first.role)
-        return header.time != nil || hasLevel || firstLine.isStamped
+        return firstLine.hasHeader
     }
 
     /// Whether its level lets a stack trace be part of it.
@@ -102,9 +102,9 @@ struct EntryShape: Sendable {
 
     /// Loggers also attach exceptions to ordinary messages. If the message mentions no failure, the
     /// exception was printed by itself.
-    private var announcesFailure: Bool {
-        guard let firstLine, !first.header.isSingleLine else { return false }
-        return firstLine.mentionsFailure && !firstLine.isRequest && first.header.syntax == .text
+    private func announcesFailure(_ entry: [UInt8]) -> Bool {
+        !first.header.isSingleLine && first.header.syntax == .text
+            && FirstLine.mentionsFailure(in: entry)
     }
 
     private static func isAtLeast(_ minimum: LogLevel, _ level: LogLevel?) -> Bool {
@@ -157,7 +157,8 @@ struct EntryShape: Sendable {
         case (.message, _) where !isProblem: return false
         case (.message, .blank): return true
         // The frames are still to come.
-        case (.exceptionMessage, .other) where isSimultaneous && !hasFrames: break
+        case (.exceptionMessage, .other), (.exceptionMessage, .possibleHeader):
+            guard isSimultaneous && !hasFrames else { return false }
         case (_, .other), (_, .possibleHeader): return false
         default: break
         }
@@ -181,7 +182,7 @@ struct EntryShape: Sendable {
         if line.kind == .marker { line.kind = state == .traceback ? .indented : .detail }
         if isSource { line.kind = .indented }
         guard isSource || !hasOwnHeader(line, after: entry) else { return false }
-        guard continues(line, after: entry) else { return false }
+        guard continues(line, after: entry), !isShapedLikeHeader(line) else { return false }
         // An ordinary message must not hide the crash that has followed it.
         let isFirstFrame = state == .traceback && line.kind == .frame && !hasFrames
         if isFirstFrame && !isProblem && LineCues.isOutermostFrame(line.text) { level = .error }
@@ -214,7 +215,7 @@ struct EntryShape: Sendable {
         // The message may quote another program's error, but not in the layout of its own logger.
         case (.exceptionMessage, .possibleHeader):
             return first.role == .possibleHeader || !Self.isAtLeast(.error, header.level)
-                || !isProblem
+                || !isProblem && level != nil
         // It may also quote a JSON response.
         case (.exceptionMessage, _): return header.level != nil
         default: return true
@@ -238,16 +239,17 @@ struct EntryShape: Sendable {
         case (_, .crash), (_, .crashLocation), (_, .warning): return false
         case (.cause, .traceback), (.cause, .syntaxError): return isProblem || hasFrames
         // After an ordinary message or another traceback, it is that of an uncaught exception.
-        case (_, .traceback): return (isProblem || announcesFailure) && !hasFrames
+        case (_, .traceback): return (isProblem || announcesFailure(entry)) && !hasFrames
         case (_, .syntaxError): return isProblem && !hasFrames
         // Ruby prints an error's causes like the error itself.
         case (_, .rubyError): return first.role == .rubyError
         case (.traceback, _), (_, .frame), (_, .indented): return true
         case (.exceptionMessage, .exception), (.exceptionMessage, .qualifiedException):
             return isLogged || hasFrames || first.role == .crash || first.role == .crashLocation
-        case (_, .exception) where !isProblem: return isLogged && level == nil && announcesFailure
+        case (_, .exception) where !isProblem:
+            return isLogged && level == nil && announcesFailure(entry)
         case (_, .qualifiedException) where !isProblem:
-            return isLogged && (level == nil || announcesFailure)
+            return isLogged && (level == nil || announcesFailure(entry))
         case (.message, .exception), (.message, .qualifiedException): return true
         case (.message, _), (.expectingLevel, _): return continuesMessage(line, after: entry)
         case (.exceptionMessage(let count), .other),

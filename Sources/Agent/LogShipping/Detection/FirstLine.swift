@@ -7,31 +7,43 @@ import LogModel
 /// Most entries end at a line with a timestamp, so it is read only when another line follows.
 struct FirstLine: Sendable {
     let indentation: Int
-    /// It has a header of any layout.
-    let isStamped: Bool
-    /// Its level is written as a logger does, unlike in a script's `WARNING: …` or a shell's `Killed`.
-    let hasLoggedLevel: Bool
-    /// It is of an access log, which has no messages of several lines.
+    /// It has a time in any layout, or a level as a logger writes it, unlike a script's
+    /// `WARNING: …` or a shell's `Killed`.
+    let hasHeader: Bool
+    /// Its header is that of an access log, which has no messages of several lines.
     let isRequest: Bool
-    let mentionsFailure: Bool
 
     private static let bytesMax = 1024
 
-    init(of entry: [UInt8]) {
-        self = entry.withUnsafeBytes { entry in
-            let line = entry.prefix(Self.bytesMax).before("\n").buffer
-            var plain: [UInt8] = []
-            guard Decolorizer.strip(line, into: &plain) else { return FirstLine(line) }
-            return plain.withUnsafeBytes { FirstLine($0) }
-        }
+    init(_ line: EntryLine, of entry: [UInt8]) {
+        self = Self.withText(of: entry) { FirstLine(line, text: $0) }
     }
 
-    private init(_ line: UnsafeRawBufferPointer) {
-        indentation = LineCues.indentation(of: line)
-        isStamped = LineCues.isStamped(line) || SlowQueryLine.isBanner(line)
-        let level = LineHeader(line).level ?? LevelDetector.headerLevel(of: line)
-        hasLoggedLevel = level != nil && !LineCues.isQuotedError(line)
-        isRequest = LineCues.isRequest(line)
-        mentionsFailure = LineCues.mentionsFailure(line)
+    private init(_ line: EntryLine, text: UnsafeRawBufferPointer) {
+        indentation = LineCues.indentation(of: text)
+        hasHeader =
+            line.header.time != nil || Self.hasLoggedLevel(line, text) || LineCues.isStamped(text)
+            || SlowQueryLine.isBanner(text)
+        isRequest = hasHeader && LineCues.isRequest(text)
+    }
+
+    static func mentionsFailure(in entry: [UInt8]) -> Bool {
+        withText(of: entry) { LineCues.mentionsFailure($0) && !LineCues.isRequest($0) }
+    }
+
+    private static func hasLoggedLevel(_ line: EntryLine, _ text: UnsafeRawBufferPointer) -> Bool {
+        guard line.header.level != nil, !LineCues.isQuotedError(text) else { return false }
+        return line.role == .other
+            || line.role == .possibleHeader && LevelDetector.headerLevel(of: text) != nil
+    }
+
+    private static func withText<Value>(
+        of entry: [UInt8], _ body: (UnsafeRawBufferPointer) -> Value
+    ) -> Value {
+        entry.withUnsafeBytes { entry in
+            let line = entry.prefix(bytesMax).before("\n").buffer
+            var plain: [UInt8] = []
+            return Decolorizer.strip(line, into: &plain) ? plain.withUnsafeBytes(body) : body(line)
+        }
     }
 }

@@ -118,7 +118,23 @@ public enum TraceLine: Sendable {
     /// One search rules out most lines.
     private static let anyPattern = try? Regex2(patterns.compactMap { $0.regex?.pattern }.joined(separator: "|"))
 
+    private static let beforeIndented = try? Regex2(
+        patterns.prefix { $0.kind != .indented }.compactMap { $0.regex?.pattern }.joined(separator: "|"))
+
+    /// The role of the most frequent lines of stack traces, which would take many searches.
+    private static func commonRole(of line: UnsafeRawBufferPointer) -> TraceLine? {
+        if line.has("#") { return line.dropFirst().drop(while: Bytes.isDigit).begins(" /") ? .detail : nil }
+        let text = line.drop { $0 == 0x20 || $0 == 0x09 }
+        guard text.startIndex > 0, let first = text.first, first > 0x20, first < 0x80 else { return nil }
+        if text.begins("at "), text.dropFirst(3).first.map(Bytes.isNameByte) == true { return .frame }
+        return beforeIndented?.matches(line) == false ? .indented : nil
+    }
+
     public init(_ line: UnsafeRawBufferPointer) {
+        if let role = Self.commonRole(of: line) {
+            self = role
+            return
+        }
         guard Self.anyPattern?.matches(line) == true else {
             self = .other
             return

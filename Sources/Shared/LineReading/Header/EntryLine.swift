@@ -39,6 +39,22 @@ public struct EntryLine: Sendable {
     /// The level of an entry that begins with this line.
     public var level: LogLevel? { header.level ?? role.level }
 
+    /// The same, unless only a word gives it, which is doubtful where ``LevelWords`` finds none.
+    static func impliedLevel(of line: UnsafeRawBufferPointer) -> LogLevel? {
+        let text = withoutPrefix(line)
+        if let level = TextHeader.djangoLevel(text) { return level }
+        if SlowQueryLine(text) != nil { return LineHeader(text).level }
+        switch TraceLine(text) {
+        // A trace that was shipped line by line is one error, not one for each frame.
+        case .other, .indented, .blank, .detail, .frame: return nil
+        default: return EntryLine(line).level
+        }
+    }
+
+    static func withoutPrefix(_ line: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
+        line[(LinePrefix(line)?.end ?? 0)...].buffer
+    }
+
     private static func read(_ line: UnsafeRawBufferPointer) -> (LineHeader, TraceLine) {
         var header = LineHeader(line)
         guard header.time == nil, header.syntax == .text else { return (header, .other) }

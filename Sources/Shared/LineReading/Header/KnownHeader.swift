@@ -117,7 +117,7 @@ public struct KnownHeader {
     private static func postgreSQL(_ line: UnsafeRawBufferPointer) -> LogLevel? {
         let timeEnd = line.has(".", at: dateAndTimeBytes) ? dateAndTimeBytes + 4 : dateAndTimeBytes
         guard line.has(" ", at: 10), line.has(" ", at: timeEnd) else { return nil }
-        let zone = line[(timeEnd + 1)...].prefix { isUppercase($0) || Bytes.isDigit($0) || "+-".utf8.contains($0) }
+        let zone = line[(timeEnd + 1)...].prefix { isUppercase($0) || Bytes.isDigit($0) || $0.isOne(of: "+-") }
         guard zone.count >= 3, LogLevel.named(UnsafeRawBufferPointer(rebasing: zone)) == nil else { return nil }
         return PostgresLine(line)?.level
     }

@@ -58,6 +58,7 @@ public struct LinePrefix: Sendable {
     /// pm2's `2026-08-20 10:00:00 +02:00: `, and the nanoseconds of `docker logs` and `kubectl logs`.
     private static func timestamp(_ text: LineText) -> LineText? {
         let time = text.prefix { Bytes.isDigit($0) || $0.isOne(of: "-:T+.Z ") }
+        guard time.count > timeBytesMin else { return nil }
         let word = time.before(" ")
         if word.count == nanosecondTimeBytes && word.ends("Z") { return word.suffix(1) }
         guard let (before, _) = time.cut(at: ": "), before.count >= timeBytesMin else { return nil }

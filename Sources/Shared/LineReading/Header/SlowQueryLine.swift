@@ -26,7 +26,7 @@ public enum SlowQueryLine: Sendable {
 
     /// Whether it is the first of the three lines that the server writes when it opens the file.
     public static func isBanner(_ line: UnsafeRawBufferPointer) -> Bool {
-        line[...].ends("). started with:")
+        line[...].trimmed.ends("). started with:")
     }
 
     /// The time in a `SET` line, which needs no zone.

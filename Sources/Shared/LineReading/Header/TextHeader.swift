@@ -16,6 +16,7 @@ enum TextHeader {
     ]
 
     static func read(_ line: UnsafeRawBufferPointer) -> LineHeader {
+        if line.has("   ") { return LineHeader() }
         if let known = KnownHeader.read(line) { return read(line, as: known) }
         let line = UnsafeRawBufferPointer(rebasing: line.prefix(bytesMax))
         var header = LineHeader()
@@ -24,13 +25,13 @@ enum TextHeader {
         if let time = WrittenTime(line, at: &at) {
             header.level = level(in: line, after: at)
             header.isJavaLogging = header.level == nil && isJavaLogging(line, time)
-            if line[at...].starts(with: " [Recovery] ".utf8) { header.level = .error }
+            if line.has(" [Recovery] ", at: at) { header.level = .error }
             // A time of day alone may be a duration, and an indented date part of a message.
             let isDated = time.day != .unknown && line.first != UInt8(ascii: " ")
             if isDated || header.level != nil { header.time = .written(time) }
         } else if let (level, end) = leadingLevel(line) {
             header.level = level
-            at = line[end...].firstIndex { !" \t:|[]-".utf8.contains($0) } ?? end
+            at = line[end...].firstIndex { !$0.isOne(of: " \t:|[]-") } ?? end
             header.announcesQuery = line[at...].starts(with: "QUERY ".utf8)
             // After a colon, the message begins.
             if !line[end..<at].contains(UInt8(ascii: ":")) { header.time = WrittenTime(line, at: &at).map { .written($0) } }
@@ -72,7 +73,7 @@ enum TextHeader {
     }
 
     /// `Not Found: /cart`, as Django reports a response if its handler has no formatter.
-    private static func djangoLevel(_ line: UnsafeRawBufferPointer) -> LogLevel? {
+    static func djangoLevel(_ line: UnsafeRawBufferPointer) -> LogLevel? {
         guard line.first?.isUppercase == true, let (text, _) = line[...].cut(at: ": /") else { return nil }
         let reason = text.before(" (")
         if serverErrors.contains(where: reason.equals) { return .error }
@@ -82,7 +83,7 @@ enum TextHeader {
     private static func timestampStart(_ line: UnsafeRawBufferPointer) -> Int {
         if line.first == UInt8(ascii: "[") { return 1 }
         if line.first == UInt8(ascii: " ") && line.dropFirst().first.map(Bytes.isDigit) == true { return 1 }
-        return line.dropFirst().starts(with: ", [".utf8) ? 4 : 0
+        return line.has(", [", at: 1) ? 4 : 0
     }
 
     /// `Aug 20, 2026 …`
@@ -160,8 +161,8 @@ enum TextHeader {
 
     /// The Common Log Format has the host, the identity and the user before its timestamp. On a Unix socket, the host is empty.
     private static func accessLogTime(_ line: UnsafeRawBufferPointer) -> WrittenTime? {
-        guard let space = line.firstIndex(of: UInt8(ascii: " ")), line[space...].starts(with: " - ".utf8),
-            let last = line[(space + 3)...].firstIndex(of: UInt8(ascii: " ")), line[last...].starts(with: " [".utf8)
+        guard let space = line.firstIndex(of: UInt8(ascii: " ")), line.has(" - ", at: space),
+            let last = line[(space + 3)...].firstIndex(of: UInt8(ascii: " ")), line.has(" [", at: last)
         else { return nil }
         var at = last + 2
         return WrittenTime(line, at: &at)

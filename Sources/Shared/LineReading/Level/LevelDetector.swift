@@ -39,15 +39,11 @@ public struct LevelDetector: Sendable {
         guard !entry.has("{"), !beginsWithKey(entry) else { return nil }
         var rest = entry[...]
         guard let text = rest.popLine() else { return nil }
-        let first = EntryLine(text.buffer)
-        let header = first.body?.header ?? first.header
-        if header.isBareMessage || header.slowQuery != nil { return header.level }
-        // Other words, such as `[config]`, are too doubtful. A trace that was shipped line by line is one error, not one for each frame.
-        if first.role != .other, first.role != .frame, let level = first.level { return level }
+        if let level = EntryLine.impliedLevel(of: text.buffer) { return level }
         for _ in 1..<linesBeforeTraceMax {
             guard let line = rest.popLine() else { break }
             // SQL has lines like Ruby's frames.
-            if !line.trimmed.begins("from "), let level = EntryLine(line.buffer).role.level { return level }
+            if !line.trimmed.begins("from "), let level = TraceLine(EntryLine.withoutPrefix(line.buffer)).level { return level }
         }
         return nil
     }
@@ -134,7 +130,7 @@ public struct LevelDetector: Sendable {
 
     /// The level that a text line in any layout states before its message: `[main] ERROR shop - …`.
     public static func headerLevel(of line: UnsafeRawBufferPointer) -> LogLevel? {
-        let header = line.prefix(LevelWords.headerBytesMax).prefix { !#"="'"#.utf8.contains($0) }
+        let header = line.prefix(LevelWords.headerBytesMax).prefix { !$0.isOne(of: #"="'"#) }
         // The last word is a value, as in `threshold: ERROR`.
         let lastSpace = line.lastIndex(of: UInt8(ascii: " ")) ?? 0
         guard let word = LevelWords.first(in: line, 0..<min(header.count, lastSpace), isHeader: true), word.isStated else { return nil }

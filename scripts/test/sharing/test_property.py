@@ -83,6 +83,7 @@ SEARCHED = [
     SIGYN + "sign-on",
     LOKI + "format_query",
     LOKI + "drilldown-limits",
+    SIGYN + "recommended_rules",
     LOKI + "status/buildinfo",
     LOKI + "cache/generation_numbers",
     "/config/tenant/v1/limits",

@@ -103,7 +103,9 @@ import Testing
                 ]
                 for (token, may) in allowed {
                     let refused = await status(harness, method, path, token, tenant: "a") == 403
-                    let changed = ["/rules/", "/alerts/rule", "/silences", "v1/receivers", "/searches", "/dashboards", "/resolution"]
+                    let changed = [
+                        "/rules/", "/recommended", "/alerts/rule", "/silences", "v1/receivers", "/searches", "/dashboards", "/resolution",
+                    ]
                     let isChange = method != .get && changed.contains { path.contains($0) } && !path.hasSuffix("/blindness")
                     let needed = isChange ? .rules : requirement
                     #expect(refused == !may.contains(needed), "\(method) \(path) as \(token)")

@@ -403,7 +403,7 @@ def question_navigation(web):
                     == "# why\nvector(0)"
                 )
             web.picture(view, f"page-{name}-{width}")
-        assert view.texts("#boards button") == ["Logs", "Service health"]
+        assert view.texts("#boards button") == ["Logs", "Requests", "Service health"]
 
 
 @test

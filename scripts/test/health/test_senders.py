@@ -96,7 +96,9 @@ class SingleNodeTests(ProcessTest):
             Client(node.url, {"Authorization": f"Bearer {name}"}) for name in entries
         )
         now = int(time.time()) * SECOND
-        pusher.push([(now - SECOND, {"app": "shop", "env": "dev"}, "a"), (now, {"app": "shop"}, "b")])
+        pusher.push(
+            [(now - SECOND, {"app": "shop", "env": "dev"}, "a"), (now, {"app": "shop"}, "b")]
+        )
         pusher.push([(now, {"app": "bank"}, "c"), (1, {"app": "vault"}, "d")])
         self.assert_response(report(pusher, sources=FAILING), 202)
         self.assert_response(report(reader), 403)

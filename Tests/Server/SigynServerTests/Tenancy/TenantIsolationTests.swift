@@ -79,6 +79,7 @@ import Testing
 
     /// Routes that need no tenant: nothing that they show belongs to one.
     private static let withoutTenant: Set<String> = [
+        "/sigyn/api/v1/admin/receivers", "/sigyn/api/v1/admin/receivers/*", "/sigyn/api/v1/admin/receivers/*/test",
         "/ready", "/metrics", "/config", "/loki/api/v1/status/buildinfo", "/flush", "/loki/api/v1/format_query", "/services", "/log_level",
         "/ring", "/distributor/ring", "/ingester/ring", "/compactor/ring", "/ruler/ring", "/scheduler/ring", "/indexgateway/ring",
         "/memberlist", "/", "/ui/*", "/ui/*/*", "/explore", "/sigyn/api/v1/session", "/sigyn/api/v1/sign-on",
@@ -167,8 +168,6 @@ import Testing
         let covered = Set(Self.rows.map(\.route)).union(Self.storing.map(\.route)).union(Self.withoutTenant).union(Self.withoutData)
             // The export is streamed, so LogqExportTests checks it over a connection.
             .union(Self.ofRules).union(["/sigyn/api/v1/export"])
-            // test_stored_receivers.py shows that only an administrator of all tenants reaches them.
-            .union(["", "/*", "/*/test"].map { "/sigyn/api/v1/admin/receivers" + $0 })
             // test_error_tracking.py shows that each tenant has its own errors.
             .union(["/sigyn/api/v1/errors", "/sigyn/api/v1/errors/resolution"])
             // test_rewrites.py shows that previews and redactions reach only the tenant's own entries.

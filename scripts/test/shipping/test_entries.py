@@ -81,6 +81,16 @@ class EntriesTest(ShippingTest):
             self.expect_lines(texts * step)
             self.stop_agent()
 
+    def test_long_lines_are_accepted_and_get_a_level(self):
+        text = "x" * 250_000
+        lines = [text, f"  {text}", f"INFO body\n{text}", f"KeyError: {text}"]
+        start = time.time_ns() - MINUTE
+        entries = [(start + row, {"form": "long"}, line) for row, line in enumerate(lines)]
+        self.server.push(entries).checked("the push")
+        stored = self.server.entries('{form="long"}', direction="forward")
+        levels = [entry.labels["detected_level"] for entry in stored]
+        self.assertEqual(levels, ["unknown", "unknown", "info", "error"])
+
     def test_fields_of_nginx_and_mysql_are_the_same_with_pushdowns(self):
         layouts = [NGINX, SLOW_QUERY, "10:00:00 [error] no stock host=other{0}"]
         lines = [layout.format(number % 5) for number in range(200) for layout in layouts]

@@ -112,14 +112,20 @@ public enum TraceLine: Sendable {
     private static let railsExceptions = [#"[A-Z]\w*(?:::\w+)+ \((?:.*\):$|[A-Z][\w:]*: )"#, #"[A-Z][\w:]*Error \((?:.* |.*\):$)"#]
 
     private static let patterns: [(kind: TraceLine, regex: Regex2?)] = alternatives.map { kind, alternatives in
-        (kind, try? Regex2("^(?:" + alternatives.joined(separator: "|") + ")"))
+        (kind, compile("^(?:" + alternatives.joined(separator: "|") + ")"))
     }
 
     /// One search rules out most lines.
-    private static let anyPattern = try? Regex2(patterns.compactMap { $0.regex?.pattern }.joined(separator: "|"))
+    private static let anyPattern = compile(patterns.compactMap { $0.regex?.pattern }.joined(separator: "|"))
 
-    private static let beforeIndented = try? Regex2(
+    private static let beforeIndented = compile(
         patterns.prefix { $0.kind != .indented }.compactMap { $0.regex?.pattern }.joined(separator: "|"))
+
+    /// A search of a much longer line would exceed ``Regex2/stepsMax``, and fail its push.
+    private static let bytesMax = 64 << 10
+
+    /// The patterns outlive the request that first needs them, so they are not part of its budget.
+    private static func compile(_ pattern: String) -> Regex2? { Budget.$current.withValue(nil) { try? Regex2(pattern) } }
 
     /// The role of the most frequent lines of stack traces, which would take many searches.
     private static func commonRole(of line: UnsafeRawBufferPointer) -> TraceLine? {
@@ -131,6 +137,7 @@ public enum TraceLine: Sendable {
     }
 
     public init(_ line: UnsafeRawBufferPointer) {
+        let line = line.prefix(Self.bytesMax).buffer
         if let role = Self.commonRole(of: line) {
             self = role
             return

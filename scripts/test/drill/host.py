@@ -5,12 +5,13 @@ import os
 import signal
 import subprocess
 import tempfile
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from threading import Event
 
 from processes import process_tree
-from server_process import PATIENCE, ServerError, ServerProcess, isolated_environment
+from server_process import PATIENCE, ServerError, ServerProcess, isolated_environment, until
 
 
 class Host:
@@ -65,6 +66,11 @@ class Host:
 
     def is_running(self, name: str) -> bool:
         return name in self._programs and self._programs[name].process.poll() is None
+
+    def await_ready(self, name: str, is_ready: Callable[[], bool]) -> None:
+        until(lambda: not self.is_running(name) or is_ready(), f"{name} is ready")
+        if not self.is_running(name):
+            raise ServerError(f"{name} has exited:\n{self._programs[name].log.read_text()[-1000:]}")
 
     def reload(self, name: str) -> None:
         self._programs[name].process.send_signal(signal.SIGHUP)

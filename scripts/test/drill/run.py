@@ -27,7 +27,7 @@ PAGE_SECONDS_MAX = 240
 CLOSE_SECONDS_MAX = 720
 DELIVERY_SECONDS_MAX = 90
 
-# Starting takes most of a host's CPU time.
+# If all hosts started programs at once, a healthy deploy would take long enough to be an outage.
 _starting = Semaphore(3)
 
 
@@ -84,8 +84,9 @@ class Run:
         }
         for name, step in steps.items():
             self.host.sleep(2)
-            self._record.note(name)
-            step()
+            with _starting:
+                self._record.note(name)
+                step()
         failures = [status for status in self.visitors.statuses(start) if status >= 500]
         if failures:
             self._record.note(f"requests failed in ordinary life: {failures}")

@@ -8,7 +8,7 @@ from pathlib import Path
 from string import Template
 
 from drill.host import Host
-from server_process import LOOPBACK, ROOT, free_ports, until
+from server_process import LOOPBACK, ROOT, free_ports
 
 HERE = Path(__file__).parent
 VENV = Path(ROOT, ".venv-drill/bin")
@@ -90,7 +90,9 @@ class Shop:
         )
         # A connection that came too early would be logged as an error.
         status = self._database / "postmaster.pid"
-        until(lambda: status.exists() and "ready" in status.read_text(), "PostgreSQL is ready")
+        self.host.await_ready(
+            "postgresql", lambda: status.exists() and "ready" in status.read_text()
+        )
 
     def stop_postgresql(self) -> None:
         self.host.stop("postgresql", signal.SIGINT)
@@ -159,11 +161,13 @@ class Shop:
         starts = _count(log, " ready.")
         options = ["--concurrency=1", "--hostname=web-1", "--loglevel=INFO", f"--logfile={log}"]
         self.host.start("celery", VENV / "celery", "--app=store.worker", "worker", *options)
-        until(lambda: _count(log, " ready.") > starts, "Celery is ready")
+        self.host.await_ready("celery", lambda: _count(log, " ready.") > starts)
 
     def _await_version(self) -> None:
         log = self.host.logs / "shop/django.log"
-        until(lambda: _count(log, f"version={self._version}") >= WORKERS, "Django is ready")
+        self.host.await_ready(
+            "gunicorn", lambda: _count(log, f"version={self._version}") >= WORKERS
+        )
 
 
 def _count(log: Path, text: str) -> int:

@@ -23,7 +23,8 @@ class Visitors:
         self._responses: list[tuple[float, int]] = []
         self._random = random.Random(1)
         self._closed = Event()
-        self._threads = ThreadPoolExecutor(64)
+        # Enough for requests that hang for the 60 seconds that nginx waits.
+        self._threads = ThreadPoolExecutor(200)
         self._arrivals = self._threads.submit(self._arrive)
 
     def close(self) -> None:

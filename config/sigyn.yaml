@@ -1,7 +1,7 @@
 # Every setting with its default. Uncomment the ones that you change.
 # Sizes: 256KiB, 4MB (1 MB = 1024 KB, as in Loki). Durations: 500ms, 1h, 30d. `sigyn check --config FILE` shows the result.
 
-# Enables multi-tenancy, which Loki enables by default: requests must have the header X-Scope-OrgID. If disabled, all data belongs to the tenant `fake`. For authentication see `auth.credentials_file`. [true or false]
+# Enables multi-tenancy, which Loki enables by default: requests must have the header X-Scope-OrgID. If disabled, all data belongs to the tenant `fake`. For authentication see docs/reference/security.md. [true or false]
 # auth_enabled: false
 
 server:
@@ -61,11 +61,13 @@ tls:
   # client_ca_file: ""
   # Whether mTLS requires a client certificate. An invalid certificate is always rejected. [required, optional]
   # client_certificate: "required"
+  # Whether HTTP clients on the server's own machine must use TLS. With `optional`, they can also bypass mTLS. [required, optional]
+  # local_clients: "required"
   # Minimum TLS version. [1.2, 1.3]
   # version_min: "1.2"
 
 auth:
-  # Credentials and permissions, see docs/reference/security.md; reloaded when it changes. Empty disables authentication. [path, or empty]
+  # Credentials and permissions, see docs/reference/security.md; reloaded when it changes. Setting it enables authentication. [path, or empty]
   # credentials_file: ""
   # Allows `/ready` without authentication, for probes. [true or false]
   # ready_open: true
@@ -282,6 +284,14 @@ ruler:
   # File with further receivers and their routes, reloaded when it changes; see docs/reference/receivers.md. [path, or empty]
   # receivers_file: ""
 
+backup:
+  # Location of scheduled backups; empty disables them. See docs/how-to/backup.md. [path or s3://bucket/prefix, or empty]
+  # location: ""
+  # Interval between scheduled backups. [duration, e.g. 1h]
+  # interval: 1d
+  # Number of scheduled backups to keep; fewer if their disk is nearly full. [integer, 1 to 1000]
+  # keep: 7
+
 series:
   # Retention period of series and alert history, which the `retention` settings do not affect. 0 keeps them forever. [duration, e.g. 1h]
   # retention_period: 397d
@@ -361,8 +371,8 @@ limits:
   # per_tenant_override_period: 10s
   # Maximum `limit` of a log query; 0 disables the limit. [integer]
   # max_entries_limit_per_query: 5000
-  # Maximum time range of a query; 0 disables the limit. [duration, e.g. 1h]
-  # max_query_length: 30d1h
+  # Maximum time range of a query; 0 disables the limit. Loki's 30d1h would keep retained logs from being searched. [duration, e.g. 1h]
+  # max_query_length: 0s
   # Maximum range of a range aggregation, such as `[1h]`; 0 disables the limit. [duration, e.g. 1h]
   # max_query_range: 0s
   # Maximum age of the data that queries return; 0 disables the limit. [duration, e.g. 1h]

@@ -47,6 +47,16 @@ groups:
             and sum by (job) (increase(sigyn_push_entries_total[5m])) == 0
         labels: {severity: page}
         annotations: {summary: "A limit rejects every push."}
+      # Self-alert: SigynSourceFailing.
+      - alert: SigynSourceFailing
+        expr: max by (job) (sigyn_sources_failing) > 0
+        labels: {severity: warning}
+        annotations: {summary: "logship cannot read a source; see the Admin page."}
+      # Self-alert: SigynAgentDown.
+      - alert: SigynAgentDown
+        expr: max by (job) (sigyn_agents_down) > 0
+        labels: {severity: warning}
+        annotations: {summary: "logship cannot start, or has stopped reporting; see the Admin page."}
 
   - name: sigyn-storage
     rules:
@@ -188,6 +198,11 @@ groups:
 
   - name: sigyn-configuration
     rules:
+      # Self-alert: SigynBackupFailing.
+      - alert: SigynBackupFailing
+        expr: sigyn_backup_failing == 1
+        labels: {severity: warning}
+        annotations: {summary: "Scheduled backups fail; the server log has the reason."}
       # Self-alert: SigynCertificateExpiring.
       - alert: SigynCertificateExpiring
         expr: sigyn_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400

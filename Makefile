@@ -120,22 +120,24 @@ test-long:        ## make test-all with all rounds and the release programs, the
 	@SIGYN_TEST_LONG=1 SIGYN_CRASH_ROUNDS=200 ROUNDS=50 $(MAKE) test-all BUILD=$(BUILD)
 	@$(MAKE) soak streams fuzz MINUTES=2 TARGET=logql SECONDS=10
 
-web-test: BUILD = dev
-web-test:         ## test the web UI in Chromium and WebKit, and behind nginx [ONLY=word]
-	@$(MAKE) server BUILD=$(BUILD)
+.PHONY: web-tools
+web-tools:
 	@scripts/setup/system-packages web web-rest
 	@scripts/setup/venv .venv requirements-web.txt >/dev/null
+
+web-test: BUILD = dev
+web-test: web-tools ## test the web UI in Chromium and WebKit, and behind nginx [ONLY=word]
+	@$(MAKE) build BUILD=$(BUILD)
 	@scripts/setup/venv .venv-provider requirements-provider.txt >/dev/null
-	@$(PYTEST) --pictures scripts/test/web
+	@scripts/setup/venv .venv-recipes requirements-recipes.txt >/dev/null
+	@$(PYTEST) --pictures scripts/test/web -m 'not (readme or toolchain)'
 
 shipping-test: BUILD = dev
 shipping-test:    ## test logship with rotations, outages, reloads, kills and a Docker mock [ROUNDS=3 SEED=1]
 	@$(MAKE) build BUILD=$(BUILD)
-	@$(PYTEST) -n 3 scripts/test/shipping
+	@$(PYTEST) -n 3 scripts/test/shipping -m core
 
-drill: BUILD = dev
-drill:            ## run a real shop through 13 incidents, with Sigyn as installed; 15 minutes [ONLY=word SHORT=1]
-	@$(MAKE) build BUILD=$(BUILD)
+drill: build      ## run a real shop through 13 incidents, with Sigyn as installed; 15 minutes [ONLY=word SHORT=1]
 	@scripts/setup/system-packages drill
 	@scripts/setup/venv .venv-drill requirements-drill.txt >/dev/null
 	@$(PYTEST) scripts/test/drill -m $(if $(SHORT),drill_short,drill)
@@ -151,13 +153,15 @@ stack-test: build ## test the AWS deploy command's failures, and the instance's 
 	@scripts/setup/test-servers >/dev/null
 	@SIGYN_TEST_PATIENCE=900 unshare --net sh -c 'ip link set lo up && exec "$$@"' sh $(PYTEST) scripts/test/aws_stack/lifecycle.py
 
-test-recipes: build ## run the logging recipes of each language; needs micromamba
+test-recipes: build web-tools ## run the logging recipes of each language; needs micromamba
 	@scripts/setup/conda-tools language-tools >/dev/null
 	@scripts/setup/venv .venv-recipes requirements-recipes.txt >/dev/null
 	@$(PYTEST) scripts/test/recipes/languages.py
+	@$(PYTEST) scripts/test/web -m toolchain -k 'not Fluent'
 
-test-fluent-bit: build ## run the Fluent Bit recipes; needs fluent-bit on the PATH
+test-fluent-bit: build web-tools ## run the Fluent Bit recipes; needs fluent-bit on the PATH
 	@$(PYTEST) scripts/test/recipes/fluent_bit.py
+	@$(PYTEST) scripts/test/web -m toolchain -k Fluent
 
 test-assertions:  ## run the tests of parsers and columns with assertions and bounds checks, in a small unoptimized build
 	@scripts/setup/system-packages build tests
@@ -182,7 +186,7 @@ HEAVY_SIMULATIONS      = $(shell $(HEAVY_LIST) | grep '^SimulationTests' | paste
 NO_OUTSIDE_SERVERS := SIGYN_TEST_OUTSIDE_SERVERS=0
 
 stage-shipping:
-	@$(STAGE) $(PYTEST) -n 3 scripts/test/shipping
+	@$(STAGE) $(PYTEST) -n 3 scripts/test/shipping -m core
 stage-programs:
 	@$(STAGE) $(PYTEST) -n 3 -m 'not (core or web or drill)'
 stage-end-to-end:
@@ -197,7 +201,7 @@ stage-advice:
 stage-end-to-end-rest:
 	@$(STAGE) $(SWIFT_TEST) --filter '$(HEAVY_END_TO_END_TESTS)'
 stage-web-rest:
-	@$(STAGE) $(PYTEST) scripts/test/web -m 'not (core or readme)'
+	@$(STAGE) $(PYTEST) scripts/test/web -m 'not (core or readme or toolchain)'
 stage-arm64:
 	@$(STAGE) scripts/test/arm64-kernels
 

@@ -57,7 +57,7 @@ def has_class_fixture(test_class):
 
 
 def pytest_itemcollected(item):
-    if item.path.parent.name == "shipping":
+    if item.path.parent.name == "shipping" and not item.get_closest_marker("outside"):
         item.add_marker("core")
     if has_class_fixture(item.cls):
         item.add_marker(pytest.mark.xdist_group(item.cls.__name__))

@@ -7,6 +7,8 @@ import socket
 import time
 from pathlib import Path
 
+import pytest
+
 from client import HOUR, SECOND
 from harness import installed
 from server_process import LOOPBACK, free_port
@@ -171,6 +173,7 @@ class SyslogTests(OriginTest):
         self.follow()
         self.expect_origins()
 
+    @pytest.mark.outside
     def test_rsyslog_with_the_queue_of_the_manual_waits_for_the_agent(self):
         installed("test/clients/install")
         port, inlet = free_port(), self.directory / "log"

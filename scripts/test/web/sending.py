@@ -19,6 +19,11 @@ TENANT = "ann's(*)!"
 SERVICE = "café-1"
 LINE = "hello, Sigyn"
 CLIPBOARD = ["clipboard-read", "clipboard-write"]
+LANGUAGES = ["Node.js", "Go", "Java", "Ruby", "PHP"]
+PROGRAMS = [
+    "Python",
+    *(pytest.param(title, marks=pytest.mark.toolchain) for title in [*LANGUAGES, "Fluent Bit"]),
+]
 OPENTELEMETRY_APPLICATION = f"""
 from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
 from opentelemetry.sdk._logs import LoggerProvider
@@ -98,7 +103,7 @@ def shell(sender, title):
 
 
 @test
-@pytest.mark.parametrize("title", ["Python", "Node.js", "Go", "Java", "Ruby", "PHP", "Fluent Bit"])
+@pytest.mark.parametrize("title", PROGRAMS)
 def program(sender, title):
     """a file runs with the command in its caption"""
     text = sender.copy(title)

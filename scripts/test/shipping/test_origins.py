@@ -163,6 +163,25 @@ class SyslogTests(OriginTest):
         self.forward(self.messages("<30>"))
         self.expect_origins()
 
+    def test_separate_messages_stay_separate(self):
+        sent = [(14, "INFO start"), (14, "ann is here"), (12, "WARN slow"), (11, "db is gone")]
+        self.forward([f"<{priority}>{stamp(SYSLOG)} a app[1]: {text}" for priority, text in sent])
+        levels = {line: labels["detected_level"] for _, labels, line in self.stored(4)}
+        self.assertEqual([levels[text] for _, text in sent], ["info", "info", "warn", "error"])
+
+    def test_a_tag_names_its_program(self):
+        tags = "CRON[1]", "postfix/smtpd[2]"
+        self.append("logs/remote.log", *(f"{stamp(SYSLOG)} a {tag}: hello" for tag in tags))
+        self.follow(format="syslog")
+        services = [labels["service_name"] for _, labels, _ in self.stored(2)]
+        self.assertCountEqual(services, ["cron", "postfix"])
+
+    def test_requests_do_not_continue_a_message(self):
+        lines = [stamp("%FT%TZ info: listening"), *(f"GET /{n} 500 1.234 ms - 12" for n in "ab")]
+        self.append("logs/app.log", *lines)
+        self.follow()
+        self.assertCountEqual([line for _, _, line in self.stored(3)], lines)
+
     def test_in_a_file_with_the_format_syslog(self):
         self.append("logs/remote.log", *self.messages())
         self.follow(format="syslog")

@@ -20,6 +20,12 @@ struct DetectStage: Stage {
         /// Set by the first tick after its last line, so that waiting for a target does not split a stack trace.
         var idleSince: Timestamp?
 
+        /// A joined line would lose its own priority.
+        func hasPriority(of other: Record) -> Bool {
+            guard let severity = other.labels.valueBytes(of: "severity") else { return true }
+            return record.labels.valueBytes(of: "severity")?.elementsEqual(severity) == true
+        }
+
         /// - Parameter text: the line without color codes.
         mutating func accept(_ line: EntryLine, _ text: [UInt8]) -> Bool {
             text.withUnsafeBytes { shape.accept(line, $0, after: record.line) }
@@ -91,14 +97,17 @@ struct DetectStage: Stage {
         // Whichever entry is sent last must advance the position past all lines so far.
         for index in entries.indices { entries[index].record.end = record.end }
         let index = entries.firstIndex { $0.writer == writer }
-        if let index, hasRoom(entries[index], for: record, context), entries[index].accept(line, hasColors ? plain : record.line) {
+        if let index, hasRoom(entries[index], for: record, context), entries[index].hasPriority(of: record),
+            entries[index].accept(line, hasColors ? plain : record.line)
+        {
             append(record, to: &entries[index])
             applyStatementTime(to: &entries[index], context)
             return .held
         }
         let sourceTime = record.time
         begin(&record, line.header, context)
-        var entry = Entry(record: Record(), shape: EntryShape(line), writer: writer, sourceTime: sourceTime)
+        let shape = EntryShape(line, isFramed: record.isFromSyslog)
+        var entry = Entry(record: Record(), shape: shape, writer: writer, sourceTime: sourceTime)
         if let index {
             // The records trade places, with their buffers.
             swap(&entry, &entries[index])

@@ -26,6 +26,8 @@ struct EntryShape: Sendable {
     private(set) var statementTime: Timestamp?
     private var state = TraceState.message
     private let first: EntryLine
+    /// Each line was sent as a message of its own.
+    private let isFramed: Bool
     private var firstLine: FirstLine?
     private var lineCount = 1
     private var hasFrames = false
@@ -35,7 +37,8 @@ struct EntryShape: Sendable {
     /// Whether no line can continue it.
     var isComplete: Bool { first.header.syntax == .json }
 
-    init(_ line: EntryLine) {
+    init(_ line: EntryLine, isFramed: Bool = false) {
+        self.isFramed = isFramed
         first = line
         level = line.level
         if line.role != .cause { advance(line.role) }
@@ -182,7 +185,9 @@ struct EntryShape: Sendable {
         if line.kind == .marker { line.kind = state == .traceback ? .indented : .detail }
         if isSource { line.kind = .indented }
         guard isSource || !hasOwnHeader(line, after: entry) else { return false }
-        guard continues(line, after: entry), !isShapedLikeHeader(line) else { return false }
+        guard continues(line, after: entry), !isShapedLikeHeader(line, after: entry) else {
+            return false
+        }
         // An ordinary message must not hide the crash that has followed it.
         let isFirstFrame = state == .traceback && line.kind == .frame && !hasFrames
         if isFirstFrame && !isProblem && LineCues.isOutermostFrame(line.text) { level = .error }
@@ -192,12 +197,13 @@ struct EntryShape: Sendable {
     }
 
     /// Whether a line in no known format is the next of a log whose lines look like the first.
-    private func isShapedLikeHeader(_ line: Candidate) -> Bool {
+    private func isShapedLikeHeader(_ line: Candidate, after entry: [UInt8]) -> Bool {
         guard let firstLine, line.kind != .frame, state != .expectingLine else { return false }
         let indentation = LineCues.indentation(of: line.text)
         let isPadded = first.role == .indented && indentation <= Self.paddingMax
         if isPadded && state == .message && indentation == firstLine.indentation { return true }
-        if indentation <= 1 && !hasFullHeader && LineCues.isRequest(line.text) { return true }
+        let isAnnounced = hasFullHeader && LineCues.isOpen(entry)
+        if indentation <= 1 && !isAnnounced && LineCues.isRequest(line.text) { return true }
         // After a known header, other times are data, such as the rows of a table.
         let isKnown = first.header.time != nil && !firstLine.isRequest
         if isKnown && !line.text.has("[") { return false }
@@ -269,6 +275,7 @@ struct EntryShape: Sendable {
         // The end of a printed object.
         if lineCount > 1 && line.text.first?.isOne(of: "}])") == true { return true }
         guard line.isLogged else { return false }
+        if isFramed && lineCount == 1 && !isProblem { return LineCues.isOpen(entry) }
         if hasFullHeader || isProblem || level == nil { return true }
         // A console's messages mix with printed ones, whose failures an ordinary level would hide.
         return LineCues.isOpen(entry) || !LineCues.mentionsFailure(line.text)

@@ -37,6 +37,7 @@ struct ServiceNames {
             return record.program ?? path.flatMap(FileProgram.name)
         // Each replica has a container name of its own.
         case "container": return record.labels["compose_service"]
+        case "app" where record.isFromSyslog: return record.labels["app"].flatMap(program(ofTag:))
         default: return nil
         }
     }

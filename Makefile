@@ -42,7 +42,7 @@ MINUTES ?= 30
 SAMPLES ?= ../shared/samples
 FAULTS  ?= ../shared/faults
 # The targets install what their tests need, so a skipped test is a failure.
-PYTEST = env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m pytest --no-skips --verbose $(if $(ONLY),-k '$(ONLY)')
+PYTEST = env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m pytest --no-skips --verbose -o verbosity_subtests=0 $(if $(ONLY),-k '$(ONLY)')
 ACCIDENTS := scripts/setup/python -m accidents
 
 .DEFAULT_GOAL := help

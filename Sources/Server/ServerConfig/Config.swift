@@ -39,6 +39,7 @@ public struct Config: Sendable, Equatable {
 
     public struct Auth: Sendable, Equatable {
         public var credentialsFile = ""
+        public var isRequired = false
         public var readyOpen = true
         public var metricsOpen = false
     }

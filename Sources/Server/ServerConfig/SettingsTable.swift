@@ -133,6 +133,9 @@ public enum SettingsTable {
             meaning: "Credentials and permissions, see docs/reference/security.md; reloaded when it changes. Setting it enables authentication."
         ),
         Setting(
+            key: "auth.required", kind: .flag(\.auth.isRequired),
+            meaning: "Enables authentication for good, even if the store has no users, as after the loss of a disk."),
+        Setting(
             key: "auth.ready_open", kind: .flag(\.auth.readyOpen),
             meaning: "Allows `/ready` without authentication, for probes."),
         Setting(

@@ -36,8 +36,9 @@ public enum AccessRecords {
         state.records.keys.contains { $0.kind == RecordKind.credential.rawValue }
     }
 
-    public static func isDirectoryMarked(_ config: Config) -> Bool {
-        LoadMarkers(config).contains(marker)
+    /// Whether the configuration or the data directory requires credentials, even without any.
+    public static func isRequired(_ config: Config) -> Bool {
+        config.auth.isRequired || LoadMarkers(config).contains(marker)
     }
 
     static func isMarked(_ prefix: (any NamedBytes)?) throws(CatalogError) -> Bool {
@@ -46,7 +47,7 @@ public enum AccessRecords {
 
     public static func markDirectory(_ config: Config, log: Logger) throws(CatalogError) {
         LoadMarkers(config).set(marker, to: true, log: log)
-        guard isDirectoryMarked(config) else {
+        guard LoadMarkers(config).contains(marker) else {
             let path = "\(config.storage.directory)/loaded/\(marker)"
             throw CatalogError(.unavailable, "cannot create \(path)")
         }

@@ -91,7 +91,7 @@ public struct StoreRestore {
             plan: plan, backup: backup.name, mode: mode, target: target,
             hasSegments: try restoring.hasSegments)
         summary.lines(pending: pending).forEach(report)
-        let staysClosed = wasClosed || config.hasAuthentication || AccessRecords.isDirectoryMarked(config)
+        let staysClosed = wasClosed || config.hasAuthentication || AccessRecords.isRequired(config)
         summary.accessLines(of: backup.snapshot.rules, staysClosed: staysClosed).forEach(report)
     }
 

@@ -148,6 +148,15 @@ class SetupTests(InitTest):
         self.signed_in("admin", "new secret").get("/loki/api/v1/labels")
         self.assert_all_lines_arrive()
 
+    def test_a_lost_data_directory_does_not_open_the_server(self):
+        self.init()
+        self.node.stop()
+        shutil.rmtree(self.node.data)
+        self.node.start()
+        self.assert_response(self.node.send("GET", "/loki/api/v1/labels"), 401)
+        self.assertIn("password:", self.init("--backup", "other"))
+        self.shell("logq rules list")
+
     def test_a_cluster(self):
         self.fake_aws()
         self.environment["AWS_REGION"] = "us-east-1"
@@ -245,6 +254,13 @@ class ExistingTests(InitTest):
         self.node.push_line("imported", age=60 * DAY, app="old").checked("the push")
         self.assert_stays_unlimited()
 
+    def test_a_crashed_store_with_unflushed_history(self):
+        self.node.environment["SIGYN_LIMITS_REJECT_OLD_SAMPLES"] = "false"
+        self.node.start()
+        self.node.push_line("imported", age=60 * DAY, app="old").checked("the push")
+        self.node.stop(kill=True)
+        self.assert_stays_unlimited()
+
     def test_a_store_that_is_unlimited_on_purpose(self):
         self.config.write_text(self.base + "retention: {period: 0s}\n")
         self.node.start()
@@ -258,6 +274,7 @@ class ExistingTests(InitTest):
         self.assertIn("no size limit, unchanged", self.init(*flags, "--data", "sigyn"))
 
     def test_an_edited_configuration(self):
+        self.base += "auth.required: true\n"
         self.node.start()
         for before, after in [
             (

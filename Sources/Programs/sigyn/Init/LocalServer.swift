@@ -73,17 +73,19 @@ struct LocalServer {
 
     /// Lets a service that has just been started create its store, and makes the catalog show the
     /// age of its lines. A server with authentication rejects that flush.
-    static func settle(_ config: Config, of installation: Installation) throws {
+    ///
+    /// - Returns: whether the server has flushed.
+    static func settle(_ config: Config, of installation: Installation) throws -> Bool {
         let server = LocalServer(config)
         let seconds = installation.hasServices ? 2.0 : 0
-        guard poll(seconds: seconds, until: { server.readiness != nil }) else { return }
+        guard poll(seconds: seconds, until: { server.readiness != nil }) else { return false }
         try server.awaitReady()
         guard try isInUse(config.storage.directory) else {
             throw CommandFailure(
                 sentence: "the server at \(server.url) does not use \(config.storage.directory): "
                     + "pass its --config and --data, or choose another --listen")
         }
-        _ = try server.respond(.post, "/flush")
+        return (200..<300).contains(try server.respond(.post, "/flush").status)
     }
 
     func awaitReady() throws {

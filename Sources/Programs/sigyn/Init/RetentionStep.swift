@@ -2,6 +2,7 @@ import Glibc
 import LogCatalog
 import LogModel
 import LokiAPI
+import ObjectStores
 import ServerConfig
 import ServerSupport
 import SigynServer
@@ -13,6 +14,8 @@ struct RetentionStep {
     private static let defaultPeriod = "30d"
 
     let setup: Setup
+    /// A running server has just flushed its WAL.
+    let isFlushed: Bool
 
     func plan(_ draft: inout ConfigDraft, fittingBytes: Int) throws {
         let old = draft.config.retention
@@ -81,6 +84,8 @@ struct RetentionStep {
         let yesterday = WallClock.system.now() - UTCDay.nanoseconds
         guard Int64(marker.st_mtim.tv_sec) > yesterday / .nanosecondsPerSecond else { return false }
 
+        // The catalog does not show the age of unflushed lines.
+        guard try isFlushed || SystemDisk().list(file("wal").path).isEmpty else { return false }
         let catalog = try StoreAdmin(config).catalog()
         let backlogStart = yesterday - config.limits.push.rejectOldSamplesMaxAge
         let storedBytes = catalog.segments.reduce(0) { $0 + $1.storedBytes }

@@ -58,8 +58,8 @@ struct Setup {
         {
             running.server.listen = listen
         }
-        try LocalServer.settle(running, of: installation)
-        let (first, final) = try plan()
+        let isFlushed = try LocalServer.settle(running, of: installation)
+        let (first, final) = try plan(isFlushed: isFlushed)
         try BackupStep(setup: self).prepare(final.config)
         try final.check(for: user)
 
@@ -81,13 +81,15 @@ struct Setup {
 
     /// Returns the configuration for the time before and after the accounts exist. Until then the
     /// server must not listen on further addresses, and a backup would restore an open server.
-    private func plan() throws -> (first: ConfigDraft, final: ConfigDraft) {
+    private func plan(isFlushed: Bool) throws -> (first: ConfigDraft, final: ConfigDraft) {
         let location = try BackupStep(setup: self).chooseLocation(original)
         var withBackups = original.config
         withBackups.backup.location = location ?? withBackups.backup.location
         var first = original
-        try RetentionStep(setup: self).plan(&first, fittingBytes: withBackups.sizeThatFitsDisk())
+        let retention = RetentionStep(setup: self, isFlushed: isFlushed)
+        try retention.plan(&first, fittingBytes: withBackups.sizeThatFitsDisk())
         var final = first
+        try final.set(["auth.required": "true"])
         if let location { try final.set(["backup.location": location]) }
         try NetworkStep(setup: self).plan(&final)
         return (first, final)
@@ -99,7 +101,7 @@ struct Setup {
     {
         defer { _ = server.child?.finish() }
         let urls = (LocalServer(original.config).url, LocalServer(config).url)
-        let wasOpen = try user.acting { try !HostAccess(config).isClosed() }
+        let wasOpen = try user.acting { try !HostAccess(original.config).isClosed() }
         var accounts = try Accounts(self, config: config, server: server)
         try accounts.ensureAdministrator(password: password)
         try AgentStep(setup: self).run(accounts, urls: urls)

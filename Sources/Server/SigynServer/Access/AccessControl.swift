@@ -28,7 +28,7 @@ final class AccessControl: Sendable {
         self.config = config.auth
         self.log = log
         signOn = try SignOn(config, log: log)
-        isMarked = AccessRecords.isDirectoryMarked(config)
+        isMarked = AccessRecords.isRequired(config)
         isClustered = !config.catalog.store.isEmpty
         hasFile = !config.auth.credentialsFile.isEmpty
         tenantsNeeded = config.authEnabled

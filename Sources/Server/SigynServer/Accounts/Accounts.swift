@@ -104,7 +104,7 @@ final class Accounts: Sendable {
     /// Closes a catalog that has lost its credentials, for the other nodes and for backups. Blocks.
     func keepClosed() {
         if isClosed { return }
-        log.error("the catalog has lost its users and tokens: run `sigyn setup-link`")
+        log.error("the catalog has no users or tokens: run `sigyn setup-link`")
         do {
             try documents.exclusively { try commit(StoredCredential(), id: Self.revision.id) }
         } catch { reportMarkerFailure(error) }

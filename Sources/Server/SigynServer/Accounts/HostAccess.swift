@@ -34,7 +34,7 @@ public struct HostAccess {
 
     /// Whether the server requires credentials.
     public func isClosed() throws -> Bool {
-        if config.hasAuthentication || AccessRecords.isDirectoryMarked(config) { return true }
+        if config.hasAuthentication || AccessRecords.isRequired(config) { return true }
         guard config.catalog.store.isEmpty else {
             return AccessRecords.isClosed(try StoreAdmin(config).records())
         }

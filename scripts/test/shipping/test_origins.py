@@ -64,7 +64,7 @@ class OriginTest(ShippingTest):
     def forward(self, messages, **options):
         port = free_port()
         source = {"type": "syslog", "tcp": f"{LOOPBACK}:{port}", "detect": True}
-        self.configure([source | options], labels={"host": "collector"})
+        self.configure([source | options], labels={"host": "collector"}, service_names="programs")
         self.start_agent()
         with socket.create_connection((LOOPBACK, port)) as connection:
             connection.sendall("".join(f"{message}\n" for message in messages).encode())
@@ -171,10 +171,10 @@ class SyslogTests(OriginTest):
 
     def test_a_tag_names_its_program(self):
         tags = "CRON[1]", "postfix/smtpd[2]"
-        self.append("logs/remote.log", *(f"{stamp(SYSLOG)} a {tag}: hello" for tag in tags))
-        self.follow(format="syslog")
-        services = [labels["service_name"] for _, labels, _ in self.stored(2)]
-        self.assertCountEqual(services, ["cron", "postfix"])
+        headers = [f"{stamp(SYSLOG)} a {tag}" for tag in tags] + ["pay[3]", "error"]
+        self.forward([f"<14>{header}: hello" for header in headers])
+        services = [labels["service_name"] for _, labels, _ in self.stored(4)]
+        self.assertCountEqual(services, ["cron", "postfix", "pay", "unknown_service"])
 
     def test_requests_do_not_continue_a_message(self):
         lines = [stamp("%FT%TZ info: listening"), *(f"GET /{n} 500 1.234 ms - 12" for n in "ab")]

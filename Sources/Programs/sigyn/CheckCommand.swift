@@ -29,7 +29,7 @@ struct CheckCommand: ParsableCommand {
         if template { return print(LoadedConfig.template(), terminator: "") }
         if markdown { return print(LoadedConfig.markdown(), terminator: "") }
         if prometheusRules { return print(HealthAlert.prometheusRules, terminator: "") }
-        let loaded = try deep ? options.orPackaged.load() : options.loadAsServerUser()
+        let loaded = try deep ? options.orInstalled.load() : options.loadAsServerUser()
         if deep { return try checkSegments(loaded.config) }
         do throws(ServerError) {
             let upgradeNotes = try Server(loaded).review()

@@ -25,7 +25,7 @@ struct SetupLinkCommand: ParsableCommand {
     var ifOpen = false
 
     func run() throws {
-        let host = HostAccess(try options.orPackaged.load().config)
+        let host = HostAccess(try options.orInstalled.load().config)
         try CommandFailure.wrapping {
             if try ifOpen && host.isClosed() { return }
             print(try host.newSetupLink(at: url ?? host.publicURL ?? host.serverURL))

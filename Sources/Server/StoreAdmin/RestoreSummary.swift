@@ -43,7 +43,8 @@ struct RestoreSummary {
         }
         let wal = plural(plan.walFiles.count, "WAL file")
         if !hasSegments { return ["brought back: the catalog and \(wal)"] }
-        let copied = "brought back: the catalog, \(wal) and \(describe(plan.lacking))"
+        var copied = "brought back: the catalog, \(wal) and \(describe(plan.lacking))"
+        if !plan.walFiles.isEmpty { copied += "; the WAL has the newest lines, uncounted here" }
         if plan.lacking.isEmpty && plan.walFiles.isEmpty { return [copied] }
         return [copied, "to repeat: erasures and masks of those lines since the backup"]
     }

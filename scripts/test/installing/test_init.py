@@ -191,7 +191,11 @@ class SetupTests(InitTest):
         self.assertIn(f"start the server with `sigyn serve --config {config}`", output)
         self.node.arguments = ["--config", config]
         self.node.start()
-        self.shell("logq tokens add grafana")
+        self.assertNotIn("service_name", self.shell("logq tokens add grafana"))
+        warning = self.shell("""logq users add bob --selector '{service="shop"}'""")
+        self.assertIn("use `service_name`", warning)
+        if not Path("/etc/sigyn").exists():
+            self.assertIn(self.node.url, self.shell("cd own; sigyn setup-link", SIGYN_ROOT=""))
         self.until(lambda: list(self.directory.glob("own/backups/states/*/catalog.sqlite")))
         self.assertIn("restart the server", self.init("--config", str(config)))
 

@@ -5,7 +5,7 @@ import ServerSupport
 extension ConfigOptions {
     /// Loads the configuration and, as root, becomes the server's user, who can open fewer files.
     func loadAsServerUser() throws(CommandFailure) -> LoadedConfig {
-        let options = orPackaged
+        let options = orInstalled
         let loaded = try options.load()
         let path = options.store.config
         let installation = Installation(config: path)
@@ -28,17 +28,18 @@ extension ConfigOptions {
         return loaded
     }
 
-    /// These options, with the package's configuration if nothing points to another store.
-    var orPackaged: ConfigOptions {
+    /// These options, with the installed configuration if nothing points to another store.
+    var orInstalled: ConfigOptions {
         let variables = ["SIGYN_STORAGE_DIRECTORY", "SIGYN_STORAGE_STORE"]
         let named = [store.config, store.data, store.store] + variables.map(Installation.variable)
         let installation = Installation(config: nil)
-        guard named.allSatisfy({ $0 == nil }), !HostFile("data/wal").exists,
-            installation.isPackaged, installation.config.isReadable
-        else { return self }
+        guard named.allSatisfy({ $0 == nil }), installation.config.isReadable else { return self }
         var options = self
         options.store.config = installation.config.path
-        return options
+        if installation.isPackaged { return HostFile("data/wal").exists ? self : options }
+        // Any other sigyn.yaml in the current directory may be a draft, and needs `--config`.
+        let directory = try? ConfigDraft(installation.config).config.storage.directory
+        return directory == installation.defaultData.path ? options : self
     }
 
     private func warnOfSandbox(_ config: Config, in installation: Installation) {

@@ -51,7 +51,7 @@ struct AccountRoutes {
         let request = try call.accountRequest(keys: keys)
         let grant = try grant(request, call)
         let editor = try AccountEditor(call, kind, named: call.name)
-        let warnings = call.closingWarnings
+        let warnings = call.closingWarnings + Grant.warnings(of: grant)
         let (hash, token) = try await newSecret(password: request["password"])
         let (account, _) = try await editor.store { existing throws(APIError) in
             if existing != nil {
@@ -70,7 +70,8 @@ struct AccountRoutes {
         let grant = try grant(call.accountRequest(keys: Self.grantKeys), call)
         let editor = try AccountEditor(call, kind, named: call.name)
         let (account, _) = try await editor.update { $0.grant = grant }
-        return .uncached(try AccountListing(call).members(of: account))
+        let members = try AccountListing(call).members(of: account)
+        return .uncached(members + [("warnings", Grant.texts(Grant.warnings(of: grant)))])
     }
 
     /// Replaces a token, or a user's password with an invitation.

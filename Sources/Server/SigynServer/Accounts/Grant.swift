@@ -31,6 +31,13 @@ enum Grant {
         return isAdministrator && !tenantsNeeded ? administrator : members
     }
 
+    /// A plain search reads `service` as `service_name`, but a selector does not.
+    static func warnings(of grant: JSONValue) -> [String] {
+        let selectors = (grant["selectors"]?.array ?? []).compactMap(\.string)
+        guard selectors.contains(where: { $0.contains(/[{,]\s*service\s*[=!]/) }) else { return [] }
+        return ["most streams have no label `service`: to select a service, use `service_name`"]
+    }
+
     /// Describes an identity for a listing.
     static func members(of identity: Identity, tenantsNeeded: Bool) -> Members {
         let role = roles.first { $0.rights == identity.permissions }

@@ -69,6 +69,8 @@ tls:
 auth:
   # Credentials and permissions, see docs/reference/security.md; reloaded when it changes. Setting it enables authentication. [path, or empty]
   # credentials_file: ""
+  # Enables authentication for good, even if the store has no users, as after the loss of a disk. [true or false]
+  # required: false
   # Allows `/ready` without authentication, for probes. [true or false]
   # ready_open: true
   # Allows `/metrics` without authentication. Otherwise it needs the `metrics` permission. [true or false]

@@ -42,7 +42,7 @@ class SelectionTest(ProcessTest):
         self.start([(at, f"line {number}") for number, at in enumerate(times)], max_query_length="0s")
         for start, end, count in [(edge, edge + SECOND, 4), (edge + 1, edge + 2, 1), (edge - 1, edge, 1), (edge + 2, edge + SECOND + 1, 3),
                                   (SECOND, 2 * SECOND, 1), (edge + SECOND, now + DAY, 3), (edge + 3, edge + 4, 0)]:
-            with self.subTest(start=start - edge, end=end - edge):
+            with self.subTest(f"{start - edge} to {end - edge}"):
                 flags = "--from", timestamp(start), "--to", timestamp(end)
                 shown = self.shown('{app="a"}', *flags)
                 self.assertEqual((self.erased('{app="a"}', *flags)[0], len(shown)), (shown, count))

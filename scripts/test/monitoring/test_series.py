@@ -243,7 +243,7 @@ class SeriesTest(SharingTest):
             self.assertEqual(client.number(query), expected, query)
 
     def test_every_route_exempts_them_from_the_query_length(self):
-        client = User(self.node(), tenant="a")
+        client = User(self.node(limits__max_query_length="30d1h"), tenant="a")
         client.push([sample(time.time_ns(), 1)]).checked("the push")
         routes = [LOKI + name for name in ("query_range", "detected_fields", "patterns", "index/volume")]
         for path in [*routes, SIGYN + "export", SIGYN + "patterns", LOKI + "compare", "/api/prom/query"]:

@@ -107,8 +107,10 @@ public final class PushReceiver: Sendable {
                 if bytes.count < end + length { break }
                 let body = Array(bytes[end..<end + length])
                 bytes.removeSubrange(..<(end + length))
-                if isDown() {
-                    let text = "HTTP/1.1 503 X\r\nContent-Length: 0\r\n\r\n"
+                // Like Loki, it has no route for an agent's reports.
+                let isReport = head.hasPrefix("PUT /sigyn/")
+                if isReport || isDown() {
+                    let text = "HTTP/1.1 \(isReport ? 404 : 503) X\r\nContent-Length: 0\r\n\r\n"
                     _ = Array(text.utf8).withUnsafeBytes { send(connection, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
                     continue
                 }

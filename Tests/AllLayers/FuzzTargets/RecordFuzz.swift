@@ -53,7 +53,9 @@ extension FuzzTarget {
                 SyslogParser(usesMessageTime: true).parse($0, into: &record, now: 1_782_900_000_000_000_000)
             }
             if record.line.count > message.count { return "the line is longer than the message" }
-            if record.labels["severity"] == nil { return "no severity, \(outcome)" }
+            let digits = message.dropFirst().prefix(3).prefix(while: Bytes.isDigit)
+            let isStated = message.starts(with: [0x3C] + digits + [0x3E]) && Int(String(decoding: digits, as: UTF8.self)) ?? 192 < 192
+            if isStated != (record.labels["severity"] != nil) { return "a severity must come from a priority, \(outcome)" }
         }
         return nil
     }

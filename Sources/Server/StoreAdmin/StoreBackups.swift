@@ -68,7 +68,9 @@ public struct StoreBackups {
             try isAlone
             ? SingleNodeStore.readCatalog(in: config.storage.directory)
             : StoreAdmin(config, clock: clock).catalog()
-        if let theirs = backup.snapshot.state.lifecycle.storeID, theirs != catalog?.lifecycle.storeID {
+        if let theirs = backup.snapshot.state.lifecycle.storeID,
+            theirs != catalog?.lifecycle.storeID
+        {
             throw StorageError(
                 .cannotOpen,
                 "the backups in \(repository.location) belong to a different store: "

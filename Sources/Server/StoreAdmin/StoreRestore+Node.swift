@@ -32,7 +32,10 @@ extension StoreRestore {
         }
         var destination = try examineDestination()
         try postponeDestruction(in: &destination.plan)
-        if isDryRun { return try state(destination.plan, for: destination.target, wasClosed: destination.wasClosed) }
+        if isDryRun {
+            return try state(
+                destination.plan, for: destination.target, wasClosed: destination.wasClosed)
+        }
         let lock = try DirectoryLock(directory, disk: SystemDisk())
         defer { lock.unlock() }
         try recover(to: destination)

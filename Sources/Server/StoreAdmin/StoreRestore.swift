@@ -71,7 +71,9 @@ public struct StoreRestore {
     }
 
     /// - Parameter wasClosed: the bucket shows that the store has required credentials.
-    func state(_ plan: RestorePlan, for target: RestoreSummary.Target, wasClosed: Bool = false) throws {
+    func state(_ plan: RestorePlan, for target: RestoreSummary.Target, wasClosed: Bool = false)
+        throws
+    {
         var catalog = plan.catalog
         for record in plan.replaced where mode == .undo && !catalog.segments.contains(id: record.id)
         {

@@ -63,7 +63,11 @@ final class AccessControl: Sendable {
         signOn.reload(isForced: isForced)
         let previous = fileCredentials
         guard hasFile, file.reload(isForced: isForced, read) == .loaded else { return }
-        log.info("credentials loaded", metadata: ["file": "\(config.credentialsFile)", "credentials": "\(fileCredentials.count)"])
+        log.info(
+            "credentials loaded",
+            metadata: [
+                "file": "\(config.credentialsFile)", "credentials": "\(fileCredentials.count)",
+            ])
         reconcileAccounts(replacing: previous)
     }
 
@@ -72,13 +76,17 @@ final class AccessControl: Sendable {
         guard let accounts else { return }
         let current = fileCredentials
         for name in current.names.intersection(accounts.snapshot.accounts.keys).sorted() {
-            log.warning("the credentials file hides a managed credential of the same name", metadata: ["name": "\(name)"])
+            log.warning(
+                "the credentials file hides a managed credential of the same name",
+                metadata: ["name": "\(name)"])
         }
         let former = previous.users.filter { current.users[$0.key]?.secret != $0.value.secret }
         if former.isEmpty { return }
         Task { [log] in
-            do { try await accounts.endSessions { former[$0.user].map($0.belongs) ?? false } } catch {
-                log.warning("cannot remove the sessions of former users", metadata: ["error": "\(error)"])
+            do { try await accounts.endSessions { former[$0.user].map($0.belongs) ?? false } } catch
+            {
+                log.warning(
+                    "cannot remove the sessions of former users", metadata: ["error": "\(error)"])
             }
         }
     }
@@ -92,15 +100,21 @@ final class AccessControl: Sendable {
     var grants: [AccessGrant] { file.value.credentials.all.map { AccessGrant($0) } + signOn.grants }
 
     /// Changes whenever the credentials do.
-    var version: Int { file.health.loads + file.health.failures + (accounts?.snapshot.version ?? 0) }
+    var version: Int {
+        file.health.loads + file.health.failures + (accounts?.snapshot.version ?? 0)
+    }
 
     private func read() throws(ConfigError) -> (credentials: Credentials, warnings: [String]) {
         let file = try CredentialsFile(
-            yaml: try TextFile.read(config.credentialsFile), name: config.credentialsFile, tenantsNeeded: tenantsNeeded)
+            yaml: try TextFile.read(config.credentialsFile), name: config.credentialsFile,
+            tenantsNeeded: tenantsNeeded)
         if let shared = file.sharedTokens.first {
             // The previous credentials stay, but nothing tells any longer who holds these tokens.
             let refused = Set(file.sharedTokens.map(\.secret))
-            self.file.restrict { $0.credentials = Credentials($0.credentials.all.filter { !refused.contains($0.secret) }) }
+            self.file.restrict {
+                $0.credentials = Credentials(
+                    $0.credentials.all.filter { !refused.contains($0.secret) })
+            }
             throw shared.error
         }
         let warnings = file.sharedPasswords.map(\.error.description)
@@ -112,12 +126,15 @@ final class AccessControl: Sendable {
     ///
     /// - Parameter refreshes: false for a request that has been admitted before, which never waits for the catalog.
     /// - Throws: ``AccessRefusal``, counted.
-    func identity(of request: RouteRequest, for requirement: Requirement, refreshes: Bool) async throws(AccessRefusal) -> Identity {
+    func identity(of request: RouteRequest, for requirement: Requirement, refreshes: Bool)
+        async throws(AccessRefusal) -> Identity
+    {
         if isOpen(requirement) { return isOn ? .anonymous : .trusted }
         do throws(AccessRefusal) {
             let identity = try await identify(request, for: requirement, refreshes: refreshes)
             guard identity.permissions.isSuperset(of: requirement.rights ?? []) else {
-                throw .right(identity.name, needs: "\(requirement == .management ? .admin : requirement)")
+                throw .right(
+                    identity.name, needs: "\(requirement == .management ? .admin : requirement)")
             }
             return identity
         } catch { throw counted(error) }
@@ -125,7 +142,10 @@ final class AccessControl: Sendable {
 
     /// Returns the user of a request's Basic authentication. An unknown name may be a mistyped password, so it is not returned.
     func existingUser(namedBy request: RouteRequest) -> String? {
-        guard case .basic(let user, _)? = request.headers[.authorization].flatMap(AuthorizationHeader.init) else { return nil }
+        guard
+            case .basic(let user, _)? = request.headers[.authorization].flatMap(
+                AuthorizationHeader.init)
+        else { return nil }
         return self.user(named: user)?.name
     }
 
@@ -148,7 +168,9 @@ final class AccessControl: Sendable {
     }
 
     /// Static credentials come first, so that they never depend on the identity provider.
-    private func identify(_ request: RouteRequest, for requirement: Requirement, refreshes: Bool) async throws(AccessRefusal) -> Identity {
+    private func identify(_ request: RouteRequest, for requirement: Requirement, refreshes: Bool)
+        async throws(AccessRefusal) -> Identity
+    {
         let authorization = request.headers[.authorization]
         let header = authorization.flatMap(AuthorizationHeader.init)
         if requirement == .management || requirement == .link {
@@ -156,17 +178,25 @@ final class AccessControl: Sendable {
             if requirement == .link { throw .invalidLink }
         }
         if !isOn, try await trusts(header, for: requirement) { return .trusted }
-        if let header, let identity = try await identity(header, refreshes: refreshes) { return identity }
-        if let identity = try await signOn.identity(of: request, needing: requirement.rights) { return identity }
+        if let header, let identity = try await identity(header, refreshes: refreshes) {
+            return identity
+        }
+        if let identity = try await signOn.identity(of: request, needing: requirement.rights) {
+            return identity
+        }
         guard let header else { throw authorization == nil ? .missing : .malformed }
         throw IssuedSecret(of: header.secret) == .session ? .endedSession : .wrong
     }
 
     /// Decides for a node that knows of no authentication. Returns false if another node has just turned it on.
-    private func trusts(_ header: AuthorizationHeader?, for requirement: Requirement) async throws(AccessRefusal) -> Bool {
+    private func trusts(_ header: AuthorizationHeader?, for requirement: Requirement)
+        async throws(AccessRefusal) -> Bool
+    {
         if mayHaveAccounts && requirement == .admin { throw .starting }
         let isIssued = header.flatMap { IssuedSecret(of: $0.secret) } != nil
-        if isClustered && (requirement == .management || requirement == .credential && isIssued) { try await refresh() }
+        if isClustered && (requirement == .management || requirement == .credential && isIssued) {
+            try await refresh()
+        }
         if isOn { return false }
         if requirement == .management { throw .needsSetup }
         return true
@@ -174,13 +204,23 @@ final class AccessControl: Sendable {
 
     func write(to page: inout MetricsPage) {
         let refused = refused.withLock { $0 }
-        page.family("sigyn_auth_refused_total", .counter, "Requests rejected by authentication or authorization, by reason.")
+        page.family(
+            "sigyn_auth_refused_total", .counter,
+            "Requests rejected by authentication or authorization, by reason.")
         for reason in AccessRefusal.Reason.allCases {
-            page.sample("sigyn_auth_refused_total", Double(refused[reason] ?? 0), ["reason": reason.rawValue])
+            page.sample(
+                "sigyn_auth_refused_total", Double(refused[reason] ?? 0),
+                ["reason": reason.rawValue])
         }
-        page.gauge("sigyn_auth_credentials", "Credentials loaded; 0 if authentication is disabled.", Double(count))
-        page.gauge("sigyn_auth_file_current", "1 if the last load of the credentials file succeeded.", isCurrent ? 1 : 0)
-        page.counter("sigyn_auth_file_failures_total", "Failed reloads of the credentials file.", file.health.failures)
+        page.gauge(
+            "sigyn_auth_credentials", "Credentials loaded; 0 if authentication is disabled.",
+            Double(count))
+        page.gauge(
+            "sigyn_auth_file_current", "1 if the last load of the credentials file succeeded.",
+            isCurrent ? 1 : 0)
+        page.counter(
+            "sigyn_auth_file_failures_total", "Failed reloads of the credentials file.",
+            file.health.failures)
         signOn.write(to: &page)
     }
 }

@@ -40,7 +40,6 @@ EXEMPT = {
     "run `logq delete cancel ": "erasure.test_pending runs the command of a notification",
     "`logq usage age-rules` shows what they will change": "erasure.test_rewrites runs the command on waiting rules",
     "`sigyn setup-link`": "sharing.test_accounts and test_account_recovery run it in each of these states",
-    " with `logq login`": "sharing.test_accounts signs in again after a revocation",
     "put the secret in its place": "names the origin of a mistake",
     "only works with `logship lambda`": "names the command that a setting belongs to",
     "--mode undo": "erasure.test_restore follows the plan of a restore, and its refusal",

@@ -106,8 +106,8 @@ class TaskTests(ManualTest):
 
     def test_enable_authentication_and_tls(self):
         password, token = self.shell("echo secret | sigyn hash-password"), self.shell("sigyn hash-password --new-token")
-        self.write("credentials.yaml", block("reference/security.md", "yaml",
-            "rights").replace("password_bcrypt: $2y$10$…", password.strip())
+        example = block("reference/security.md", "yaml", "rights")
+        self.write("credentials.yaml", example.replace("password_bcrypt: $2y$10$…", password.strip())
                    .replace("token_sha256: 9f86d081…", re.search("token_sha256: .*", token)[0]))
         certificate, key = make_certificate(self.directory, "cert", is_rsa=True)
         shutil.copy(key, self.directory / "key.pem")

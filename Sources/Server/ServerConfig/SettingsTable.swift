@@ -130,7 +130,8 @@ public enum SettingsTable {
     private static let auth: [Setting<Config>] = [
         Setting(
             key: "auth.credentials_file", kind: .optionalText(\.auth.credentialsFile),
-            meaning: "Credentials and permissions, see docs/reference/security.md; reloaded when it changes. Setting it enables authentication."
+            meaning:
+                "Credentials and permissions, see docs/reference/security.md; reloaded when it changes. Setting it enables authentication."
         ),
         Setting(
             key: "auth.required", kind: .flag(\.auth.isRequired),

@@ -31,7 +31,9 @@ struct SyslogMessages {
         let outcome = parser.parse(message, into: &record, now: record.time)
         if record.labels.index(of: "app") == nil { record.readBareTag() }
         var hasher = Hasher()
-        for value in [sender, record.metadata["host"], record.labels["app"] ?? record.program, record.metadata["proc"]] { hasher.combine(value) }
+        for value in [sender, record.metadata["host"], record.labels["app"] ?? record.program, record.metadata["proc"]] {
+            hasher.combine(value)
+        }
         record.sender = hasher.finalize()
         if options.keepsWholeMessage { record.line = Array(message.dropLast(message.reversed().prefix { $0 == 0x0A }.count)) }
         if hasInternalLabels { addInternalLabels(sender, to: &record) }

@@ -94,7 +94,8 @@ struct ServerOptions: ParsableArguments {
         let profiles = try ProfileFile.load()
         var usual = profiles.fallback.flatMap { profiles.profiles[$0] } ?? [:]
         // The token that `sigyn init` has issued for this machine's server must not go to another.
-        if let address = flags["addr"] ?? environment["addr"], let own = usual["addr"], Self.isLocal(own.text), !Self.isLocal(address.text) {
+        if let address = flags["addr"] ?? environment["addr"], let own = usual["addr"], Self.isLocal(own.text), !Self.isLocal(address.text)
+        {
             usual["bearer-token-file"] = nil
         }
         return ServerSettings.merged([flags, environment, usual])

@@ -45,7 +45,8 @@ import Testing
         #expect(texts(try findings("storage: {directory: '\(folder.path)', disk_reserve: 1000000GB}"), .wrong).contains("disk_reserve"))
         #expect(texts(try findings("storage: {directory: '\(folder.path)/a/b/c'}"), .wrong).contains("does not exist"))
         #expect(
-            texts(try findings("server: {listen: ':3100'}\nstorage: {directory: '\(folder.path)'}"), .warning).contains("no authentication"))
+            texts(try findings("server: {listen: ':3100'}\nstorage: {directory: '\(folder.path)'}"), .warning)
+                .contains("no authentication"))
     }
 
     @Test func `segments that the catalog names must be there`() throws {

@@ -20,7 +20,10 @@ public struct ErrorFingerprint: Sendable {
     public private(set) var digits: [UInt8] = []
     /// A description in valid UTF-8, which is the same for all lines with this fingerprint.
     public private(set) var title: [UInt8] = []
+    /// Sixteen hexadecimal digits that tell the bugs of one fingerprint apart, if asked for.
+    public private(set) var variant: [UInt8] = []
 
+    private let findsVariant: Bool
     private var group = ErrorGroup()
     private var fields = ErrorFields()
     private var wrappedFields = ErrorFields()
@@ -29,7 +32,7 @@ public struct ErrorFingerprint: Sendable {
 
     private static let titleBytesMax = 200
 
-    public init() {}
+    public init(findsVariant: Bool = false) { self.findsVariant = findsVariant }
 
     /// Notes an attribute for the next line that is read.
     public mutating func add(_ attribute: Attribute, _ value: UnsafeRawBufferPointer) {
@@ -59,6 +62,7 @@ public struct ErrorFingerprint: Sendable {
         for shift in stride(from: 60, through: 0, by: -4) {
             digits.append(Hex.lower[Int(hash >> UInt64(shift) & 15)])
         }
+        if findsVariant { variant = digits }
         var end = min(group.title.count, Self.titleBytesMax)
         while end > 0 && end < group.title.count && group.title[end] & 0xC0 == 0x80 { end -= 1 }
         title.removeAll(keepingCapacity: true)

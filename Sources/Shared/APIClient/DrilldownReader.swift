@@ -81,6 +81,9 @@ enum DrilldownReader {
             case "stages": out.stages = try QueryAnswer.strings(&reader)
             case "name": out.name = try reader.string()
             case "value": out.value = try reader.string()
+            case "headline": out.headline = try reader.string()
+            case "place": out.place = try reader.string()
+            case "term": out.errorTerm = try reader.string()
             case "parser": out.parsers = [try reader.string()]
             case "share": out.share = try reader.double()
             case "baseShare": out.baseShare = try reader.double()
@@ -124,6 +127,7 @@ enum DrilldownReader {
             case "pattern": out.text = try reader.string()
             case "level": out.level = try reader.string()
             case "exclusions": out.exclusions = try QueryAnswer.strings(&reader)
+            case "stages": out.stages = try QueryAnswer.strings(&reader)
             case "ambiguous": if try reader.bool() { out.exclusions = nil }
             case "samples":
                 try reader.openArray()

@@ -3,7 +3,7 @@ public struct LineChange: Sendable, Equatable {
     public enum Kind: String, Sendable {
         /// A label of the stream, structured metadata, what a parser finds in the line.
         case label, metadata, field
-        /// What the line looks like, for `|>`.
+        /// The pattern of the headline, or a group of errors.
         case pattern
         /// A numeric field beyond a threshold; the value is the comparison, such as `> 38`.
         case number
@@ -22,6 +22,10 @@ public struct LineChange: Sendable, Equatable {
     public var parsers: [String] = []
     /// Of a pattern: the stages that select the lines that were counted. Empty if it cannot be separated from other patterns.
     public var stages: [String] = []
+    /// Of a group of errors: the headline of its latest line, the application's file and line, and its search term.
+    public var headline: String?
+    public var place: String?
+    public var errorTerm: String?
     /// Of the lines that have it.
     public var share = 0.0
     public var baseShare = 0.0

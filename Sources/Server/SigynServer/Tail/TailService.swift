@@ -184,7 +184,7 @@ final class TailService: Sendable {
     private static func send(_ message: TailResponse, of tail: Tail, to socket: WebSocketConnection) async throws {
         if let end = await denial(of: tail) { throw end }
         var describer = tail.flags.hasReading ? LineDescriber() : nil
-        try await socket.send(message.json(tail.flags) { describer?.json(of: $0) })
+        try await socket.send(message.json(tail.flags) { entry, _ in describer?.json(of: entry.line) })
         let entries = message.streams.lazy.flatMap(\.entries)
         tail.trace.delivered(lines: entries.count, bytes: entries.reduce(0) { $0 + $1.line.count })
     }

@@ -29,8 +29,11 @@ public enum DrilldownResponses {
         public var counts: [Int]
         /// The patterns for `!>` without which `|>` would select lines of other patterns too. Nil: there are too many.
         public var exclusions: [String]?
+        /// The stages that select its lines, if it is a pattern of headlines.
+        public var stages: [String]
 
-        public init(text: String, level: String, times: [Timestamp], counts: [Int], exclusions: [String]? = []) {
+        public init(text: String, level: String, times: [Timestamp], counts: [Int], exclusions: [String]? = [], stages: [String] = []) {
+            self.stages = stages
             self.exclusions = exclusions
             self.text = text
             self.level = level
@@ -96,6 +99,7 @@ public enum DrilldownResponses {
         if !pattern.level.isEmpty { object.string("level", pattern.level) }
         if pattern.exclusions == nil { object.bool("ambiguous", true) }
         if let exclusions = pattern.exclusions, !exclusions.isEmpty { object.strings("exclusions", exclusions) }
+        if !pattern.stages.isEmpty { object.strings("stages", pattern.stages) }
         let samples = zip(pattern.times, pattern.counts).map { time, count in
             Array("[\(time / Timestamp.nanosecondsPerSecond),\(count)]".utf8)
         }
@@ -112,6 +116,9 @@ public enum DrilldownResponses {
             object.string("kind", change.kind.rawValue)
             object.string("name", change.name)
             object.string("value", change.value)
+            if let headline = change.headline { object.string("headline", headline) }
+            if let place = change.place { object.string("place", place) }
+            if let term = change.errorTerm { object.string("term", term) }
             if let parser = change.parsers.first {
                 object.string("parser", parser)
                 object.strings("parsers", change.parsers)

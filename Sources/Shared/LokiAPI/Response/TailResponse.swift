@@ -35,7 +35,7 @@ public struct TailResponse: Sendable {
     /// The text of the message. `encodingFlags` come last, unlike in answers to queries.
     ///
     /// - Parameter reading: returns the JSON that describes a line, if the client wants it.
-    public func json(_ flags: EncodingFlags, reading: (_ line: [UInt8]) -> [UInt8]? = { _ in nil }) -> [UInt8] {
+    public func json(_ flags: EncodingFlags, reading: (ResultEntry, _ stream: Labels) -> [UInt8]? = { _, _ in nil }) -> [UInt8] {
         var out: [UInt8] = []
         JSONText.append("{\"streams\":[", to: &out)
         for (index, stream) in streams.enumerated() {
@@ -45,7 +45,7 @@ public struct TailResponse: Sendable {
             JSONText.append(",\"values\":[", to: &out)
             for (row, entry) in stream.entries.enumerated() {
                 if row > 0 { out.append(UInt8(ascii: ",")) }
-                EntryJSON.append(entry, categorizeLabels: flags.categorizeLabels, reading: reading(entry.line), to: &out)
+                EntryJSON.append(entry, categorizeLabels: flags.categorizeLabels, reading: reading(entry, stream.labels), to: &out)
             }
             JSONText.append("]}", to: &out)
         }

@@ -9,7 +9,7 @@ public final class QueryContext: Sendable {
     package let limits: QueryLimits
     package let passes: Set<PlanPass>
     let parts: KeptParts?
-    let resolutions: ErrorResolutions
+    let resolutions: @Sendable () -> ErrorResolutions
     package let budget: Budget
     /// Nil: all of the query runs here.
     let distributor: (any QueryDistributor)?
@@ -32,7 +32,7 @@ public final class QueryContext: Sendable {
     init(
         _ snapshot: any LogSnapshot, limits: QueryLimits, passes: Set<PlanPass>, parallelism: Int, parts: KeptParts? = nil,
         distributing: (query: Query, by: any QueryDistributor)? = nil, direction: LogDirection = .backward,
-        resolutions: @escaping ErrorResolutions = { [:] }
+        resolutions: @escaping @Sendable () -> ErrorResolutions = { ErrorResolutions() }
     ) {
         self.direction = direction
         (query, distributor) = (distributing?.query, distributing?.by)

@@ -13,7 +13,7 @@ public struct QueryEngine: Sendable {
     let parallelism: Int
     var limits: QueryLimits
     let parts: KeptParts?
-    public var resolutions: ErrorResolutions = { [:] }
+    public var resolutions: @Sendable () -> ErrorResolutions = { ErrorResolutions() }
 
     /// The same engine for a client that takes a part of the series where there are too many, with a warning.
     public var answeringPartly: QueryEngine {

@@ -11,6 +11,7 @@ public enum RecordKind: String, CaseIterable, Sendable {
     case receiver
     case redaction
     case resolvedError = "resolved_error"
+    case resolvedVariant = "resolved_variant"
     case retentionHistory = "retention_history"
     case rewriteKey = "rewrite_key"
     case rewriteProgress = "rewrite_progress"
@@ -28,7 +29,8 @@ public enum RecordKind: String, CaseIterable, Sendable {
         switch self {
         case .credential, .redaction, .retentionHistory, .rewriteKey: true
         case .agentReport, .dashboard, .importedRange, .ingestedUsage, .queriedUsage, .receiver,
-            .resolvedError, .rewriteProgress, .savedSearch, .selfAlerts, .serviceActivity,
+            .resolvedError, .resolvedVariant, .rewriteProgress, .savedSearch, .selfAlerts,
+            .serviceActivity,
             .session, .silence:
             false
         }

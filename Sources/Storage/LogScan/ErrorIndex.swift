@@ -17,14 +17,23 @@ public struct ErrorIndex: Sendable, Equatable {
         /// Indexes into `groups` and `versions`.
         public var group: Int
         public var version: Int
+        public var variant: UInt64
         /// Ascending, and not empty.
         public var times: ArraySlice<Timestamp>
 
-        public init(stream: Int, group: Int, version: Int, times: ArraySlice<Timestamp>) {
+        public init(
+            stream: Int, group: Int, version: Int, variant: UInt64, times: ArraySlice<Timestamp>
+        ) {
             self.stream = stream
             self.group = group
             self.version = version
+            self.variant = variant
             self.times = times
+        }
+
+        /// The value of `error_variant`.
+        public var variantDigits: String {
+            withUnsafeBytes(of: variant.bigEndian) { Hex.text(Array($0)) }
         }
     }
 
@@ -53,10 +62,10 @@ public struct ErrorIndex: Sendable, Equatable {
         selected.entries = entries.compactMap { entry in
             guard let (stream, time) = choose(entry.stream) else { return nil }
             let times = entry.times[entry.times.partition { $0 < time.start }...]
-            let kept = times[..<times.partition { $0 < time.end }]
-            return kept.isEmpty
-                ? nil
-                : Entry(stream: stream, group: entry.group, version: entry.version, times: kept)
+            var kept = entry
+            kept.stream = stream
+            kept.times = times[..<times.partition { $0 < time.end }]
+            return kept.times.isEmpty ? nil : kept
         }
         return selected
     }
@@ -68,6 +77,7 @@ public struct ErrorIndexBuilder: Sendable {
         var stream: Int
         var group: Int
         var version: Int
+        var variant: UInt64
     }
 
     private var index = ErrorIndex()
@@ -97,9 +107,12 @@ public struct ErrorIndexBuilder: Sendable {
         return number
     }
 
-    public mutating func add(_ time: Timestamp, stream: Int, group: Int, version: Int) {
+    public mutating func add(
+        _ time: Timestamp, stream: Int, group: Int, version: Int, variant: UInt64
+    ) {
         let count = times.count
-        times[Key(stream: stream, group: group, version: version), default: []].append(time)
+        let key = Key(stream: stream, group: group, version: version, variant: variant)
+        times[key, default: []].append(time)
         memoryBytes += 8 + 96 * (times.count - count)
     }
 
@@ -112,7 +125,7 @@ public struct ErrorIndexBuilder: Sendable {
             for time in entry.times {
                 add(
                     time, stream: entry.stream, group: groups[entry.group],
-                    version: versions[entry.version])
+                    version: versions[entry.version], variant: entry.variant)
             }
         }
     }
@@ -121,10 +134,13 @@ public struct ErrorIndexBuilder: Sendable {
         var finished = index
         finished.entries = times.map {
             ErrorIndex.Entry(
-                stream: $0.stream, group: $0.group, version: $0.version, times: $1.sorted()[...])
+                stream: $0.stream, group: $0.group, version: $0.version, variant: $0.variant,
+                times: $1.sorted()[...])
         }
         finished.entries.sort {
-            ($0.stream, $0.group, $0.version) < ($1.stream, $1.group, $1.version)
+            ($0.stream, $0.group, $0.version, $0.variant) < (
+                $1.stream, $1.group, $1.version, $1.variant
+            )
         }
         return finished
     }

@@ -8,10 +8,10 @@ public enum ErrorIndexObject {
     public static let prefix = "error-index/"
     private static let suffix = ".eix"
     private static let magic = Array("SIGYNEIX".utf8)
-    private static let version: UInt32 = 1
+    private static let version: UInt32 = 2
     /// Raised by a release that changes which lines are errors, their groups, titles or versions.
     /// All indexes are then built again.
-    private static let edition = 2
+    private static let edition = 3
     private static let rowsMin = 256
 
     /// A small segment is read as quickly as its index. In a bucket, a flush of many small tenants
@@ -57,6 +57,7 @@ public enum ErrorIndexObject {
             for text in index.versions { body.append(string: text) }
             body.append(varint: index.entries.count)
             for entry in index.entries {
+                body.append(varint: entry.variant)
                 for number in [entry.stream, entry.group, entry.version, entry.times.count] {
                     body.append(varint: number)
                 }
@@ -106,6 +107,7 @@ public enum ErrorIndexObject {
         }
         for _ in 0..<(try reader.elementCount()) { index.versions.append(try reader.string()) }
         for _ in 0..<(try reader.elementCount()) {
+            let variant = try reader.varint()
             let stream = try reader.wholeNumber()
             let group = try reader.wholeNumber()
             let version = try reader.wholeNumber()
@@ -126,7 +128,9 @@ public enum ErrorIndexObject {
                 times.append(time)
             }
             index.entries.append(
-                ErrorIndex.Entry(stream: stream, group: group, version: version, times: times[...]))
+                ErrorIndex.Entry(
+                    stream: stream, group: group, version: version, variant: variant,
+                    times: times[...]))
         }
         return index
     }

@@ -97,8 +97,8 @@ extension Stage {
     fileprivate var mayDropRows: Bool {
         switch self {
         case .lineFilter, .labelFilter, .search, .sort, .distinct, .subquery: true
-        case .json, .logfmt, .regexp, .pattern, .unpack, .autoparse, .decolorize, .fingerprint, .lineFormat, .labelFormat, .drop, .keep:
-            false
+        case .json, .logfmt, .regexp, .pattern, .unpack, .autoparse, .decolorize, .lineFormat, .labelFormat, .drop, .keep: false
+        case .fingerprint, .fingerprintVariant: false
         }
     }
 }

@@ -17,6 +17,8 @@ struct ErrorHistory {
 
     let matchers: [Matcher]
     let context: QueryContext
+    /// Gives it a cache entry of its own. A search drops the cached periods outside its time.
+    var name = ""
 
     /// Returns the spans of those of the groups that have occurred.
     ///
@@ -26,19 +28,23 @@ struct ErrorHistory {
         of keys: Set<ErrorKey>, in time: TimeRange, needsOnlyLast: Bool = false
     ) async throws(QueryError) -> ErrorTable.Spans {
         var scanOfAll: ErrorScan?
-        return try await search(for: keys, in: time, kind: "errors", stopsEarly: needsOnlyLast) {
+        // Without variants and environments, far more periods fit into the cache.
+        let areWhole = keys.allSatisfy { $0 == $0.whole }
+        let kind = areWhole ? "errors" : "variants"
+        return try await search(for: keys, in: time, kind: kind, stopsEarly: needsOnlyLast) {
             (period, only) async throws(QueryError) in
             if let only {
                 let query = LogQuery(matchers: matchers + [Matcher(services: only.map(\.service))])
                 return try await table(
-                    of: try ErrorScan(query, context: context), in: period, needing: only)
+                    of: try ErrorScan(query, context: context), in: period, needing: only,
+                    areWhole: areWhole)
             }
             let scan =
                 if let scanOfAll { scanOfAll } else {
                     try ErrorScan(LogQuery(matchers: matchers), context: context)
                 }
             scanOfAll = scan
-            return try await table(of: scan, in: period, needing: keys)
+            return try await table(of: scan, in: period, needing: keys, areWhole: areWhole)
         }
     }
 
@@ -46,17 +52,26 @@ struct ErrorHistory {
 
     /// Returns all groups of a period, or only the needed ones if all would crowd the cache.
     private func table(
-        of scan: ErrorScan, in period: TimeRange, needing keys: Set<ErrorKey>
+        of scan: ErrorScan, in period: TimeRange, needing keys: Set<ErrorKey>, areWhole: Bool
     ) async throws(QueryError) -> ErrorTable {
         let groupsMax = max(keys.count, cacheBytesMax / 4 / ErrorTable.groupBytes)
+        let needed = ErrorKeySet(keys)
         var table = ErrorTable()
+        var reserved = 0
+        defer { context.release(reserved) }
         try await scan.forEach(in: period) { (key, _, version, times) throws(QueryError) in
-            if table.spans.count > groupsMax && !keys.contains(key) { return }
-            if table.spans[key] == nil { try context.reserve(ErrorTable.groupBytes) }
-            table.spans[key, default: ErrorSpan()].merge(ErrorSpan(times, version: version))
+            let span = ErrorSpan(times, version: version)
+            guard table.asked == nil else {
+                needed.forEach(covering: key) { table.spans[$0, default: ErrorSpan()].merge(span) }
+                return
+            }
+            table.spans[areWhole ? key.whole : key, default: ErrorSpan()].merge(span)
+            try context.reserve(table.byteCount - reserved)
+            reserved = table.byteCount
+            if table.spans.count > groupsMax {
+                table = ErrorTable(spans: table.spans(of: needed), asked: keys)
+            }
         }
-        context.release(ErrorTable.groupBytes * table.spans.count)
-        if table.spans.count > groupsMax { table.restrict(to: keys) }
         return table
     }
 
@@ -105,10 +120,13 @@ struct ErrorHistory {
             let query = LogQuery(
                 matchers: matchers + [Matcher(services: missing.keys.map(\.service))],
                 stages: stages)
+            let keys = ErrorKeySet(Set(missing.keys))
             try await ErrorScan(query, context: context).forEach(
                 in: TimeRange(start: start, end: end)
             ) { key, _, _, times in
-                for errors in missing[key] ?? [] {
+                var covering: [ErrorsSince] = []
+                keys.forEach(covering: key) { covering += missing[$0] ?? [] }
+                for errors in covering {
                     guard let next = times[times.partition { $0 < errors.start }...].first else {
                         continue
                     }
@@ -137,7 +155,7 @@ struct ErrorHistory {
         let changing = [min(time.end, history?.now ?? .max)] + (history?.version.expiries ?? [])
         let pieces = periods(of: time, changing: changing)
         let edges = Set(pieces.map(\.start) + [time.end])
-        let cache = Cache("\(kind) \(LogQuery(matchers: matchers))", context)
+        let cache = Cache("\(kind)\(name) \(LogQuery(matchers: matchers))", context)
         let known = cache.unchangedTables().filter {
             edges.isSuperset(of: [$0.key.start, $0.key.end])
         }
@@ -146,6 +164,7 @@ struct ErrorHistory {
         var keptCount = pieces.count - unread.count
         var tables = known
         defer { cache.keep(tables) }
+        let wanted = ErrorKeySet(keys)
         var found = ErrorTable()
         for period in (covered + unread).sorted(by: { $0.start > $1.start }) {
             if stopsEarly && found.spans.count == keys.count { break }
@@ -155,14 +174,15 @@ struct ErrorHistory {
             if let asked = table.asked {
                 let needed = stopsEarly ? keys.subtracting(found.spans.keys) : keys
                 if !needed.isSubset(of: asked) {
-                    table.merge(try await read(period, needed.subtracting(asked)).spans)
+                    let missing = needed.subtracting(asked)
+                    table.merge(try await read(period, missing).spans(of: ErrorKeySet(missing)))
                     table.restrict(to: needed)
                     isChanged = true
                 }
             }
             try context.check()
             context.resetScanned()
-            found.merge(table.spans.filter { keys.contains($0.key) })
+            found.merge(table.spans(of: wanted))
             guard isChanged else { continue }
             if tables.byteCount + table.byteCount > cacheBytesMax / 2 {
                 tables.compact(around: changing)

@@ -3,21 +3,23 @@ import LogModel
 import LogQL
 import LogScan
 
-/// Collects the rows that pass ``LogQuery/errors``.
+/// Collects the rows that pass ``LogQuery/errorVariants``.
 struct ErrorSink: RowSink {
     static let demand = PipelinePlan.Demand.rows(
-        labels: NameSet([ErrorLabel.fingerprint, ErrorLabel.title] + ApplicationVersion.labels)
+        labels: NameSet(Stage.fingerprintVariant.errorLabels + ApplicationVersion.labels)
             .withError)
 
     var builder = ErrorIndexBuilder()
     private(set) var passed = 0
     private let fingerprint: RowField
+    private let variant: RowField
     private let title: RowField
     private let versions: [RowField]
     private var runs: [LogBatch.Run] = []
 
     init(names: inout RowNames) {
         fingerprint = RowField(ErrorLabel.fingerprint, names: &names)
+        variant = RowField(ErrorLabel.variant, names: &names)
         title = RowField(ErrorLabel.title, names: &names)
         versions = ApplicationVersion.labels.map { RowField($0, names: &names) }
     }
@@ -52,7 +54,10 @@ struct ErrorSink: RowSink {
         guard let group else { return }
         let stream = runs[runs.partition { $0.rows.upperBound <= row }].stream
         let version = version(labels, line)
-        builder.add(time, stream: stream, group: group, version: version)
+        let variant = variant.withValue(in: labels) { digits in
+            digits.reduce(UInt64(0)) { $0 << 4 | UInt64(Hex.value($1) ?? 0) }
+        }
+        builder.add(time, stream: stream, group: group, version: version, variant: variant)
         passed += 1
     }
 
@@ -79,7 +84,7 @@ extension ErrorIndex {
     /// Reads all errors of a snapshot on the calling thread. Returns nil if they are too many.
     public static func build(from snapshot: any LogSnapshot) throws -> ErrorIndex? {
         var plan = try PipelinePlan(
-            LogQuery(matchers: []).errors, for: ErrorSink.demand,
+            LogQuery(matchers: []).errorVariants, for: ErrorSink.demand,
             passes: PlanPass.passes(plain: false))
         var sink = ErrorSink(names: &plan.names)
         var pipeline = RowPipeline(plan)

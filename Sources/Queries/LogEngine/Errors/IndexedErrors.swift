@@ -8,6 +8,7 @@ struct IndexedErrors: Sendable {
     /// The query's label filters, which are all that is left to do.
     let filters: PipelinePlan
     private let isFingerprinted: Bool
+    private let hasVariants: Bool
     /// A stream that lacks one of these labels may have it as metadata, so its lines are read.
     private let streamLabels: Set<String>
 
@@ -21,10 +22,11 @@ struct IndexedErrors: Sendable {
         let stages = query.withoutSort.stages
         let others = stages.filter { $0.filteredNames == nil }
         guard passes.contains(.countFromIndex) else { return nil }
-        guard others == [.errors] || others == [.errors, .fingerprint] else { return nil }
-        isFingerprinted = others.count == 2
-        let made = isFingerprinted ? [ErrorLabel.fingerprint, ErrorLabel.title] : []
-        let readBefore = stages.prefix { $0 != .fingerprint }.flatMap { $0.filteredNames ?? [] }
+        let made = others.last?.errorLabels ?? []
+        isFingerprinted = !made.isEmpty
+        hasVariants = made.contains(ErrorLabel.variant)
+        guard others.first == .errors, others.count == (made.isEmpty ? 1 : 2) else { return nil }
+        let readBefore = stages.prefix { $0.errorLabels.isEmpty }.flatMap { $0.filteredNames ?? [] }
         guard !readBefore.contains(where: made.contains) else { return nil }
         streamLabels = Set(names + stages.flatMap { $0.filteredNames ?? [] }).subtracting(made)
         let rest = LogQuery(
@@ -48,6 +50,7 @@ struct IndexedErrors: Sendable {
                 labels[ErrorLabel.fingerprint] = index.groups[entry.group].fingerprint
                 labels[ErrorLabel.title] = index.groups[entry.group].title
             }
+            if hasVariants { labels[ErrorLabel.variant] = entry.variantDigits }
             batch.runs.append(
                 LogBatch.Run(
                     stream: labelled.count, rows: batch.count..<batch.count + entry.times.count))

@@ -13,13 +13,22 @@ struct KeptErrors: Sendable {
 struct ErrorTable: Sendable {
     typealias Spans = [ErrorKey: ErrorSpan]
 
-    static let groupBytes = 200
+    static let groupBytes = 320
 
     var spans = Spans()
     /// In a period with too many groups, the only ones that were looked for.
     var asked: Set<ErrorKey>?
 
     var byteCount: Int { 128 + Self.groupBytes * (spans.count + (asked?.count ?? 0)) }
+
+    /// Returns the spans of those of the keys that have occurred.
+    func spans(of keys: ErrorKeySet) -> Spans {
+        var found = Spans()
+        for (key, span) in spans {
+            keys.forEach(covering: key) { found[$0, default: ErrorSpan()].merge(span) }
+        }
+        return found
+    }
 
     mutating func merge(_ other: Spans) {
         for (key, span) in other { spans[key, default: ErrorSpan()].merge(span) }

@@ -58,6 +58,7 @@ struct PipelineRow {
     /// Working memory of parsers.
     var found = ExtractedLabels()
     var fingerprint = ErrorFingerprint()
+    var fingerprintWithVariant = ErrorFingerprint(findsVariant: true)
 }
 
 extension Stage {
@@ -68,7 +69,7 @@ extension Stage {
         case .labelFilter(let filter): try LabelFilterStage(filter, names: &names)
         case .search(let search): try TextSearchStage(search, names: &names)
         case .decolorize: DecolorizeStage()
-        case .fingerprint: FingerprintStage(names: &names)
+        case .fingerprint, .fingerprintVariant: FingerprintStage(self, names: &names)
         case .lineFormat(let text): try LineFormatStage(text, names: &names)
         case .labelFormat(let formats): try LabelFormatStage(formats, names: &names)
         case .drop(let selections): try SelectionStage(selections, keeps: false, names: &names)

@@ -61,7 +61,7 @@ extension Parser {
         if let stage = try wholeRangeStage() { return stage }
         if let search = try textSearch() { return .search(search) }
         if takeStage(named: "autoparse") { return .autoparse }
-        if takeStage(named: "fingerprint") { return .fingerprint }
+        if takeStage(named: "fingerprint") { return take(name: "variant") ? .fingerprintVariant : .fingerprint }
         switch current {
         case .identifier, .word(.openParen): return .labelFilter(try labelFilter().filter)
         case .word(let word): return try stage(word)

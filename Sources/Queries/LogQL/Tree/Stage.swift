@@ -11,6 +11,7 @@ public enum Stage: Equatable, Sendable {
     case autoparse
     case decolorize
     case fingerprint
+    case fingerprintVariant
     case labelFilter(LabelFilter)
     case lineFormat(String)
     case labelFormat([LabelFormat])
@@ -80,6 +81,7 @@ extension Stage: CustomStringConvertible {
         case .autoparse: "| autoparse"
         case .decolorize: "| decolorize"
         case .fingerprint: "| fingerprint"
+        case .fingerprintVariant: "| fingerprint variant"
         case .labelFilter(let filter): "| \(filter)"
         case .lineFormat(let template): "| line_format " + GoQuote.quoted(template)
         case .labelFormat(let formats): "| label_format " + formats.map(text).joined(separator: ",")

@@ -104,7 +104,8 @@ enum ErrorRoutes {
         let key = ErrorKey(service: term.service, fingerprint: term.fingerprint)
         let time = call.request.method == .post ? services.clock.now() : nil
         try await services.documents.change { () throws(APIError) in
-            try services.resolutions.set(key, resolved: time, tenant: tenant)
+            try services.resolutions.set(
+                [key], isResolved: time != nil, at: services.clock.now(), tenant: tenant)
         }
         return Reply(.noContent)
     }

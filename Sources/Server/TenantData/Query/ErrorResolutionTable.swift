@@ -11,11 +11,11 @@ import ServerSupport
 public struct ErrorResolutionTable: Sendable {
     private struct Resolution: Document {
         var key: ErrorKey
-        var time: Timestamp
+        var mark: ErrorResolutions.Mark
 
-        init(_ key: ErrorKey, at time: Timestamp) {
+        init(_ key: ErrorKey, _ mark: ErrorResolutions.Mark) {
             self.key = key
-            self.time = time
+            self.mark = mark
         }
 
         init(id: String, stored text: String) throws(FormatError) {
@@ -28,48 +28,75 @@ public struct ErrorResolutionTable: Sendable {
                 throw FormatError(.invalid("unknown version"), at: 0)
             }
             guard let service = json["service"]?.string,
-                let fingerprint = json["fingerprint"]?.string, let time = json["resolved"]?.integer
+                let fingerprint = json["fingerprint"]?.string,
+                let time = (json["resolved"] ?? json["reopened"])?.integer
             else { throw FormatError(.invalid("a member is missing"), at: 0) }
-            self.init(ErrorKey(service: service, fingerprint: fingerprint), at: time)
+            let variant = json["variant"]?.string ?? ""
+            self.init(
+                ErrorKey(service: service, fingerprint: fingerprint, variant: variant),
+                ErrorResolutions.Mark(time: time, isResolved: json["resolved"] != nil))
+        }
+
+        var id: String {
+            let serviceHash = Hex.text(Array(SecretHash.sha256(Array(key.service.utf8)).prefix(8)))
+            return key.fingerprint + key.variant + "-" + serviceHash
         }
 
         var stored: String {
-            let json = JSONValue.members([
-                ("v", .number("1")), ("service", .text(key.service)),
-                ("fingerprint", .text(key.fingerprint)),
-                ("resolved", .number("\(time)")),
-            ])
-            return String(decoding: ChecksummedJSON.encode(json), as: UTF8.self)
+            var json = LogCatalog.JSONMembers()
+            json.set("v", 1)
+            json.set("service", .text(key.service))
+            json.set("fingerprint", .text(key.fingerprint))
+            if !key.variant.isEmpty { json.set("variant", .text(key.variant)) }
+            json.set(mark.isResolved ? "resolved" : "reopened", mark.time)
+            return String(decoding: ChecksummedJSON.encode(json.value), as: UTF8.self)
         }
     }
 
-    /// Of a tenant; beyond it the oldest are forgotten.
+    /// Of a tenant, in each table; beyond it the oldest are forgotten.
     private static let countMax = 2000
 
-    private let table: DocumentTable<Resolution>
+    private let fingerprints: DocumentTable<Resolution>
+    /// A kind of its own, because 0.6.0 would resolve the whole fingerprint.
+    private let variants: DocumentTable<Resolution>
 
     public init(store: DocumentStore, log: Logger) {
-        table = DocumentTable(kind: .resolvedError, store: store, log: log)
+        fingerprints = DocumentTable(kind: .resolvedError, store: store, log: log)
+        variants = DocumentTable(kind: .resolvedVariant, store: store, log: log)
     }
 
-    public func all(of tenant: String) -> [ErrorKey: Timestamp] {
-        Dictionary(table.values(of: tenant).map { ($0.key, $0.time) }, uniquingKeysWith: max)
+    public func all(of tenant: String) -> ErrorResolutions {
+        let all = fingerprints.values(of: tenant) + variants.values(of: tenant)
+        return ErrorResolutions(Dictionary(all.map { ($0.key, $0.mark) }) { $1 })
     }
 
-    /// Blocks until the change is durable.
-    ///
-    /// - Parameter time: nil reopens the group.
-    public func set(_ key: ErrorKey, resolved time: Timestamp?, tenant: String) throws(APIError) {
-        let serviceHash = Hex.text(Array(SecretHash.sha256(Array(key.service.utf8)).prefix(8)))
-        let own = DocumentKey(tenant, key.fingerprint + "-" + serviceHash)
-        let others = table.rows(of: tenant).filter { $0.key != own.id }.sorted {
-            $0.value?.time ?? .min > $1.value?.time ?? .min
-        }
-        let oldest = others.dropFirst(Self.countMax - 1).map { DocumentKey(tenant, $0.key) }
+    /// Resolves or reopens groups. Blocks until the change is durable.
+    public func set(
+        _ keys: [ErrorKey], isResolved: Bool, at time: Timestamp, tenant: String
+    ) throws(APIError) {
+        var changed = all(of: tenant)
+        changed.set(keys, isResolved: isResolved, at: time)
+        let all = changed.marks.map { Resolution($0, $1) }
         do throws(CatalogError) {
-            try table.commit(
-                time.map { [own: Resolution(key, at: $0)] } ?? [:],
-                removing: time == nil ? [own] : oldest)
+            // A cluster with an earlier release rejects the first, and then nothing has changed.
+            try store(all.filter { !$0.key.variant.isEmpty }, in: variants, tenant: tenant)
+            try store(all.filter { $0.key.variant.isEmpty }, in: fingerprints, tenant: tenant)
         } catch { throw APIError(503, error.message + "\n") }
+    }
+
+    /// Commits what differs from the table.
+    private func store(
+        _ resolutions: [Resolution], in table: DocumentTable<Resolution>, tenant: String
+    ) throws(CatalogError) {
+        var unwanted = table.rows(of: tenant).compactMapValues { $0?.mark }
+        var changed: [DocumentKey: Resolution] = [:]
+        let latest = resolutions.sorted { $0.mark.time > $1.mark.time }.prefix(Self.countMax)
+        for resolution in latest {
+            let stored = unwanted.removeValue(forKey: resolution.id)
+            if stored != resolution.mark {
+                changed[DocumentKey(tenant, resolution.id)] = resolution
+            }
+        }
+        try table.commit(changed, removing: unwanted.keys.map { DocumentKey(tenant, $0) })
     }
 }

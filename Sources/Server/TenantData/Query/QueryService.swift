@@ -39,11 +39,11 @@ public struct QueryService: Sendable {
     /// A block, compressed and decoded.
     private let workerBytes: Int
     private let distributor: @Sendable (QueryData) -> (any QueryDistributor)?
-    private let resolutions: @Sendable (_ tenant: String) -> [ErrorKey: Timestamp]
+    private let resolutions: @Sendable (_ tenant: String) -> ErrorResolutions
 
     public init(
         _ config: Config, scheduler: WorkScheduler, clock: WallClock, metrics: ServerMetrics,
-        resolutions: @escaping @Sendable (_ tenant: String) -> [ErrorKey: Timestamp] = { _ in [:] },
+        resolutions: @escaping @Sendable (_ tenant: String) -> ErrorResolutions = { _ in ErrorResolutions() },
         distributor: @escaping @Sendable (QueryData) -> (any QueryDistributor)? = { _ in nil }
     ) {
         self.distributor = distributor

@@ -122,7 +122,9 @@ enum RandomFilters {
         case 4: return random.oneIn(3) ? .autoparse : .json([])
         case 5: return .json([LabelExtraction(name: "code", path: "code"), LabelExtraction(name: "level", path: "level")])
         case 6: return .logfmt(LogfmtStage(strict: random.oneIn(3), keepEmpty: random.oneIn(2)))
-        case 7: return random.oneIn(4) ? .fingerprint : .regexp("(?P<level>[a-z]+)=(?P<code>\\w*)")
+        case 7:
+            if random.oneIn(4) { return random.oneIn(2) ? .fingerprint : .fingerprintVariant }
+            return .regexp("(?P<level>[a-z]+)=(?P<code>\\w*)")
         case 8: return .pattern("level=<level> code=<code> <_>")
         case 9: return .labelFilter(.string(matcher()))
         case 10: return .labelFilter(.or(.number(name: "code", comparison, 300), .string(matcher())))

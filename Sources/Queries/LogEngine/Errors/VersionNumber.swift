@@ -1,0 +1,34 @@
+/// A version whose text has an order: `41`, `v1.10.2`, `shop@2.0.0-rc1`, but not a commit hash.
+struct VersionNumber {
+    /// A single number of this length may be an abbreviated hash.
+    private static let hashLengthMin = 7
+
+    private let prefix: Substring
+    private let numbers: [Int]
+    private let isPrerelease: Bool
+
+    init?(_ text: String) {
+        if text.count >= Self.hashLengthMin && text.allSatisfy(\.isHexDigit) { return nil }
+        let name = text.prefix { !$0.isNumber }
+        let digits = text[name.endIndex...].prefix { $0.isNumber || $0 == "." }
+        let suffix = text[digits.endIndex...]
+        let parts = digits.split(separator: ".")
+        prefix = name == "v" ? "" : name
+        numbers = parts.compactMap { Int($0) }
+        isPrerelease = ["alpha", "beta", "rc", "dev", "pre", "snapshot"].contains {
+            suffix.lowercased().trimmingPrefix("-").hasPrefix($0)
+        }
+        guard !parts.isEmpty, numbers.count == parts.count else { return nil }
+        let isCounter = suffix.isEmpty && digits.count < Self.hashLengthMin
+        guard parts.count > 1 || isCounter else { return nil }
+    }
+
+    /// Returns nil if the texts do not tell.
+    func isOlder(than other: VersionNumber) -> Bool? {
+        guard prefix == other.prefix, (numbers.count > 1) == (other.numbers.count > 1) else {
+            return nil
+        }
+        if numbers != other.numbers { return numbers.lexicographicallyPrecedes(other.numbers) }
+        return isPrerelease == other.isPrerelease ? nil : isPrerelease
+    }
+}

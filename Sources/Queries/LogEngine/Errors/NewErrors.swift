@@ -5,17 +5,6 @@ import LogScan
 /// `new_errors`: chooses the groups that have begun, or have come back after they were resolved,
 /// within the range (docs/how-to/errors.md).
 struct NewErrors {
-    private static let minute = 60 * Timestamp.nanosecondsPerSecond
-    private static let hour = 60 * minute
-    /// A service with older lines is established. It is less than a day, so that the second run of
-    /// a daily job counts.
-    private static let learningTime = 22 * hour
-    /// The errors that begin together do not count against each other for so long.
-    private static let burstTime = 2 * minute
-    /// A service with n new errors must log another one n / this many times.
-    private static let errorsPerRepetition = 10.0
-    private static let perServiceMax = 10
-
     /// The beginning or the return of a group.
     private struct Event {
         let key: ErrorKey
@@ -41,7 +30,6 @@ struct NewErrors {
     /// - Parameter counts: of all groups in the windows.
     func chosen(among counts: [StepSeries]) async throws(QueryError) -> [StepSeries] {
         let events = try await events(counts)
-        let young = try await youngServices(events)
         var results = events.map { event in
             var labels = event.counts.labels
             if event.isReturn {
@@ -58,32 +46,13 @@ struct NewErrors {
                 return window.contains(event.time) && event.counts[point] != nil && !isResolved
             }
             var ranked: [(rank: Int, count: Double, number: Int)] = []
-            for (service, numbers) in Dictionary(grouping: current, by: { events[$0].key.service })
-            {
-                let begun = numbers.map { events[$0] }.filter { !$0.isReturn }
-                let burstStart = window.end.saturatingSubtract(Self.burstTime)
-                let earlierCount = begun.count { $0.time < burstStart }
-                let countMin = Double(earlierCount) / Self.errorsPerRepetition
-                let isNotable = young.test(
-                    service, begun: begun.map { ($0.time, $0.counts[point] ?? 0) }, at: point,
-                    window)
-                let counted: [(count: Double, number: Int)] = numbers.map {
-                    (events[$0].counts[point] ?? 0, $0)
+            for numbers in Dictionary(grouping: current, by: { events[$0].key.service }).values {
+                let counted = numbers.map { (count: events[$0].counts[point] ?? 0, number: $0) }
+                ranked += counted.sorted { $0.count > $1.count }.enumerated().map {
+                    (events[$1.number].isReturn ? -1 : $0, $1.count, $1.number)
                 }
-                let passing = counted.filter { count, number in
-                    let event = events[number]
-                    if event.isReturn { return true }
-                    guard count >= countMin else { return false }
-                    return !young.includes(service, at: event.time) || isNotable(event.time, count)
-                }
-                // Somebody waits for a return, so nothing displaces it.
-                let returned = passing.filter { events[$0.number].isReturn }
-                ranked += returned.map { (-1, $0.count, $0.number) }
-                let new = passing.filter { !events[$0.number].isReturn }
-                let best = new.sorted { $0.count > $1.count }.prefix(Self.perServiceMax)
-                ranked += best.enumerated().map { ($0, $1.count, $1.number) }
             }
-            // Every service keeps its most frequent errors within the limit on series.
+            // Every service keeps its returns and most frequent errors within the limit on series.
             ranked.sort { ($0.rank, $1.count, $0.number) < ($1.rank, $0.count, $1.number) }
             let seriesMax: Int = context.limits.series > 0 ? context.limits.series : .max
             for (_, count, number) in ranked.prefix(seriesMax) {
@@ -136,24 +105,5 @@ struct NewErrors {
                 }
             }
         }
-    }
-
-    private func youngServices(_ events: [Event]) async throws(QueryError) -> YoungServices {
-        func cutoff(_ event: Event) -> Timestamp {
-            event.time.saturatingSubtract(Self.learningTime).floorDivided(by: Self.hour) * Self.hour
-        }
-        let history = ErrorHistory(matchers: aggregation.log.matchers, context: context)
-        var established = Set<String>()
-        var youngUntil: [String: Timestamp] = [:]
-        let byCutoff = Dictionary(grouping: events.filter { !$0.isReturn }, by: cutoff)
-        for (end, begun) in byCutoff.sorted(by: { $0.key < $1.key }) {
-            let unknown = Set(begun.map(\.key.service)).subtracting(established)
-            established.formUnion(try await history.services(among: unknown, before: end))
-            for event in begun where !established.contains(event.key.service) {
-                youngUntil[event.key.service] = max(
-                    youngUntil[event.key.service] ?? .min, event.time)
-            }
-        }
-        return try await YoungServices(until: youngUntil, aggregation, grid: grid, context: context)
     }
 }

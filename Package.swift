@@ -255,8 +255,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         tests(
             "LogEngineTests",
             uses: [
-                "GoTemplate", "LineStages", "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL", "LogScan",
-                "LogSegments", "LogSnapshots", "LogStorage", "ObjectStores", "TestSupport",
+                "GoTemplate", "LineReading", "LineStages", "LogAnalysis", "LogCatalog", "LogColumns", "LogEngine", "LogModel", "LogQL",
+                "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "ObjectStores", "TestSupport",
             ],
             exclude: ["Scripts"]),
         tests("LogQLTests", uses: ["LogModel", "LogQL", "TestSupport"]),

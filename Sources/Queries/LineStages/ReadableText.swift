@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// A text as a person reads it, for `search`: with JSON's escapes decoded, without colors, and with `İ`, `ı` and `ß` as `i` and `ss`.

@@ -1,5 +1,4 @@
 import LineReading
-import LineStages
 import LogModel
 
 /// What the text of an entry's first line shows about the lines that may follow it.

@@ -1,4 +1,4 @@
-import LineStages
+import LineReading
 import LogParsing
 
 /// `decolorize`: takes out what colours a terminal (ANSI escapes): `\u{1B}[31merror\u{1B}[0m` → `error`.

@@ -1,5 +1,4 @@
 import LineReading
-import LineStages
 import LogModel
 import LogParsing
 

@@ -1,4 +1,4 @@
-import LineStages
+import LineReading
 
 /// `decolorize`: removes ANSI color sequences from the line.
 struct DecolorizeStage: PipelineStage {

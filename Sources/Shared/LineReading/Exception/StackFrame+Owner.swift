@@ -35,7 +35,7 @@ extension StackFrame {
             return Self.goLibraryDirectories.contains { location.cut(at: $0) != nil }
                 ? .library : .application
         }
-        if Self.callerPrefixes.contains(where: function.begins) { return .library }
+        if isCallingFramework { return .library }
         let isOwn =
             location.cut(at: ":line ") != nil || location.cut(at: "[classes") != nil
             || location.cut(at: "[main/") != nil
@@ -43,6 +43,8 @@ extension StackFrame {
         return Self.callerMethods.contains(function.afterLast { $0 == UInt8(ascii: ".") })
             ? .library : nil
     }
+
+    var isCallingFramework: Bool { Self.callerPrefixes.contains(where: function.begins) }
 
     /// Where Amazon Linux and Red Hat install it.
     var isPythonStandardLibrary: Bool {

@@ -35,7 +35,7 @@ public struct StackTrace: Sendable {
 
     /// A word that may be an exception's type. Of those before its frames, the first with the
     /// highest rank is.
-    private struct TypeCandidate {
+    struct TypeCandidate {
         var name: LineText
         var rank: Int
     }
@@ -135,7 +135,7 @@ public struct StackTrace: Sendable {
     }
 
     /// Whether a line of Python names an exception, rather than being source code.
-    private static func isDeclared(_ name: LineText, in line: LineText) -> Bool {
+    static func isDeclared(_ name: LineText, in line: LineText) -> Bool {
         let rest = line[name.endIndex...]
         let isCapitalized = name.first?.isUppercase == true
         if rest.isEmpty { return isCapitalized }
@@ -296,12 +296,12 @@ public struct StackTrace: Sendable {
         return innermost
     }
 
-    private static func isTypeByte(_ byte: UInt8) -> Bool {
+    static func isTypeByte(_ byte: UInt8) -> Bool {
         Bytes.isNameByte(byte) || byte.isOne(of: ".$\\")
     }
 
     /// `undefined method 'x' for nil (NoMethodError)`
-    private static func rubyType(in line: LineText) -> LineText? {
+    static func rubyType(in line: LineText) -> LineText? {
         guard line.ends(")"), !line.begins("at "), !line.begins("#") else { return nil }
         let name = line.dropLast().afterLast { !isTypeByte($0) && $0 != UInt8(ascii: ":") }
         guard line[..<name.startIndex].ends(" (") else { return nil }
@@ -309,7 +309,7 @@ public struct StackTrace: Sendable {
         return isType ? name : nil
     }
 
-    private static func typeCandidate(in line: LineText) -> TypeCandidate? {
+    static func typeCandidate(in line: LineText) -> TypeCandidate? {
         if let name = rubyType(in: line),
             name.hasExceptionSuffix || name.contains(UInt8(ascii: ":"))
         {
@@ -360,12 +360,12 @@ public struct StackTrace: Sendable {
         return best
     }
 
-    private static func isGeneric(_ name: LineText) -> Bool {
+    static func isGeneric(_ name: LineText) -> Bool {
         name.equals("Error") || name.equals("Exception")
     }
 
     /// The name at the start of the text, with Ruby's `::`.
-    private static func typeName(at text: LineText) -> LineText {
+    static func typeName(at text: LineText) -> LineText {
         var end = text.prefix(while: isTypeByte).endIndex
         while text[end...].begins("::") {
             end = text[(end + 2)...].prefix(while: isTypeByte).endIndex

@@ -6,9 +6,12 @@ struct TraceLines {
     private let hasPrefixes: Bool
     private let lineBreak: UInt8
     private var isFirst = true
+    /// The latest line with its indentation, and without a repeated header.
+    private(set) var printed: LineText
 
     init(_ text: LineText) {
         rest = text
+        printed = text.prefix(0)
         let hasLineFeeds = text.trimmed.contains(0x0A)
         // Lambda replaces line feeds with carriage returns, so that CloudWatch keeps one event.
         lineBreak = hasLineFeeds ? 0x0A : 0x0D
@@ -25,6 +28,7 @@ struct TraceLines {
             line = line.dropFirst(prefix.end)
         }
         isFirst = false
+        printed = line.ends("\r") ? line.dropLast() : line
         // Python draws a margin beside the members of an exception group.
         if line.trimmed.begins("| ") { line = line.trimmed.dropFirst(2) }
         var text = line.trimmed

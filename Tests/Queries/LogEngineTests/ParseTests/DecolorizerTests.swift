@@ -2,7 +2,7 @@ import LogModel
 import TestSupport
 import Testing
 
-@testable import LineStages
+@testable import LineReading
 
 @Suite struct DecolorizerTests {
     @Test(arguments: SeededRandom.seeds(16))

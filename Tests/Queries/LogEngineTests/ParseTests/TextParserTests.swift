@@ -1,3 +1,4 @@
+import LineReading
 import LineStages
 import LogEngine
 import Testing

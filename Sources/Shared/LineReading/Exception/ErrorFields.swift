@@ -1,22 +1,29 @@
-import LineReading
 import LogModel
 
 /// The fields of a JSON or logfmt line that describe an error. All others, such as IDs and user
 /// names, are ignored.
-struct ErrorFields {
-    private(set) var message: [UInt8] = []
+public struct ErrorFields: Sendable {
+    public private(set) var message: [UInt8] = []
     /// The first line of each error field, one per line.
-    private(set) var details: [UInt8] = []
+    public private(set) var details: [UInt8] = []
     /// The values that may contain a stack trace.
-    private(set) var traces: [UInt8] = []
-    private(set) var structured = StructuredTrace()
+    public private(set) var traces: [UInt8] = []
+    public private(set) var structured = StructuredTrace()
     /// The values that may describe a line without a message or an error, one per line.
-    private(set) var phrases: [UInt8] = []
+    public private(set) var phrases: [UInt8] = []
     /// The top-level field names, which identify a line that has nothing else.
-    private(set) var names: [UInt8] = []
+    public private(set) var names: [UInt8] = []
     /// The name that the application has given to the error's group.
-    private(set) var group: [UInt8] = []
+    public private(set) var group: [UInt8] = []
 
+    /// For display: the exception's type, and the whole text of the first error field.
+    private(set) var errorType: [UInt8] = []
+    private(set) var errorText: [UInt8] = []
+    /// Whether the message has holes for the values of other fields.
+    private(set) var isTemplate = false
+
+    private var isForDisplay = false
+    private var errorTextRank = Int.max
     private var messageRank = Int.max
     private var value: [UInt8] = []
     private var colorless: [UInt8] = []
@@ -32,14 +39,27 @@ struct ErrorFields {
         "action operation op type kind code status result outcome task job step logger component")
     private static let groupKeys = Vocabulary("errorgroup")
     private static let absentValues = Vocabulary("null nil <nil> none true false")
+    private static let typeKeys = Vocabulary("errortype errorkind errorclass exceptiontype exceptionclass")
+    private static let typeMemberKeys = Vocabulary("type kind class name classname exctype")
+    private static let secondaryKeys = Vocabulary("code errorcode grpccode reason cause")
     private static let messageDepthMax = 2
 
+    public init() {}
+
+    /// Also reads what released fingerprints do not cover.
+    static var forDisplay: ErrorFields {
+        var fields = ErrorFields()
+        fields.isForDisplay = true
+        fields.structured.isForDisplay = true
+        return fields
+    }
+
     /// Whether the value of a field with this name is part of the pattern.
-    static func describesError(_ key: LineText) -> Bool {
+    public static func describesError(_ key: LineText) -> Bool {
         errorKeys.contains(key) || LineMessage.Key(key) == .message
     }
 
-    mutating func read(_ line: LineText) {
+    public mutating func read(_ line: LineText) {
         message.removeAll(keepingCapacity: true)
         details.removeAll(keepingCapacity: true)
         traces.removeAll(keepingCapacity: true)
@@ -48,6 +68,10 @@ struct ErrorFields {
         group.removeAll(keepingCapacity: true)
         structured.reset()
         messageRank = .max
+        errorType.removeAll(keepingCapacity: true)
+        errorText.removeAll(keepingCapacity: true)
+        errorTextRank = .max
+        isTemplate = false
         if line.trimmed.begins("{") { return readJSON(line) }
         let bytes = line.buffer
         var scanner = LogfmtScanner(bytes)
@@ -86,13 +110,14 @@ struct ErrorFields {
                     errorDepth = nil
                 }
                 depth -= 1
-            case .literal: break
+            case .literal:
+                if errorDepth != nil { structured.add(number: bytes[token.value], key: bytes[token.key]) }
             }
         }
     }
 
     /// Returns the value of the field that names the group of a text line.
-    static func group(inText line: LineText) -> LineText? {
+    public static func group(inText line: LineText) -> LineText? {
         let bytes = line.buffer
         let mayHaveKey =
             bytes.end(of: "_group") != nil || bytes.end(of: "Group") != nil
@@ -133,10 +158,23 @@ struct ErrorFields {
         if isDetail {
             details.append(contentsOf: value.prefix { $0 != 0x0A })
             details.append(0x0A)
+            if isForDisplay { noteError(key: key) }
         } else if let rank, rank * Self.messageDepthMax + depth < messageRank {
             messageRank = rank * Self.messageDepthMax + depth
+            isTemplate = rank == LineMessage.Key.template.rawValue
             swap(&message, &value)
         }
+    }
+
+    private mutating func noteError(key: LineText) {
+        if Self.typeKeys.contains(key) || Self.typeMemberKeys.contains(key) {
+            if errorType.isEmpty { errorType.append(contentsOf: value) }
+            return
+        }
+        let rank = Self.secondaryKeys.contains(key) ? 1 : 0
+        guard rank < errorTextRank else { return }
+        errorTextRank = rank
+        swap(&errorText, &value)
     }
 
     /// Times and user agents have spaces too, but also digits.

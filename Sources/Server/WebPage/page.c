@@ -142,6 +142,9 @@ static const struct {
     {"common/links.js", (const unsigned char[]){
 #embed "page/common/links.js" suffix(, 0)
     }},
+    {"common/routes.js", (const unsigned char[]){
+#embed "page/common/routes.js" suffix(, 0)
+    }},
     {"common/state.js", (const unsigned char[]){
 #embed "page/common/state.js" suffix(, 0)
     }},
@@ -298,6 +301,12 @@ static const struct {
     {"manual/page.js", (const unsigned char[]){
 #embed "page/manual/page.js" suffix(, 0)
     }},
+    {"search/actions.js", (const unsigned char[]){
+#embed "page/search/actions.js" suffix(, 0)
+    }},
+    {"search/page.js", (const unsigned char[]){
+#embed "page/search/page.js" suffix(, 0)
+    }},
     {"send/agents.js", (const unsigned char[]){
 #embed "page/send/agents.js" suffix(, 0)
     }},
@@ -342,6 +351,9 @@ static const struct {
     }},
     {"shell/rejections.js", (const unsigned char[]){
 #embed "page/shell/rejections.js" suffix(, 0)
+    }},
+    {"shell/released.js", (const unsigned char[]){
+#embed "page/shell/released.js" suffix(, 0)
     }},
     {"shell/session.js", (const unsigned char[]){
 #embed "page/shell/session.js" suffix(, 0)

@@ -69,7 +69,7 @@ def figures(view):
 @pytest.mark.parametrize("formats", [UNTIMED, TIMED], ids=["untimed", "timed"])
 def every_format(web, formats):
     """each format has the same counts, routes and latency"""
-    view = web.view(filled(web).url + "/#dashboard=requests")
+    view = web.view(filled(web).url + "/#/dashboards/requests")
     for service in formats:
         view.page.select_option("#variable-service", service)
         last = "250 ms" if service in TIMED else "2"
@@ -81,7 +81,7 @@ def every_format(web, formats):
 @test
 def proxy_and_application(web):
     """a sum of several logs says so, one can be selected, and a number leads to its lines"""
-    view = web.view(filled(web).url + "/#dashboard=requests")
+    view = web.view(filled(web).url + "/#/dashboards/requests")
     assert figures(view)[0] == "20"
     assert "adds up 2 logs" in view.page.inner_text(".board-note")
     view.page.select_option("#variable-log", label="nginx.log")
@@ -104,7 +104,7 @@ def scanned_for_a_day(web):
     lines = [template.replace("PATH", f"/{word}") for word in itertools.islice(words, 3000)]
     push(server, [*lines, template.replace("GET PATH HTTP/1.1", r"\x16\x03")], {"service": "edge"})
     push(server, [(time.time_ns() - 5 * HOUR, lines[0])], {"service": "quiet"})
-    view = web.view(server.url + "/#dashboard=requests&t=24h")
+    view = web.view(server.url + "/#/dashboards/requests?t=24h")
     assert figures(view) == ["3,001", "0%", "100%", "250 ms"]
     view.page.select_option("#variable-service", "quiet")
     assert figures(view)[0] == "1"

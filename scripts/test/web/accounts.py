@@ -154,7 +154,7 @@ def sessions(web):
     ann.get_by_role("link", name="People").click()
     add(ann, "Add person", "bob")
     laptop = join(web, shown_secret(ann)).page
-    phone = web.view(server.url + "/#page=alerts", allow=STATUSES).page
+    phone = web.view(server.url + "/#/alerts", allow=STATUSES).page
     sign_in(phone, "bob")
     phone.get_by_role("heading", name="Silences").wait_for()
     assert PASSWORD not in phone.evaluate("JSON.stringify([localStorage, sessionStorage])")

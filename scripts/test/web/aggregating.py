@@ -46,7 +46,7 @@ def table(view, within="#chart"):
 
 
 def shows(view, text):
-    view.wait("text => new URLSearchParams(location.hash.slice(1)).get('q') === text", text)
+    view.wait("text => new URLSearchParams(location.hash.split('?')[1]).get('q') === text", text)
     view.settled()
 
 
@@ -157,7 +157,7 @@ def own_dashboard(web):
         "Slowest": {"query": "served", "order": "by:took", "columns": "route,took"},
         "Rate": {"query": 'sum by (service_name) (count_over_time({service_name=~".+"}[$__auto]))'},
     }
-    view = web.view(f"{source.url}/#dashboard={store(source, panels)}", 1920, 1080, allow=(409,))
+    view = web.view(f"{source.url}/#/dashboards/{store(source, panels)}", 1920, 1080, allow=(409,))
     page = view.page
 
     def titles(expected):
@@ -220,11 +220,11 @@ def own_dashboard(web):
     choose("Dashboard options", "Rename")
     page.get_by_label("Name", exact=True).fill("Store")
     page.get_by_role("button", name="Save", exact=True).click()
-    page.locator("#boards [aria-pressed=true]", has_text="Store").wait_for()
+    page.locator("#boards [aria-current=true]", has_text="Store").wait_for()
     view.settled()
     choose("Dashboard options", "Delete", "Delete for everyone")
-    page.locator("#board-logs[aria-pressed=true]").wait_for()
-    assert view.texts("#boards button")[0] == "Logs"
+    page.locator("#board-logs[aria-current=true]").wait_for()
+    assert view.texts("#boards a")[0] == "Logs"
 
 
 @test
@@ -257,7 +257,7 @@ def charts(web):
     page = view.page
     page.locator("#chart tbody tr").first.wait_for()
     assert page.locator("#chart tbody tr").count() == 2 and "10 more series" in page.inner_text("#chart")
-    view.visit(web.demo().url + "/#dashboard=cloudfront")
+    view.visit(web.demo().url + "/#/dashboards/cloudfront")
     page.locator(".panel").first.wait_for()
     view.settled()
     names = page.eval_on_selector_all(".chart-plot svg", "all => all.map((one) => one.getAttribute('aria-label'))")

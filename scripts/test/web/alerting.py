@@ -122,7 +122,7 @@ def alerts_from_elsewhere(web):
         "annotations": {"summary": "two\nlines", "runbook": "see the wiki"},
     }
     load(server, many, {"record": "lines", "expr": "vector(1)"})
-    view = web.view(server.url + "/#page=alerts", allow=(409,))
+    view = web.view(server.url + "/#/alerts", allow=(409,))
     page, before = view.page, stored(server)["Many"]
     dialog = page.get_by_role("dialog")
     row(page, "Rules", "Fixed").get_by_text("Read-only: it comes from the file fixed.yaml").wait_for()

@@ -49,7 +49,7 @@ def shared(setup):
 
 
 def address(server, query, **more):
-    return server.url + "/#" + urllib.parse.urlencode({"q": query, "t": "1h", **more})
+    return server.url + "/#/search?" + urllib.parse.urlencode({"q": query, "t": "1h", **more})
 
 
 def push(server, lines, labels=None, headers=None, metadata=None):

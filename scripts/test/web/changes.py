@@ -88,7 +88,7 @@ def lasting_step_and_link(web):
     view = opened(web, server, '{service="outage"}', end - 1200, end)
     page = compared(view)
     assert view.texts(".changes code")[0] == "no route to the queue"
-    assert "Lasting rise in errors" in page.inner_text("dialog") and page.url.endswith(f"&changes=0-{(end - 667) * SECOND}"), page.url
+    assert "Lasting rise in errors" in page.inner_text("dialog") and f"changes=0-{(end - 667) * SECOND}&" in page.url, page.url
     linked = web.view(page.url)
     linked.page.locator(".changes code", has_text="no route to the queue").wait_for()
     web.picture(linked, "lasting-step")
@@ -122,7 +122,7 @@ def lines_of_a_pattern(web):
     assert "40 lines" in finding.inner_text()
     finding.get_by_role("button").click()
     counted(view, 40)
-    text = urllib.parse.parse_qs(urllib.parse.urlsplit(view.page.url).fragment)["q"][0]
+    text = urllib.parse.parse_qs(view.page.url.partition("?")[2])["q"][0]
     assert " !> " in text, text
     view.ask(text + ' "job 3"')
     counted(view, 4)

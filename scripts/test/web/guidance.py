@@ -18,7 +18,7 @@ READ_PAGE = """async (name) => {
     const box = document.getElementById("page");
     await new Promise((done) => {
         new MutationObserver(done).observe(box, {childList: true});
-        location.hash = `page=manual&section=${name}`;
+        location.hash = `/manual/${name}`;
     });
     const copy = box.cloneNode(true);
     const all = (selector) => [...copy.querySelectorAll(selector)];
@@ -35,7 +35,7 @@ READ_PAGE = """async (name) => {
 def manual(web):
     """every page of the manual is built in and rendered, and every link into it has its target"""
     assert set(re.findall(r'docs/(\S+)\.md"', (UI / "manual.h").read_text())) == PAGES
-    view = web.view(web.server("unused").url + "/#page=send")
+    view = web.view(web.server("unused").url + "/#/send")
     view.page.locator(".senders").wait_for()
     links, targets = set(), set(PAGES)
     for script in UI.glob("page/*/*.js"):

@@ -189,8 +189,8 @@ def states(web):
         ("access-logs", address(demo, '{job="aws_alb"}'), lines, ()),
         ("pino", address(oncall.server(web), oncall.PINO), lines, ()),
         ("stack-trace", address(oncall.server(web), '{service_name="java-json"}'), stack_trace, ()),
-        ("dashboard", demo.url + "/#dashboard=alb", dashboard, ()),
-        ("dashboard-logs", demo.url + "/#dashboard=logs", dashboard, ()),
+        ("dashboard", demo.url + "/#/dashboards/alb", dashboard, ()),
+        ("dashboard-logs", demo.url + "/#/dashboards/logs", dashboard, ()),
         ("new-alert", address(demo, checkout), new_alert, ()),
         ("saved", demo.url, panel("#history"), ()),
         ("help", demo.url, menu_item("Query help"), ()),
@@ -200,13 +200,13 @@ def states(web):
         ("export", demo.url, panel("#export"), ()),
         ("more", demo.url, panel("#more"), ()),
         ("keys", demo.url, menu_item("Keyboard shortcuts"), ()),
-        ("admin", demo.url + "/#page=admin", lambda view: view.page.get_by_text("Free disk").wait_for(), ()),
-        ("send", demo.url + "/#page=send&section=files", lambda view: view.page.locator(".arrival b").wait_for(), ()),
-        ("manual", demo.url + "/#page=manual&section=start/production", lambda view: view.page.locator(".manual").wait_for(), ()),
-        ("usage", demo.url + "/#page=usage", usage.loaded, ()),
-        ("usage-tenants", usage.company(web).url + "/#page=usage", usage.loaded, ()),
-        ("alerts", demo.url + "/#page=alerts", alerts, ()),
-        ("silence", demo.url + "/#page=alerts&silence=%7Balertname%3D%22PaymentsFail%22%7D", alerts, ()),
+        ("admin", demo.url + "/#/admin", lambda view: view.page.get_by_text("Free disk").wait_for(), ()),
+        ("send", demo.url + "/#/send/files", lambda view: view.page.locator(".arrival b").wait_for(), ()),
+        ("manual", demo.url + "/#/manual/start/production", lambda view: view.page.locator(".manual").wait_for(), ()),
+        ("usage", demo.url + "/#/usage", usage.loaded, ()),
+        ("usage-tenants", usage.company(web).url + "/#/usage", usage.loaded, ()),
+        ("alerts", demo.url + "/#/alerts", alerts, ()),
+        ("silence", demo.url + "/#/alerts?silence=%7Balertname%3D%22PaymentsFail%22%7D", alerts, ()),
         ("changes", address(demo, checkout), changes, ()),
         ("delete", demo.url, menu_item("Delete matching logs", re.compile(r"Delete [\d,]+ lines")), ()),
         ("completion", demo.url, completing, (400,)),
@@ -266,6 +266,6 @@ def readme(web):
     view.page.locator("#errors tbody tr").first.wait_for()
     view.settled()
     save(view, "errors")
-    view = web.view(demo.url + "/#page=alerts", 1000, 730)
+    view = web.view(demo.url + "/#/alerts", 1000, 730)
     alerts(view)
     save(view, "alerts")

@@ -285,7 +285,7 @@ def question_export(web):
         },
         "Latency": {"query": "| stats count() by bucket(duration_ms)"},
     }
-    view = web.view(f"{shop(web).url}/#dashboard={store(shop(web), panels)}")
+    view = web.view(f"{shop(web).url}/#/dashboards/{store(shop(web), panels)}")
     page = view.page
     page.locator(".buckets").wait_for()
     view.settled()
@@ -392,7 +392,7 @@ def question_navigation(web):
         view.rows()
         top = page.locator("#pages").bounding_box()["y"]
         for name in ("Dashboards", "Admin", "Alerts", "Search"):
-            click(page.locator("#pages"), name)
+            page.locator("#pages").get_by_role("link", name=name).click()
             page.locator("#pages [aria-current=true]", has_text=name).wait_for()
             view.settled()
             assert page.locator("#pages").bounding_box()["y"] == top
@@ -403,7 +403,7 @@ def question_navigation(web):
                     == "# why\nvector(0)"
                 )
             web.picture(view, f"page-{name}-{width}")
-        assert view.texts("#boards button") == ["Logs", "Requests", "Service health"]
+        assert view.texts("#boards a") == ["Logs", "Requests", "Service health"]
 
 
 @test
@@ -429,7 +429,7 @@ def question_reduce(web):
             "expr": 'sum(rate({service="test"} | json | duration_ms > 9000 [5m])) > 0',
         },
     )
-    view = web.view(server.url + "/#page=usage")
+    view = web.view(server.url + "/#/usage")
     view.page.get_by_role("button", name="Reduce").first.click()
     text = view.page.get_by_text("A drop would blind").inner_text()
     assert re.findall(r": (.*)\.", text) == ["rule Share, dashboard Shop (p95)", "rule Slow"], text

@@ -15,7 +15,7 @@ def first_line(web):
     server = web.server("empty")
     view = web.view(server.url)
     view.page.get_by_role("heading", name="No logs yet").wait_for()
-    view.page.get_by_role("button", name="Send your first logs").click()
+    view.page.get_by_role("link", name="Send your first logs").click()
     view.page.get_by_role("button", name="Send from here").click()
     view.page.get_by_role("link", name="Search its logs").click()
     view.rows()
@@ -29,7 +29,7 @@ def rejected_push(web):
     assert server.push([(1, {"service": "test"}, "too old")]).status == 400
     page = web.view(server.url).page
     page.get_by_text("1 push was rejected").wait_for()
-    page.get_by_role("button", name="Show why").click()
+    page.get_by_role("link", name="Show why").click()
     page.get_by_role("region", name="Rejected pushes").get_by_text("reject_old_samples_max_age").first.wait_for()
 
 

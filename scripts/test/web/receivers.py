@@ -18,7 +18,7 @@ def open_section(web, name, width=1280, **sections):
     credentials = [{"token": "admin", "token_sha256": digest, "rights": ["admin"]}]
     auth = {"credentials_file": web.write(f"{name}-credentials.yaml", {"credentials": credentials})}
     server = web.server(name, auth=auth, **sections)
-    url = server.url + "/#page=admin&section=receivers"
+    url = server.url + "/#/admin/receivers"
     view = web.view(url, width=width, allow={400, 401, 409, 502})
     view.page.fill("#password", TOKEN)
     view.page.keyboard.press("Enter")

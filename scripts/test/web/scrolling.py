@@ -57,7 +57,7 @@ def first_row_of_pages(web):
     """a panel's new result, another dashboard and the usage page begin at their first row"""
     server = varied(web)
     board = store(server, {"Services": {"query": "| stats count() by service"}})
-    view = web.view(f"{server.url}/#dashboard={board}", height=400)
+    view = web.view(f"{server.url}/#/dashboards/{board}", height=400)
     page = view.page
     page.locator(".panel table").wait_for()
     for box, name in (".panel > :last-child", "Zoom out"), ("#dashboard", "Service health"):
@@ -65,9 +65,9 @@ def first_row_of_pages(web):
         page.get_by_role("button", name=name).click()
         view.settled()
         assert position(view, box) == 0, box
-    view.visit(f"{server.url}/#page=usage")
+    view.visit(f"{server.url}/#/usage")
     page.locator("#usage table").first.wait_for()
     scroll(view, "#usage")
-    page.evaluate("location.hash += '&days=7'")
+    page.evaluate("location.hash += '?days=7'")
     view.settled()
     assert position(view, "#usage") == 0

@@ -28,7 +28,7 @@ def services_and_agents(web):
     until(lambda: len(server.get(SIGYN + "agents")["agents"]), equals=2)
 
     for width in (1280, 390):
-        view = web.view(server.url + "/#page=admin&section=services", width=width, height=1200)
+        view = web.view(server.url + "/#/admin/services", width=width, height=1200)
         page = view.page
         page.get_by_role("region", name="Failures").get_by_text(path).wait_for()
         rows = view.texts("[aria-label=Services] tbody tr")

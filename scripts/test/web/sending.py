@@ -55,7 +55,7 @@ class Sender:
         origin = url.replace("logs.test", LOOPBACK)
         item = {"name": "sigyn-session/full/", "value": session}
         state = {"origins": [{"origin": origin, "localStorage": [item]}]}
-        address = f"{origin}/full/#page=send&org={TENANT}"
+        address = f"{origin}/full/#/send?org={TENANT}"
         self.page = web.view(
             address, allow=STATUSES, permissions=CLIPBOARD, storage_state=state
         ).page
@@ -159,7 +159,7 @@ def with_tls(web, tmp_path):
     certificate, key = make_certificate(tmp_path, "sigyn")
     tls = {"certificate_file": certificate, "key_file": key, "local_clients": "optional"}
     url = web.server("sending-tls", tls=tls).url.replace("http:", "https:")
-    page = web.view(url + "/#page=send", ignore_https_errors=True).page
+    page = web.view(url + "/#/send", ignore_https_errors=True).page
     script = page.inner_text(".copyable pre")
     assert url in script and "Authorization" not in script
     environment = isolated_environment(tmp_path) | {"CURL_CA_BUNDLE": certificate}

@@ -17,7 +17,7 @@ def store(server, name, seconds, **labels):
 def series(web):
     """series: listed, filtered and charted over a year, and AWS's metrics by service"""
     server, now = web.server("series"), int(time.time())
-    view = web.view(server.url + "/#dashboard=aws")
+    view = web.view(server.url + "/#/dashboards/aws")
     page = view.page
     page.get_by_text("No AWS metrics in this time range").wait_for()
     for name in ("orders", "customers"):
@@ -37,10 +37,10 @@ def series(web):
     page.locator("#chart svg").wait_for()
     assert "__metric__" in page.input_value("#query")
 
-    view = web.view(server.url + "/#dashboard=aws&t=7d")
+    view = web.view(server.url + "/#/dashboards/aws?t=7d")
     view.page.locator(".panel svg").wait_for()
     assert view.page.input_value("#variable-points") == "avg"
 
-    view = web.view(server.url + "/#dashboard=metrics&t=365d&var-name=DAILY")
+    view = web.view(server.url + "/#/dashboards/metrics?t=365d&var-name=DAILY")
     view.page.locator(".panel svg").wait_for()
     assert view.texts(".panel h2") == ["orders:daily"]

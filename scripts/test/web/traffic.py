@@ -57,7 +57,7 @@ def requests_first(web):
 @test
 def readable_dashboard(web):
     """B7: the dashboard draws errors as bars, heads durations without a unit, and groups paths that differ only in IDs"""
-    view = web.view(server(web).url + "/#dashboard=alb")
+    view = web.view(server(web).url + "/#/dashboards/alb")
     page = view.page
     page.locator(".panel").first.wait_for()
     view.settled()

@@ -44,7 +44,7 @@ def usage(web):
     page = view.page
     view.rows()
     page.click("#admin")
-    page.get_by_role("button", name="Usage").click()
+    page.get_by_role("link", name="Usage").click()
     loaded(view)
     assert {row[0]: row[2] for row in cells(view, "By tenant")} == {"north": "1,500", "south": "900"}
     (tenant, today, share, *_), = cells(view, "Quotas")
@@ -76,7 +76,7 @@ def usage(web):
 @test
 def reduce(web):
     """usage: a pattern offers a rule that drops or samples its lines, with what it would save"""
-    view = web.view(company(web).url + "/#page=usage", allow={401})
+    view = web.view(company(web).url + "/#/usage", allow={401})
     page = view.page
     loaded(view)
     page.get_by_role("row", name="/health").get_by_role("button", name="Reduce").click()
@@ -98,7 +98,7 @@ def reduce_spares_errors(web):
     server = web.server("ruled", limits={"per_tenant_override_config": overrides})
     lines = [f'level={"error" if index < 5 else "info"} msg="job {index} ran" id={index}' for index in range(200)]
     push(server, lines + [f'level=info msg="job {index} was stopped before it ran" id={index}' for index in range(20)])
-    view = web.view(server.url + "/#page=usage")
+    view = web.view(server.url + "/#/usage")
     page = view.page
     loaded(view)
     assert cells(view, "Ingest rules") == [["noise", "keep 10%", '{app="noisy"}']], cells(view, "Ingest rules")
@@ -121,7 +121,7 @@ def unqueried(web):
     view = web.view(server.url)
     view.rows(2)
     view.settled()
-    view.visit(server.url + "/#page=usage")
+    view.visit(server.url + "/#/usage")
     loaded(view)
     assert [row[0] for row in cells(view, "Not queried")] == ["unread"]
     view.page.get_by_text("Earlier ones are unknown").wait_for()
@@ -155,7 +155,7 @@ def pending_destruction(web):
     push(server, ["a line", "a <b> line"])
     end = int(time.time()) + 60
     server.send("POST", "/sigyn/api/v1/delete", query='{service="test"} |= "<b>"', start=1000000000, end=end).checked("delete")
-    view = web.view(server.url + "/#page=admin")
+    view = web.view(server.url + "/#/admin")
     section = view.page.get_by_role("region", name="Pending destruction")
     section.get_by_text("3m means minutes").wait_for()
     row = section.locator("tr", has_text='|= "<b>"')

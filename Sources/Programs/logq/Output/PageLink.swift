@@ -4,7 +4,7 @@ import LokiAPI
 
 /// Where the page that Sigyn has for browsers shows a query. All of it stands behind `#`, which browsers send to nobody.
 ///
-///     http://127.0.0.1:3100/#q=%7Bapp%3D%22shop%22%7D&from=2026-08-20T10:00:00.000000000Z&to=2026-08-20T11:00:00.000000000Z
+///     http://127.0.0.1:3100/#/search?q=%7Bapp%3D%22shop%22%7D&live=1
 enum PageLink {
     /// The server's URL without a final slash.
     static func base(_ settings: ServerSettings.Source) -> String {
@@ -29,6 +29,6 @@ enum PageLink {
             parts.append("live=1")
         }
         if let tenant = settings["org-id"]?.text { parts.append("org=" + URLEscape.escaped(tenant)) }
-        return base(settings) + "/#" + parts.joined(separator: "&")
+        return base(settings) + "/#/search?" + parts.joined(separator: "&")
     }
 }

@@ -23,7 +23,7 @@ enum PageRoutes {
         guard case .success(let left) = state, let query = left["queries"]?[0]?["expr"]?.string else {
             return Reply(.found, headers: [.location: "./"])
         }
-        return Reply(.found, headers: [.location: "./#q=" + URLEscape.escaped(query)])
+        return Reply(.found, headers: [.location: "./#/search?q=" + URLEscape.escaped(query)])
     }
 
     /// Whatever a log line says, the page runs no script but its own, and speaks with nobody but this server.

@@ -93,7 +93,8 @@ extension EndToEnd {
             let flags = ["--from", "1787000000", "--to", "1787000060", "--link", "--org-id", "a b"]
             let call = try LogqCall(["query", "{app=\"x\"} |= \"ä&#\""] + flags, answers: [Self.lines])
             let link =
-                "/#q=%7Bapp%3D%22x%22%7D%20%7C%3D%20%22%C3%A4%26%23%22&from=2026-08-17T20:53:20.000000000Z&to=2026-08-17T20:54:20.000000000Z&org=a%20b\n"
+                "/#/search?q=%7Bapp%3D%22x%22%7D%20%7C%3D%20%22%C3%A4%26%23%22"
+                + "&from=2026-08-17T20:53:20.000000000Z&to=2026-08-17T20:54:20.000000000Z&org=a%20b\n"
             #expect(call.error.hasPrefix("http://127.0.0.1:") && call.error.hasSuffix(link), "\(call.error)")
         }
 

@@ -1,6 +1,6 @@
 // What a user or token may do: as text, as fields of a form, and as the server takes it.
 import { el } from "../common/dom.js";
-import { view } from "../common/state.js";
+import { scope } from "../common/state.js";
 import { advanced, checkbox, field, input, select } from "./forms.js";
 
 /**
@@ -43,7 +43,7 @@ function roleFields(grant) {
 
 /** @type {(grant: Grant, hasTenants?: boolean) => unknown[]} */
 export function grantFields(grant, hasTenants) {
-    const value = grant.tenants?.join(", ") ?? view.tenant;
+    const value = grant.tenants?.join(", ") ?? scope.tenant;
     const tenants = input("tenants", { value, required: true });
     const attributes = { name: "selectors", placeholder: '{service_name="shop"}', rows: 2 };
     const selectors = el("textarea", attributes, grant.selectors?.join("\n"));

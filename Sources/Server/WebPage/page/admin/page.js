@@ -2,7 +2,7 @@
 import { Refusal } from "../common/api.js";
 import { el } from "../common/dom.js";
 import { pageLink } from "../common/links.js";
-import { auditTenant, view } from "../common/state.js";
+import { auditTenant, linkTo, scope } from "../common/state.js";
 import { checklist } from "./checklist.js";
 import { action, api, empty, messageOf, showSheet, styles, warnings } from "./parts.js";
 
@@ -60,9 +60,9 @@ export async function showPage(page) {
     const { box, signal, session } = page;
     // This fails for the same reason as the session did, such as a missing sign-in.
     if (!session.permissions) Object.assign(session, await api("session", { signal }));
-    const name = Object.hasOwn(sections, view.section) ? view.section : "";
+    const name = Object.hasOwn(sections, page.state.section) ? page.state.section : "";
     const isAdmin = Boolean(session.permissions?.includes("admin"));
-    const context = { ...page, zone: view.zone, isAdmin };
+    const context = { ...page, zone: scope.zone, isAdmin };
     const [guide] = await Promise.all([checklist(page, !name), styles]);
     // Last, because it polls only while it is shown.
     const content = await contentOf(sections[name], context);
@@ -72,7 +72,7 @@ export async function showPage(page) {
         { class: "controls" },
         el("h2", {}, "Admin"),
         action("Refresh", page.refresh, { kind: "quiet" }),
-        action("Usage", () => page.go({ page: "usage", section: "" })),
+        el("a", { class: "button", href: linkTo("usage") }, "Usage"),
         session.audit && action("Audit log", () => page.selectTenant(auditTenant)),
     );
     showSheet(

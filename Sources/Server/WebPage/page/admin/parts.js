@@ -7,10 +7,7 @@ import { lasting, nowNanoseconds, second, spoken } from "../common/time.js";
 /**
  * @typedef {{name?: string, permissions?: string[], audit?: boolean, multiTenant?: boolean,
  *     tenants?: string[] | null, manages?: boolean, changesPassword?: boolean}} Session
- * @typedef {{box: HTMLElement, signal: AbortSignal, session: Session,
- *     refresh: () => Promise<void>, go: (changes: object) => void,
- *     show: (text: string, changes?: object) => void,
- *     selectTenant: (tenant: string) => void}} Page
+ * @typedef {import("../app.js").Context} Page
  * @typedef {Page & {zone: string, isAdmin: boolean}} Context
  */
 

@@ -34,7 +34,7 @@ function showForm(secret, link, begin) {
         const login = await call(secret, { method: "POST", body, type: "application/json" });
         keepSession(login);
         if (link.open) startGuide();
-        history.replaceState(null, "", isInvited ? "#" : "#page=admin");
+        history.replaceState(null, "", isInvited ? "#" : "#/admin");
         await begin();
     };
     const cautions = link.warnings.map((text) => el("p", { class: "caution" }, text));

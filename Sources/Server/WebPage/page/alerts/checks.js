@@ -2,7 +2,7 @@
 import {get, prefix, selector} from "./api.js";
 import {send} from "../common/api.js";
 import {el} from "../common/dom.js";
-import {linkTo} from "../common/links.js";
+import {linkTo} from "../common/state.js";
 
 /** @typedef {import("./api.js").Labels} Labels */
 
@@ -40,7 +40,7 @@ export async function recipients(labels, groups, signal) {
     const routes = responses.map(({receivers}) => receivers.map(({name, type}) => `${name} (${type})`));
     const names = [...new Set(routes.flat())].map((name) => (routes.every((route) => route.includes(name)) ? name : `${name} for some groups`));
     // In a new tab, so that the dialog keeps what was entered.
-    const onclick = () => window.open(linkTo({page: "admin", section: "receivers"}));
+    const onclick = () => window.open(linkTo("admin", {section: "receivers"}));
     const link = el("button", {type: "button", onclick}, "Add a receiver");
     if (!names.length) return {text: "No receiver takes this alert, so nobody will be notified.", isWarning: true, link};
     const hasGap = routes.some((route) => !route.length);

@@ -2,12 +2,12 @@
 import {button, get, instant, labelText, prefix, row, selector, styles} from "./api.js";
 import {send} from "../common/api.js";
 import {byId, el, notice, toast} from "../common/dom.js";
-import {linkTo, pageLink} from "../common/links.js";
+import {pageLink} from "../common/links.js";
 import {episodeTable, loadHistory, withCurrent} from "./history.js";
 import {conditionOf} from "./rule.js";
 import {ruleRow} from "./rules.js";
 import {openSilence, silenceRow} from "./silences.js";
-import {address, range, view} from "../common/state.js";
+import {linkTo, range, scope} from "../common/state.js";
 import {number, plural} from "../common/text.js";
 import {lasting, nowNanoseconds, rangeLabel, second, spoken} from "../common/time.js";
 import {withUnit} from "../charts/units.js";
@@ -89,9 +89,9 @@ async function offerRecommended(done) {
     } catch (error) { notice(/** @type {Error} */ (error).message); }
 }
 
-/** @param {{box: HTMLElement, signal: AbortSignal, session: {name?: string, permissions?: string[], selectors?: string[] | null}, show: Show, refresh: () => Promise<void>}} options */
-export async function showPage({box, signal, session, show, refresh}) {
-    const {from, to, label, isRelative} = range(), {zone} = view;
+/** @param {import("../app.js").Context} context */
+export async function showPage({box, signal, session, state, update, show, refresh}) {
+    const {from, to, label, isRelative} = range(), {zone} = scope;
     const [{alerts, rules}, {silences}, {receivers, unrouted = []}, past] = await Promise.all([
         get("alerts", signal), get("silences", signal), get("receivers", signal),
         // What fires now matters most when queries fail.
@@ -107,7 +107,7 @@ export async function showPage({box, signal, session, show, refresh}) {
     /** @type {Page} */
     const page = {
         from, to, zone, signal, alerts, rules, show, refresh, episodes, openEnd: isRelative ? "still firing" : "past this range",
-        author: session.name ?? "", mayChange: !session.name || Boolean(session.permissions?.some((word) => word === "rules" || word === "admin")),
+        author: session.name ?? "", mayChange: !session.name || ["rules", "admin"].some((word) => session.permissions?.includes(word)),
         async change(request, done) {
             const failure = await request().then(() => toast(done), (/** @type {Error} */ error) => error);
             await refresh();
@@ -121,7 +121,7 @@ export async function showPage({box, signal, session, show, refresh}) {
     box.replaceChildren(el("div", {class: "alerts"},
         el("div", {class: "heading"}, el("h2", {}, "Alerts"), button("New silence", () => openSilence({}, page), !page.mayChange)),
         section("Now", alerts.length ? "" : `No alert is firing.${rules.length ? "" : " No rule watches your logs yet: add one below."}`, list(alerts, (/** @type {Alert} */ alert) => alertRow(alert, unroutedSelectors.has(selector(alert.labels)), page))),
-        section("Rules", ["To add one, ", el("a", {href: linkTo({q: "is:error"})}, "run a search"), " and choose Create alert."], ruleList(rules, page),
+        section("Rules", ["To add one, ", el("a", {href: linkTo("search", {text: "is:error"})}, "run a search"), " and choose Create alert."], ruleList(rules, page),
             lacksRecommended && button("Add recommended rules", () => offerRecommended(refresh), !page.mayChange)),
         section("History", "error" in past ? `Cannot read the history: ${past.error.message}` : period, episodeTable(episodes.slice(-rowsShown), zone, page.openEnd)),
         section("Silences", current.length ? "" : "None. Choose New silence to pause notifications, such as during maintenance.", list(current, (/** @type {any} */ silence) => silenceRow(silence, page))),
@@ -130,9 +130,8 @@ export async function showPage({box, signal, session, show, refresh}) {
             list(receivers, (/** @type {Receiver} */ receiver) => receiverRow(receiver, page)))));
     box.querySelectorAll("button")[focused]?.focus({preventScroll: true});
     byId("result").classList.remove("stale");
-    if (!view.silence) return;
+    if (!state.silence) return;
     // A notification's link opens the dialog once.
-    openSilence({selector: view.silence}, page);
-    view.silence = "";
-    history.replaceState(null, "", address());
+    openSilence({selector: state.silence}, page);
+    update({silence: ""});
 }

@@ -6,7 +6,7 @@ import { chartTools, drawnMax, figure, showChart, stepMenu } from "./figure.js";
 import { stepFor } from "./histogram.js";
 import { gridOf, instantOf, loadSeries, topSeries } from "./plot.js";
 import { linesOf, withIntervals } from "../logql/query.js";
-import { iso, view } from "../common/state.js";
+import { iso, scope, states } from "../common/state.js";
 import { number } from "../common/text.js";
 import { lasting } from "../common/time.js";
 import { parseDuration } from "../common/timeinput.js";
@@ -41,7 +41,7 @@ function exportCSV(rows) {
 export async function runMetric({ query, from, to }, signal, hooks) {
     const seconds = Number(to - from) / 1e9;
     const window = Number(parseDuration(linesOf(query)?.range ?? "") ?? Infinity) / 1e9;
-    const chosen = Number(parseDuration(view.step) ?? 0) / 1e9;
+    const chosen = Number(parseDuration(states.search.step) ?? 0) / 1e9;
     // A step longer than the query's own range would skip lines.
     const wanted = chosen || Math.min(stepFor(from, to, 240), window);
     const step = seconds / wanted <= pointsMax ? wanted : stepFor(from, to, pointsMax);
@@ -73,7 +73,7 @@ export async function runMetric({ query, from, to }, signal, hooks) {
     }
 
     const tools = chartTools(hooks, {
-        step: stepMenu(view.step, step, (step) => hooks.go({ step })),
+        step: stepMenu(states.search.step, step, (step) => hooks.go({ step })),
         lines: linesOf(query) && (() => showLines({})),
         csv: () => exportCSV(rows),
     });
@@ -84,7 +84,7 @@ export async function runMetric({ query, from, to }, signal, hooks) {
             grid,
             width,
             height,
-            zone: view.zone,
+            zone: scope.zone,
             zoom: (from, to) => hooks.go({ from, to }),
             pick: ({ labels }, from, to) => showLines(labels, { from, to }),
         }),

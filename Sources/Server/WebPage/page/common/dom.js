@@ -36,6 +36,15 @@ export const notice = (text, action, label, isCalm = false) => {
     box.replaceChildren(...(text ? [el("span", {}, text)] : []), ...(action ? [el("button", {type: "button", class: "small", onclick: action}, label)] : []));
 };
 
+/** @type {(name: string) => Promise<any>} a module that loads on demand; undefined when the server is gone */
+export const later = (name) => import(`../${name}.js`).catch(() => notice("The server does not respond."));
+
+/** @param {string} view "lines", or the element that takes their place */
+export function showView(view) {
+    document.body.dataset.view = view;
+    for (const id of ["chart", "patterns", "errors", "dashboard", "usage", "page"]) byId(id).hidden = id !== view;
+}
+
 /// Shows a card in place of the lines, or with nothing the lines again.
 export function card(title, ...children) {
     document.body.classList.remove("bare");
@@ -83,7 +92,7 @@ export function popUp(panel, opener, {align = "left", onclose} = {}) {
 /// Up and down, first and last among the buttons of a menu.
 export function menuKeys(menu) {
     menu.addEventListener("keydown", (event) => {
-        const items = [...menu.querySelectorAll("button:not([disabled])")];
+        const items = [...menu.querySelectorAll("a, button:not([disabled])")];
         const at = items.indexOf(document.activeElement);
         const to = {ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: items.length - 1}[event.key];
         if (to === undefined) return;

@@ -1,26 +1,25 @@
 // Links to other pages of the UI.
 import { el } from "./dom.js";
-import { address, moved, view } from "./state.js";
+import { readState } from "./routes.js";
+import { address, linkTo, moved } from "./state.js";
 
 /** Whether the address of this page is of no use on another machine. */
 export const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname);
 
-/** @param {Record<string, string>} parts of the current view, only the tenant is added */
-export function linkTo(parts) {
-    const given = Object.entries({ org: view.tenant, ...parts }).filter(([, value]) => value);
-    return `#${new URLSearchParams(given)}`.replaceAll("%2F", "/");
-}
-
 /** @type {(text: string, page: string, section?: string) => HTMLElement} */
 export const pageLink = (text, page, section = "") =>
-    el("a", { href: linkTo({ page, section }) }, text);
+    el("a", { href: linkTo(page, { section }) }, text);
 
 /**
  * Opens in a new tab, so that a form or a new token stays.
  * @type {(text: string, path: string) => HTMLElement} `path` is below docs/, without ".md"
  */
 export const manualLink = (text, path) =>
-    el("a", { href: linkTo({ page: "manual", section: path }), target: "_blank" }, text);
+    el("a", { href: linkTo("manual", { section: path }), target: "_blank" }, text);
+
+/** @type {(name: "order" | "split", value?: string) => string} the default if a link would ignore it */
+export const searchSetting = (name, value = "") =>
+    readState("search", new URLSearchParams({ [name]: value }))[name];
 
 /** What to do about a result without data. */
 export const noDataAdvice = () => [

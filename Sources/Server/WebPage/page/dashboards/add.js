@@ -1,7 +1,7 @@
 // "Add to dashboard": puts the current search, table or chart on one of the team's dashboards.
 import {el, menuKeys, popUp} from "../common/dom.js";
 import {parseClause, splitStats} from "../stats/clause.js";
-import {view} from "../common/state.js";
+import {linkTo, rangeState, states} from "../common/state.js";
 import {hasBoards, listBoards, saveBoard} from "./stored.js";
 import {plural} from "../common/text.js";
 
@@ -17,9 +17,9 @@ function titleOf(text) {
 /**
  * @param {HTMLElement} opener
  * @param {{text: string}} search
- * @param {(changes: object) => void} go
+ * @param {(hash: string) => void} navigate
  */
-export async function openAdd(opener, {text}, go) {
+export async function openAdd(opener, {text}, navigate) {
     const title = el("input", {value: titleOf(text).replace(/\s+/g, " ").slice(0, titleMax), maxlength: titleMax, autocomplete: "off"});
     const name = el("input", {required: true, autocomplete: "off"});
     const list = el("div", {}), problem = el("p", {class: "wrong", role: "alert"});
@@ -30,10 +30,10 @@ export async function openAdd(opener, {text}, go) {
     async function add(isChosen) {
         // Read again, so that the panels of others stay.
         const board = (await listBoards()).dashboards.find((each) => each.editable && isChosen(each)) ?? {name: name.value.trim(), panels: []};
-        const own = {title: title.value.trim() || titleOf(text), query: text, order: view.order, columns: /** @type {string[] | null} */ (view.columns)?.join(",")};
+        const own = {title: title.value.trim() || titleOf(text), query: text, order: states.search.order, columns: states.search.columns?.join(",")};
         const {id} = await saveBoard({...board, panels: [...board.panels, own]});
         panel.close();
-        go({dashboard: id, page: "", variables: {}});
+        navigate(linkTo("dashboards", {dashboard: id, ...rangeState()}));
     }
 
     /** @param {Event} event */

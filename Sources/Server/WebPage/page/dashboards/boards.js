@@ -3,7 +3,7 @@ import { postJSON } from "../common/api.js";
 import { byId, el, notice } from "../common/dom.js";
 import { showDashboard as showBuiltIn } from "./dashboard.js";
 import { showOwn } from "./own.js";
-import { view } from "../common/state.js";
+import { address, scope, shownRange, states, update } from "../common/state.js";
 import { listBoards } from "./stored.js";
 
 /** @param {import("./own.js").Context} context */
@@ -26,19 +26,17 @@ async function shippedBoards({ from, to, signal }) {
         { id: "errors", name: "Service health", hasData: true },
         { id: "metrics", name: "Metrics", hasData: series.length > 0 },
         { id: "aws", name: "AWS metrics", hasData: series.some((name) => name.startsWith("aws_")) },
-    ].filter(({ id, hasData }) => hasData || id === view.dashboard);
+    ].filter(({ id, hasData }) => hasData || id === states.dashboards.dashboard);
 }
 
-/** @type {(board: {id: string, name: string}, context: import("./own.js").Context) => Node} */
-function boardButton({ id, name }, context) {
+/** @param {{id: string, name: string}} board */
+function boardLink({ id, name }) {
     const properties = {
-        type: "button",
         id: `board-${id}`,
-        class: "quiet",
-        "aria-pressed": id === view.dashboard,
-        onclick: () => context.go({ dashboard: id, variables: {} }),
+        href: address({ dashboard: id, variables: {} }),
+        "aria-current": id === states.dashboards.dashboard,
     };
-    return el("button", properties, name);
+    return el("a", properties, name);
 }
 
 /**
@@ -46,8 +44,8 @@ function boardButton({ id, name }, context) {
  * @param {import("./own.js").Context} context
  * @param {(share: number) => void} progress
  */
-export async function showDashboard(context, progress) {
-    const isOwn = /^[0-9a-f]{24}$/.test(view.dashboard);
+async function showDashboard(context, progress) {
+    const isOwn = /^[0-9a-f]{24}$/.test(states.dashboards.dashboard);
     const { dashboards, warnings } = await listBoards(context.signal).catch((error) => {
         if (isOwn || error.status === 401 || context.signal.aborted) throw error;
         return {
@@ -56,22 +54,38 @@ export async function showDashboard(context, progress) {
         };
     });
     const shipped = await shippedBoards(context);
-    const isChosen = (/** @type {{id: string}} */ { id }) => id === view.dashboard;
-    const board = view.dashboard === "first" ? dashboards[0] : dashboards.find(isChosen);
+    const isChosen = (/** @type {{id: string}} */ { id }) => id === states.dashboards.dashboard;
+    const board = states.dashboards.dashboard ? dashboards.find(isChosen) : dashboards[0];
     const notes = [...warnings];
     if (isOwn && !board) notes.push("The dashboard of this link has been renamed or deleted.");
     notice(notes.join("\n"));
-    view.dashboard = (board ?? shipped.find(isChosen) ?? shipped[0]).id;
-    const buttons = [...dashboards, ...shipped].map((each) => boardButton(each, context));
-    byId("boards").replaceChildren(...buttons);
+    update("dashboards", { dashboard: (board ?? shipped.find(isChosen) ?? shipped[0]).id });
+    byId("boards").replaceChildren(...[...dashboards, ...shipped].map(boardLink));
     if (board) return showOwn(board, context, progress);
-    if (["metrics", "aws"].includes(view.dashboard)) {
+    if (["metrics", "aws"].includes(states.dashboards.dashboard)) {
         const { showMetrics } = await import("./metrics.js");
         return showMetrics(context, progress);
     }
-    if (view.dashboard === "requests") {
+    if (states.dashboards.dashboard === "requests") {
         const { showRequests } = await import("./requests.js");
         return showRequests(context, progress);
     }
     return showBuiltIn(context, progress);
+}
+
+/** @param {import("../app.js").Context} context */
+export async function showPage({ box, state, signal, isRefresh, go, show, progress }) {
+    if (!isRefresh) for (const body of box.querySelectorAll(".panel > div")) body.scrollTop = 0;
+    // A zoom or an edit keeps its panel in sight.
+    if (box.dataset.id !== state.dashboard) box.scrollTop = 0;
+    byId("result").classList.remove("stale");
+    const title = await showDashboard(
+        { ...shownRange(), zone: scope.zone, signal, go, show },
+        progress,
+    );
+    if (signal.aborted) return;
+    document.title = `${title} · Sigyn`;
+    box.dataset.id = state.dashboard;
+    // A dashboard may have chosen values for its variables.
+    update("dashboards");
 }

@@ -1,10 +1,10 @@
 // Shows the log dashboards from the same JSON files that Grafana imports, with their variables.
 import {postJSON, Refusal, send} from "../common/api.js";
 import {byId, el, menuKeys, popUp} from "../common/dom.js";
-import {drawPanels, inSteps, renderers, showLines} from "./panels.js";
+import {boardTools, drawPanels, inSteps, renderers, showLines} from "./panels.js";
 import {translate} from "../logql/plain.js";
 import {escapeRegex, quote, tokens, unquote} from "../logql/query.js";
-import {moved, view} from "../common/state.js";
+import {states} from "../common/state.js";
 
 /**
  * @typedef {import("./panels.js").Panel} Panel
@@ -18,7 +18,7 @@ import {moved, view} from "../common/state.js";
 const files = new Map();
 
 /** @param {Variable} variable */
-const chosen = ({name}) => /** @type {Record<string, string[]>} */ (view.variables)[name] ?? [];
+const chosen = ({name}) => /** @type {Record<string, string[]>} */ (states.dashboards.variables)[name] ?? [];
 
 /**
  * What takes the place of each selector's closing brace, so that a panel shows what the search in the filter box finds.
@@ -60,7 +60,7 @@ function interpolate(expr, variables, end) {
 function control(variable, {from, to, go}) {
     const {type, name, label, description, current, options = [], query} = variable;
     /** @param {string[]} values */
-    const set = (values) => go({variables: {...view.variables, [name]: values}});
+    const set = (values) => go({variables: {...states.dashboards.variables, [name]: values}});
     const id = `variable-${name}`, value = chosen(variable)[0] ?? current?.value ?? "";
     if (type === "custom") {
         const select = el("select", {id, onchange: () => set([select.value])}, options.map((option) => el("option", {value: option.value, selected: option.value === value}, option.text)));
@@ -94,7 +94,7 @@ function control(variable, {from, to, go}) {
  * @param {(share: number) => void} progress
  */
 export async function showDashboard(context, progress) {
-    const name = view.dashboard, {signal} = context;
+    const name = states.dashboards.dashboard, {signal} = context;
     const file = files.get(name) ?? /** @type {Dashboard} */ (await (await send(`ui/${name}.json`, {signal})).json());
     files.set(name, file);
     return showFile(name, file, context, progress);
@@ -116,7 +116,7 @@ export async function showFile(name, file, context, progress) {
             el("section", {class: `panel ${type} w${gridPos.w}`}, el("h2", {}, el("button", {type: "button", title: `${description}\nClick to show the lines.`.trim()}, title)), el("div", {})))));
     }
     const [controls, panels] = Array.from(box.children);
-    controls.replaceChildren(...variables.map((variable) => control(variable, context)), el("button", {type: "button", class: "quiet", onclick: () => go(moved("wider"))}, "Zoom out"));
+    controls.replaceChildren(...variables.map((variable) => control(variable, context)), ...boardTools(go));
     if (file.note) controls.append(el("p", {class: "board-note"}, file.note));
     if (focused && document.activeElement === document.body) document.getElementById(focused)?.focus();
     box.classList.add("invalid");

@@ -86,7 +86,7 @@ export function boardMenu(board, context) {
     };
     const remove = async () => {
         await deleteBoard(board);
-        context.go({dashboard: "first", variables: {}});
+        context.go({dashboard: "", variables: {}});
     };
     return menuButton("Dashboard options", "board-menu", [
         {text: "Export for Grafana", action: async () => (await import("./grafana.js")).exportBoard(board, context)},

@@ -2,7 +2,7 @@
 import {notice} from "../common/dom.js";
 import {save} from "../lines/export.js";
 import {resolve} from "./resolve.js";
-import {iso, view} from "../common/state.js";
+import {iso, states} from "../common/state.js";
 
 /** @typedef {import("../stats/result.js").Stats} Stats */
 
@@ -69,10 +69,10 @@ export async function exportBoard(board, {from, to}) {
         const gridPos = {w: 12, h: height, x: (index % 2) * 12, y: Math.floor(index / 2) * height};
         panels.push({id: index + 1, title: panel.title, description: panel.query, datasource, gridPos, ...content(await resolve(panel, "", {from, to}), panel.order)});
     }
-    const isLookback = view.from === null && /^\d+[smhdw]$/.test(view.typed);
+    const isLookback = states.dashboards.from === null && /^\d+[smhdw]$/.test(states.dashboards.typed);
     const dashboard = {
         uid: `sigyn-${board.id}`, title: board.name, tags: ["sigyn"], schemaVersion: 39, editable: true, timezone: "browser",
-        time: isLookback ? {from: `now-${view.typed}`, to: "now"} : {from: iso(from), to: iso(to)},
+        time: isLookback ? {from: `now-${states.dashboards.typed}`, to: "now"} : {from: iso(from), to: iso(to)},
         templating: {list: [{type: "datasource", name: "logs", label: "Logs", query: "loki", refresh: 1}, {type: "adhoc", name: "filters", label: "Stream labels", datasource}]},
         panels,
     };

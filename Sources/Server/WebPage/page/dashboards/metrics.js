@@ -3,10 +3,10 @@ import {postJSON} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
 import {manualLink} from "../common/links.js";
 import {stepFor} from "../charts/histogram.js";
-import {drawPanels, renderers} from "./panels.js";
+import {boardTools, drawPanels, renderers} from "./panels.js";
 import {gridOf} from "../charts/plot.js";
 import {quote} from "../logql/query.js";
-import {moved, view} from "../common/state.js";
+import {states} from "../common/state.js";
 
 /**
  * @typedef {import("./own.js").Context} Context
@@ -49,7 +49,7 @@ const awsCharts = [
 ];
 
 /** @type {(name: string) => string} */
-const variable = (name) => /** @type {Record<string, string[]>} */ (view.variables)[name]?.[0] ?? "";
+const variable = (name) => states.dashboards.variables[name]?.[0] ?? "";
 
 /** @type {(name: string, operation: string, range: string) => string} */
 const queryOf = (name, operation, range) => `sum without (__metric__) (${operation}_over_time({__metric__=${quote(name)}} | logfmt | unwrap value [${range}]))`;
@@ -91,7 +91,7 @@ function emptyState(isAWS, isFiltered) {
  * @param {(share: number) => void} progress
  */
 export async function showMetrics(context, progress) {
-    const {from, to, go, signal} = context, box = byId("dashboard"), isAWS = view.dashboard === "aws";
+    const {from, to, go, signal} = context, box = byId("dashboard"), isAWS = states.dashboards.dashboard === "aws";
     /** @type {string[]} */
     const stored = (await postJSON("label/__metric__/values", {start: from, end: to}, signal)).data ?? [];
     const filter = variable("name"), hours = Number(to - from) / 3600e9;
@@ -103,16 +103,16 @@ export async function showMetrics(context, progress) {
         : stored.filter((name) => name.toLowerCase().includes(filter.toLowerCase())).map((name) => ({title: name, names: {[name]: ""}}));
     const charts = isAWS ? all : all.slice(0, chartsMax);
     /** @type {(name: string, value: string) => void} */
-    const set = (name, value) => go({variables: {...view.variables, [name]: value ? [value] : []}});
+    const set = (name, value) => go({variables: {...states.dashboards.variables, [name]: value ? [value] : []}});
     const input = el("input", {id: "variable-name", value: filter, spellcheck: "false", onchange: () => set("name", input.value)});
     const select = el("select", {id: "variable-points", title: "What a point shows of its step", onchange: () => set("points", select.value)},
         Object.entries(functions).map(([value, text]) => el("option", {value, selected: value === operation}, text)));
     const controls = el("div", {class: "variables"}, !isAWS && el("label", {}, "Name", input), el("label", {}, "Points", select),
-        el("button", {type: "button", class: "quiet", onclick: () => go(moved("wider"))}, "Zoom out"));
+        ...boardTools(go));
     const others = el("div", {class: "legend"}, all.length ? null : emptyState(isAWS, filter !== ""), all.slice(charts.length).map(({title}) =>
         el("button", {type: "button", class: "key", onclick: () => set("name", title)}, title)));
     // A refresh keeps the old charts in sight until the new ones are there.
-    const layout = JSON.stringify([view.dashboard, charts.map(({title}) => title)]), focused = document.activeElement?.id;
+    const layout = JSON.stringify([states.dashboards.dashboard, charts.map(({title}) => title)]), focused = document.activeElement?.id;
     const panels = box.dataset.name === layout ? box.children[1] : el("div", {class: "panels"}, charts.map(({title}) =>
         el("section", {class: "panel timeseries w12"}, el("h2", {}, el("button", {type: "button", title: "Open the query"}, title)), el("div", {}))));
     box.dataset.name = layout;

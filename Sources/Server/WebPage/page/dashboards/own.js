@@ -1,10 +1,10 @@
 // Shows a team's own dashboard: its panels under one time range and one filter, also for a wall screen.
 import {byId, el, notice} from "../common/dom.js";
 import {boardMenu, panelMenu} from "./edit.js";
-import {drawPanels, inSteps, renderers} from "./panels.js";
+import {boardTools, drawPanels, inSteps, renderers} from "./panels.js";
 import {orderOf, resolve} from "./resolve.js";
 import {renderStats} from "../stats/result.js";
-import {moved, view} from "../common/state.js";
+import {states} from "../common/state.js";
 import {unitOfQuery} from "../charts/units.js";
 
 /**
@@ -15,7 +15,7 @@ import {unitOfQuery} from "../charts/units.js";
 const wallRefresh = "30s";
 
 /** @param {string} name */
-const variable = (name) => /** @type {Record<string, string[]>} */ (view.variables)[name]?.[0] ?? "";
+const variable = (name) => states.dashboards.variables[name]?.[0] ?? "";
 
 /** @type {(own: import("./stored.js").OwnPanel, context: Context, width: number) => Promise<{text: string, content: (Node | string)[]}>} */
 async function render(own, context, width) {
@@ -35,15 +35,15 @@ async function render(own, context, width) {
 /** @type {(board: Board, context: Context) => HTMLElement[]} */
 function controls(board, context) {
     /** @type {(name: string, value: string, more?: object) => void} */
-    const set = (name, value, more) => context.go({variables: {...view.variables, [name]: value ? [value] : []}, ...more});
+    const set = (name, value, more) => context.go({variables: {...states.dashboards.variables, [name]: value ? [value] : []}, ...more});
     /** @type {(text: string, onclick: () => void) => HTMLElement} */
     const button = (text, onclick) => el("button", {type: "button", class: "quiet", onclick}, text);
     if (variable("wall")) {
         const facts = [byId("range").textContent, variable("filter"), `updated ${new Date().toLocaleTimeString([], {timeZone: context.zone})}`];
-        return [el("h2", {}, board.name), el("span", {}, facts.filter(Boolean).join(" · ")), button("Exit wall view", () => set("wall", "", view.refresh === wallRefresh ? {refresh: ""} : {}))];
+        return [el("h2", {}, board.name), el("span", {}, facts.filter(Boolean).join(" · ")), button("Exit wall view", () => set("wall", "", states.dashboards.refresh === wallRefresh ? {refresh: ""} : {}))];
     }
     const filter = el("input", {id: "variable-filter", value: variable("filter"), placeholder: "status>=500", spellcheck: "false", autocapitalize: "off", onchange: () => set("filter", filter.value.trim())});
-    return [el("label", {}, "Filter", filter), button("Zoom out", () => context.go(moved("wider"))), button("Wall view", () => set("wall", "1")), boardMenu(board, context)];
+    return [el("label", {}, "Filter", filter), ...boardTools(context.go), button("Wall view", () => set("wall", "1")), boardMenu(board, context)];
 }
 
 /**
@@ -53,7 +53,7 @@ function controls(board, context) {
  */
 export async function showOwn(board, context, progress) {
     const box = byId("dashboard"), focused = document.activeElement?.id, isWall = Boolean(variable("wall"));
-    if (isWall) view.refresh ||= wallRefresh;
+    if (isWall) states.dashboards.refresh ||= wallRefresh;
     // A refresh keeps the old values in sight until the new ones are there.
     const name = `${board.id} ${board.updated}`;
     if (box.dataset.name !== name) {

@@ -11,6 +11,7 @@ import {loadStyles} from "../common/styles.js";
 import {appendText, short} from "../common/text.js";
 import {parseDuration} from "../common/timeinput.js";
 import {formats} from "../charts/units.js";
+import {copyLink, moved} from "../common/state.js";
 
 await loadStyles("dashboards/dashboard.css");
 
@@ -167,3 +168,9 @@ export async function drawPanels(panels, signal, progress, render) {
         }
     }));
 }
+
+/** @param {Context["go"]} go */
+export const boardTools = (go) => [
+    el("button", {type: "button", class: "quiet", onclick: () => go(moved("wider"))}, "Zoom out"),
+    el("button", {type: "button", class: "quiet", onclick: () => copyLink()}, "Copy link"),
+];

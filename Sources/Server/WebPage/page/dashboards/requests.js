@@ -3,7 +3,7 @@
 import { postJSON } from "../common/api.js";
 import { byId, el } from "../common/dom.js";
 import { manualLink, pageLink } from "../common/links.js";
-import { view } from "../common/state.js";
+import { states } from "../common/state.js";
 import { percent } from "../common/text.js";
 import { second } from "../common/time.js";
 import { aggregate } from "../logql/counts.js";
@@ -35,7 +35,7 @@ const isRequest = [
 ].join(" ");
 
 /** @param {string} name */
-const chosen = (name) => /** @type {Record<string, string[]>} */ (view.variables)[name]?.[0];
+const chosen = (name) => states.dashboards.variables[name]?.[0];
 
 /** @type {(lines: string, by: string, context: Context) => ReturnType<typeof aggregate>} */
 async function busiest(lines, by, context) {
@@ -118,7 +118,11 @@ export async function showRequests(context, progress) {
     );
     const duration = findDuration(sample);
     // A zoom or a link keeps the service, even if another is busier then.
-    view.variables = { ...view.variables, service: [service], log: log ? [log.value] : [] };
+    states.dashboards.variables = {
+        ...states.dashboards.variables,
+        service: [service],
+        log: log ? [log.value] : [],
+    };
     const list = [
         menu("service", "Service", all),
         ...(logs.length ? [menu("log", "Log", [{ value: "", text: "All" }, ...logs])] : []),

@@ -5,7 +5,7 @@ import {sortedBy} from "../lines/export.js";
 import {translate} from "../logql/plain.js";
 import {isPlain, joined, parse, tokens} from "../logql/query.js";
 import {loadStats} from "../stats/result.js";
-import {setting} from "../common/state.js";
+import {searchSetting} from "../common/links.js";
 
 /**
  * @typedef {import("./stored.js").OwnPanel} OwnPanel
@@ -15,7 +15,7 @@ import {setting} from "../common/state.js";
  */
 
 /** @type {(panel: OwnPanel) => string} any client can store a panel, so its order is checked like a link's */
-export const orderOf = ({order}) => setting("order", order);
+export const orderOf = ({order}) => searchSetting("order", order);
 
 /** @type {(text: string, filter: string, range: Range) => Promise<string>} */
 async function filtered(text, filter, range) {

@@ -1,6 +1,6 @@
 // A team's own dashboards, as the server stores them.
 import {send} from "../common/api.js";
-import {auditTenant, view} from "../common/state.js";
+import {auditTenant, scope} from "../common/state.js";
 
 /**
  * @typedef {{title: string, query: string, order?: string, columns?: string}} OwnPanel `query` as typed
@@ -10,7 +10,7 @@ import {auditTenant, view} from "../common/state.js";
 const path = "sigyn/api/v1/dashboards";
 
 /** Dashboards belong to one tenant. */
-export const hasBoards = () => view.tenant !== auditTenant && !view.tenant.includes("|");
+export const hasBoards = () => scope.tenant !== auditTenant && !scope.tenant.includes("|");
 
 /** @type {(signal?: AbortSignal) => Promise<{dashboards: Board[], warnings: string[]}>} */
 export const listBoards = async (signal) => (hasBoards() ? (await send(path, {signal})).json() : {dashboards: [], warnings: []});

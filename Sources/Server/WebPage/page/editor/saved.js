@@ -1,7 +1,7 @@
 // The menu of saved searches and of the query history.
 import {byId, el, menuKeys, popUp} from "../common/dom.js";
 import {Searches} from "./searches.js";
-import {iso, kept, view} from "../common/state.js";
+import {iso, kept, scope, states} from "../common/state.js";
 import {parseRange} from "../common/timeinput.js";
 
 /** @typedef {import("./searches.js").Saved} Saved */
@@ -38,7 +38,7 @@ export async function openQueries(current, show, session) {
     /** @param {Saved} saved */
     function row(saved) {
         const {id, query, author, editable = true, ...settings} = saved, {columns, split, order, range} = settings;
-        const time = range && parseRange(range, view.zone) ? {typed: range} : {};
+        const time = range && parseRange(range, scope.zone) ? {typed: range} : {};
         const remove = el("button", {type: "button", "aria-label": `Remove ${saved.name}`, title: "Remove", onclick: () => {
             // A shared search is removed for everyone, so it takes a second click.
             if (!id || remove.classList.contains("danger")) return change(() => searches.remove(saved));
@@ -55,8 +55,8 @@ export async function openQueries(current, show, session) {
     const onsubmit = (event) => {
         event.preventDefault();
         change(async () => {
-            const range = view.from === null ? view.typed : `${iso(view.from)} to ${iso(view.to)}`;
-            await searches.save({name: name.value.trim(), query: current, columns: view.columns, split: view.split, order: view.order, range});
+            const range = states.search.from === null ? states.search.typed : `${iso(states.search.from)} to ${iso(states.search.to)}`;
+            await searches.save({name: name.value.trim(), query: current, columns: states.search.columns, split: states.search.split, order: states.search.order, range});
             name.value = "";
             relabel();
         });

@@ -1,6 +1,7 @@
 // Saved searches: on the server for the whole tenant, or in the browser for a user who may not write there.
 import {send} from "../common/api.js";
-import {auditTenant, kept, setting, view} from "../common/state.js";
+import {auditTenant, kept, scope} from "../common/state.js";
+import {searchSetting} from "../common/links.js";
 
 /**
  * @typedef {{name: string, query: string, columns: string[] | null, split: string, order: string, range?: string, id?: string, author?: string, editable?: boolean}} Saved
@@ -16,7 +17,7 @@ const path = "sigyn/api/v1/searches";
  * @returns {Saved}
  */
 const fromServer = ({id, name, query, author, editable, view: {columns, split, order, range}}) =>
-    ({id, name, query, author, editable, range, columns: columns?.split(",").filter(Boolean) ?? null, split: setting("split", split), order: setting("order", order)});
+    ({id, name, query, author, editable, range, columns: columns?.split(",").filter(Boolean) ?? null, split: searchSetting("split", split), order: searchSetting("order", order)});
 
 export class Searches {
     /** @type {Saved[]} */
@@ -27,14 +28,14 @@ export class Searches {
     /** @param {Session} session */
     constructor(session) {
         this.session = session;
-        this.canShare = view.tenant !== auditTenant && (!session.name || Boolean(session.permissions?.includes("rules")));
+        this.canShare = scope.tenant !== auditTenant && (!session.name || Boolean(session.permissions?.includes("rules")));
     }
 
     /** @returns {Saved[]} */
     get local() { return kept.get("saved", []); }
 
     async load() {
-        if (view.tenant === auditTenant) return;
+        if (scope.tenant === auditTenant) return;
         await this.#list();
         // The browser's searches belong to no tenant, so with several tenants the user shares each where it belongs.
         if (this.canShare && !this.session.multiTenant) for (const saved of this.local) await this.share(saved);

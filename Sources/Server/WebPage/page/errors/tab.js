@@ -2,7 +2,7 @@
 import { send } from "../common/api.js";
 import { byId, el, notice, toast } from "../common/dom.js";
 import { manualLink } from "../common/links.js";
-import { address, shownRange, view } from "../common/state.js";
+import { address, scope, shownRange } from "../common/state.js";
 import { loadStyles } from "../common/styles.js";
 import { appendLine, appendPattern, number, plural } from "../common/text.js";
 import { spoken } from "../common/time.js";
@@ -189,7 +189,7 @@ function row(group, search, mutes, session) {
     const link = el(
         "a",
         {
-            href: address({ tab: "lines", trace: "", query: errorsOf(search, group).text }),
+            href: address({ tab: "lines", trace: "", text: errorsOf(search, group).text }),
             title: "Show these lines",
         },
         title,
@@ -210,11 +210,11 @@ function row(group, search, mutes, session) {
         el(
             "td",
             { class: "first" },
-            spoken(BigInt(group.firstSeen), view.zone),
+            spoken(BigInt(group.firstSeen), scope.zone),
             group.firstVersion &&
                 el("small", { title: group.firstVersion }, `in ${group.firstVersion}`),
         ),
-        el("td", { class: "last" }, spoken(BigInt(group.lastSeen), view.zone)),
+        el("td", { class: "last" }, spoken(BigInt(group.lastSeen), scope.zone)),
         el("td", { class: "actions" }, resolveButton, " ", muteButton),
     );
 }

@@ -1,8 +1,8 @@
 // "What changed?": how the shown lines, or a spike among them, differ from a baseline. Each finding is a filter.
 import {postJSON} from "../common/api.js";
-import {copy, dialog, el} from "../common/dom.js";
+import {dialog, el} from "../common/dom.js";
 import {termName} from "../logql/plain.js";
-import {address} from "../common/state.js";
+import {copyLink, states, update} from "../common/state.js";
 import {parse, quote, selectorOf, withField, withParsers, withStage} from "../logql/query.js";
 import {appendPattern, appendText, number, percent, plural} from "../common/text.js";
 import {lasting, rangeLabel, second, spoken} from "../common/time.js";
@@ -84,10 +84,11 @@ const shape = ({count, expected, lasting: isLasting}) => (count < expected ? "Dr
 
 /**
  * The baseline's index and the spike's start that the address names, as in `changes=0-1787000000000000000`.
+ * @param {string} choice
  * @returns {{index: number, start: bigint | null} | null}
  */
-function linkedChoice() {
-    const found = /^([0-2])(?:-(\d{1,19}))?$/.exec(new URLSearchParams(location.hash.slice(1)).get("changes") ?? "");
+function linkedChoice(choice) {
+    const found = /^([0-2])(?:-(\d{1,19}))?$/.exec(choice);
     return found && {index: Number(found[1]), start: found[2] ? BigInt(found[2]) : null};
 }
 
@@ -148,27 +149,22 @@ function coverage({parameters: {base_start: start, base_end: end}}, {baseStart, 
 }
 
 /** @param {import("../logql/search.js").Question & {zone: string, show: (query: string, changes?: object) => void}} page */
-export function openChanges({query, from, to, zone, show}) {
+export function openChanges({query, from, to, zone, show}, chosen = "") {
     const heading = el("p", {});
     const ranges = el("div", {role: "group", "aria-label": "Range"});
     const baselines = el("div", {class: "ways", role: "group", "aria-label": "Baseline"});
     const body = el("div", {class: "changes", "aria-live": "polite"});
-    const linked = linkedChoice();
-    let choice = "0";
-    const copyLink = () => copy(new URL(`${address({from, to})}&changes=${choice}`, location.href).href, "Link copied");
-    const linkButton = el("button", {type: "button", class: "small", onclick: copyLink}, "Copy link");
+    const linked = linkedChoice(chosen);
+    const linkButton = el("button", {type: "button", class: "small", onclick: () => copyLink()}, "Copy link");
     const box = dialog("What changed?", [heading, ranges, baselines, body, linkButton], onclose);
     const timeText = (/** @type {string} */ time) => spoken(BigInt(time), zone, {day: to - from > day, seconds: to - from < secondsShownMax});
     /** @type {Spike[] | undefined} those of the whole range, once it has been compared */
     let spikes;
     let request = new AbortController();
 
-    // Going back to a page without the dialog closes it.
-    addEventListener("popstate", () => box.close(), {once: true});
-
     function onclose() {
         request.abort();
-        if (linkedChoice() && !document.querySelector("dialog .changes")) history.replaceState(null, "", address());
+        if (states.search.changes && !document.querySelector("dialog .changes")) update("search", {changes: ""});
     }
 
     /** @param {Spike} [spike] */
@@ -181,8 +177,7 @@ export function openChanges({query, from, to, zone, show}) {
      */
     function showChoices(spike, index, data) {
         const range = rangeOf(spike);
-        choice = spike ? `${index}-${spike.start}` : `${index}`;
-        history.replaceState(null, "", `${address()}&changes=${choice}`);
+        update("search", {changes: spike ? `${index}-${spike.start}` : `${index}`});
         const hadFocus = ranges.contains(document.activeElement) ? ranges : baselines.contains(document.activeElement) ? baselines : null;
         heading.textContent = `${spike ? `${shape(spike)} ${spike.kind}: ` : ""}${rangeLabel(range.from, range.to, zone)}`;
         const rangeButtons = [undefined, ...(spikes ?? [])].map((other) => {

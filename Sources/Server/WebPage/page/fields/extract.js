@@ -7,7 +7,7 @@ import { largestTitle, wrapLines } from "./fields.js";
 import { phrase, translate } from "../logql/plain.js";
 import { selectorOf } from "../logql/query.js";
 import { read } from "../logql/search.js";
-import { shownRange, view } from "../common/state.js";
+import { shownRange, states } from "../common/state.js";
 import { unitInName } from "../charts/units.js";
 
 /**
@@ -75,7 +75,7 @@ export function suggest(selected) {
 async function searchWith(pattern) {
     const term = `extract:${phrase(pattern)}`;
     const range = shownRange();
-    const { plain, text, terms } = await translate(view.text, range);
+    const { plain, text, terms } = await translate(states.search.text, range);
     if (!plain) {
         const { query } = await translate(term, range);
         return translate(appended(text, query.slice(selectorOf(query).length).trim()), range);
@@ -127,11 +127,14 @@ export async function openExtract(selected, show) {
     /** @param {SubmitEvent} event */
     const onsubmit = (event) => {
         event.preventDefault();
-        const order = event.submitter === sort ? `by:${capture}` : view.order;
+        const order = event.submitter === sort ? `by:${capture}` : states.search.order;
         searchWith(pattern.value).then(({ text }) => {
             box.close();
             if (event.submitter === sort) wrapLines();
-            show(text, { order, columns: [...new Set([...(view.columns ?? []), capture])] });
+            show(text, {
+                order,
+                columns: [...new Set([...(states.search.columns ?? []), capture])],
+            });
         }, preview);
     };
     const form = el(

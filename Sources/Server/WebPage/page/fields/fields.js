@@ -1,11 +1,11 @@
 // The fields beside the lines: which there are, their most frequent values, and a click to filter, split or chart.
 import {distinctCount, topValues} from "../logql/counts.js";
-import {byId, el} from "../common/dom.js";
+import {byId, el, later} from "../common/dom.js";
 import {fieldsOf, traceKey} from "../lines/line.js";
 import {isLevelKey, numericLevel} from "../lines/message.js";
 import {termName} from "../logql/plain.js";
 import {escapeRegex, quote, withField, withStage} from "../logql/query.js";
-import {kept, view} from "../common/state.js";
+import {kept, states} from "../common/state.js";
 import {appendText, levelClass, number, plural, short} from "../common/text.js";
 
 const linesMax = 1000, parsedMax = 500, valuesMax = 20, fieldsMax = 200, exactValuesMax = 5;
@@ -23,9 +23,6 @@ function byLevelClass(counts) {
     }
     return [...merged.values()].sort((a, b) => b[1] - a[1]);
 }
-
-/// Of the fields that identify a request, the one that most lines have; undefined if there is none.
-export const requestField = (fields) => fields.filter(({name}) => traceKey.test(name)).sort((a, b) => b.lines - a.lines)[0];
 
 /// Fields of some lines with their values: `[{name, sources, values: Map of value to count, lines}]`, the most telling first.
 export function summarise(entries) {
@@ -83,7 +80,7 @@ export class Fields {
     #fields = [];
     #counts = new Map();
 
-    /// - Parameter hooks: `{query(text, changes), question(), later(module), requests(field)}`; the question is what is shown, as `{query, from, to}`.
+    /// - Parameter hooks: `{query(text, changes), question(), requests(field)}`; the question is what is shown, as `{query, from, to}`.
     constructor(hooks) {
         this.hooks = hooks;
         this.box = byId("fields");
@@ -110,8 +107,8 @@ export class Fields {
     show(fields) {
         this.#fields = fields;
         this.#counts = new Map();
-        const names = new Set([view.split, ...fields.slice(0, fieldsMax).map(({name}) => name)].filter((name) => name && name !== "detected_level"));
-        byId("split").replaceChildren(el("option", {value: ""}, "level"), ...[...names].sort().map((name) => el("option", {value: name, selected: name === view.split}, termName(name))));
+        const names = new Set([states.search.split, ...fields.slice(0, fieldsMax).map(({name}) => name)].filter((name) => name && name !== "detected_level"));
+        byId("split").replaceChildren(el("option", {value: ""}, "level"), ...[...names].sort().map((name) => el("option", {value: name, selected: name === states.search.split}, termName(name))));
         this.#draw();
     }
 
@@ -146,7 +143,7 @@ export class Fields {
             try {
                 if (isContinuous(field)) {
                     const {distribution} = await import("./distribution.js");
-                    if (!this.#counts.has(name)) this.#counts.set(name, distribution(view.text, termName(name), this.hooks.question(), (text) => this.#run(text)));
+                    if (!this.#counts.has(name)) this.#counts.set(name, distribution(states.search.text, termName(name), this.hooks.question(), (text) => this.#run(text)));
                     return body.replaceChildren(await this.#counts.get(name));
                 }
                 if (!this.#counts.has(name)) this.#counts.set(name, this.#count(field));
@@ -173,8 +170,8 @@ export class Fields {
         const {name} = field, term = termName(name), unit = unitOf(field), {query} = this.hooks.question();
         const button = (text, title, onclick) => el("button", {type: "button", class: "small", title, onclick}, text);
         const stats = (clause) => async () => {
-            const module = await this.hooks.later("stats/clause");
-            if (module) this.#run(module.withStats(view.text, clause));
+            const module = await later("stats/clause");
+            if (module) this.#run(module.withStats(states.search.text, clause));
         };
         const group = [/(route|endpoint|operation|statement)$/i, /(path|ur[li])$/i].map((pattern) => this.#fields.find((other) => pattern.test(other.name))).find(Boolean)?.name ?? "service";
         return el("div", {class: "field-actions"},

@@ -5,7 +5,7 @@ import {levelOf} from "./message.js";
 import {singlePage} from "./pager.js";
 import {anyParser, wholeRangeStages, withExtracted, withoutSort, withStage} from "../logql/query.js";
 import {stream} from "../logql/search.js";
-import {iso, shownRange, view} from "../common/state.js";
+import {copyLink, iso, scope, shownRange, states} from "../common/state.js";
 import {number, plural} from "../common/text.js";
 
 /**
@@ -17,7 +17,7 @@ import {number, plural} from "../common/text.js";
 export const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** The flags of logq for this server and tenant. */
-export const serverFlags = () => `${view.tenant ? ` --org-id ${quoted(view.tenant)}` : ""} --addr ${quoted(new URL(".", location.href).href.replace(/\/$/, ""))}`;
+export const serverFlags = () => `${scope.tenant ? ` --org-id ${quoted(scope.tenant)}` : ""} --addr ${quoted(new URL(".", location.href).href.replace(/\/$/, ""))}`;
 
 /**
  * A log query with the `sort` stage for an order of the view, such as `by:took`.
@@ -31,12 +31,12 @@ export function sortedBy(query, order) {
 
 /** @param {string} lines a log query */
 function command(lines) {
-    const {from, to} = shownRange(), query = sortedBy(lines, view.order);
+    const {from, to} = shownRange(), query = sortedBy(lines, states.search.order);
     const limit = wholeRangeStages(query).sort ? singlePage : 0;
     /** @type {string[]} */
-    const columns = view.columns ?? [];
+    const columns = states.search.columns ?? [];
     const fields = columns.length ? ` --fields ${quoted([...new Set([...columns, "__line__"])].join(","))}` : "";
-    return `logq query ${quoted(query)} --from ${iso(from)} --to ${iso(to)} --limit ${limit}${view.order === "oldest" ? " --forward" : ""}${fields}${serverFlags()}`;
+    return `logq query ${quoted(query)} --from ${iso(from)} --to ${iso(to)} --limit ${limit}${states.search.order === "oldest" ? " --forward" : ""}${fields}${serverFlags()}`;
 }
 
 /**
@@ -110,7 +110,7 @@ export function openExport(opener, {results, query, total, hasLoaded, notice}) {
     menu.append(el("h2", {}, `All matching ${hasLoaded ? "lines" : "errors"}`, el("small", {}, total === null ? "" : number(total))), ...all.map(([name, format]) => item(name, () => saveAll(format))));
     if (hasLoaded) menu.append(el("hr", {}), el("h2", {}, "Loaded lines", el("small", {}, number(results.list.count))),
         ...all.map(([name, format]) => item(name, () => save([format.head?.(columns) ?? "", piece(format, results.list.entries)], format))));
-    menu.append(el("hr", {}), item("Copy as a logq command", () => copy(command(query), "Command copied")), item("Copy link", () => results.copyLink()));
+    menu.append(el("hr", {}), item("Copy as a logq command", () => copy(command(query), "Command copied")), item("Copy link", () => copyLink({at: ""})));
     panel.place();
     menu.querySelector("button").focus();
 }

@@ -2,7 +2,7 @@
 import {credentials, headers, send} from "../common/api.js";
 import {byId, el, say} from "../common/dom.js";
 import {cursorOf} from "../logql/search.js";
-import {view} from "../common/state.js";
+import {scope} from "../common/state.js";
 import {number, plural} from "../common/text.js";
 import {nowNanoseconds, second, spoken} from "../common/time.js";
 
@@ -78,7 +78,7 @@ export class Live {
         // After a lost connection all that is remembered is requested again, for the lines that arrived late.
         const now = nowNanoseconds(), start = this.#floor < now ? this.#floor : now;
         const cause = this.#closeReason && ` (${this.#closeReason})`;
-        if (this.#hasHistory) this.#gap = ` · reconnected${cause}: late lines from before ${spoken(start, view.zone, {day: false, seconds: true})} may be missing`;
+        if (this.#hasHistory) this.#gap = ` · reconnected${cause}: late lines from before ${spoken(start, scope.zone, {day: false, seconds: true})} may be missing`;
         const parameters = new URLSearchParams({
             query: this.options.query, limit: `${this.#historyLines}`, delay_for: "1", history: this.#hasHistory ? "all" : "recent", start: `${start}`,
         });

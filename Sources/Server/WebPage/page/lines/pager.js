@@ -3,7 +3,7 @@ import {byId, el, notice, say} from "../common/dom.js";
 import {summarise} from "../fields/fields.js";
 import {anyParser, wholeRangeStages, withExtracted, withoutSort, withStage} from "../logql/query.js";
 import {cursorOf, firstPage, laterPage, read, Search} from "../logql/search.js";
-import {sortKey, view} from "../common/state.js";
+import {sortKey, states} from "../common/state.js";
 import {bytes, number, plural} from "../common/text.js";
 
 /** @typedef {import("../logql/search.js").Entry} Entry */
@@ -61,9 +61,9 @@ export class Pager {
      */
     async start(question, signal, progress, replacing) {
         const key = sortKey(), {query, sample} = key ? await sorted(question, key, signal) : {query: question.query, sample: null};
-        const search = new Search({...question, query, forward: view.order === "oldest"});
+        const search = new Search({...question, query, forward: states.search.order === "oldest"});
         const isSinglePage = Boolean(wholeRangeStages(query).sort);
-        const at = /** @type {string | null} */ (view.at), time = BigInt(at?.split(".")[0] ?? -1);
+        const at = states.search.at, time = BigInt(at.split(".")[0]);
         const link = at && !isSinglePage && time >= question.from && time < question.to ? await search.seek(at, signal) : null;
         /** @type {Entry[]} */
         let pending = link?.before ?? [];

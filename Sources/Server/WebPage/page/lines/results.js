@@ -1,15 +1,15 @@
 // The lines as they are shown: columns, wrapping, open lines, what one can do with them.
-import {byId, copy, el, toast} from "../common/dom.js";
+import {byId, el, later, toast} from "../common/dom.js";
 import {fillDetails, makeRow, valueOf} from "./line.js";
 import {List} from "./list.js";
 import {levelOf} from "./message.js";
 import {wholeRangeStages, withField} from "../logql/query.js";
 import {cursorOf} from "../logql/search.js";
-import {address, kept, range, shownRange, sortKey, view} from "../common/state.js";
+import {copyLink, kept, range, scope, sortKey, states, update} from "../common/state.js";
 import {termName} from "../logql/plain.js";
 import {written} from "../common/time.js";
 
-const columnMax = 60, traceReach = 900_000_000_000n;
+const columnMax = 60;
 
 export class Results {
     columns = [];
@@ -17,7 +17,7 @@ export class Results {
     /** What the lines are the result of, also while another search runs. */
     source = {query: "", order: ""};
 
-    /// - Parameter hooks: `{query(text) runs another query, order(order), nearEnd(), nearStart(), columns() were changed}`.
+    /// - Parameter hooks: `{query(text) runs another query, go(changes), trace(entry), nearEnd(), nearStart(), drawn()}`.
     constructor(hooks) {
         this.hooks = hooks;
         this.list = new List(byId("scroller"), byId("lines"), {
@@ -31,15 +31,12 @@ export class Results {
             },
         });
         this.acts = {
-            filter: (name, value, source, isNot) => hooks.query(withField(view.query, name, value, source, isNot)),
+            filter: (name, value, source, isNot) => hooks.query(withField(states.search.query, name, value, source, isNot)),
             column: (name) => this.toggleColumn(name),
             hasColumn: (name) => this.columns.includes(name),
-            link: (entry) => this.copyLink(entry),
-            trace: (entry, id) => {
-                const time = BigInt(entry.time);
-                hooks.query(id, {trace: id, from: time - traceReach, to: time + traceReach, order: "oldest", columns: null, split: "service_name"});
-            },
-            around: async (entry, row) => (await hooks.later("lines/around"))?.around(entry, row, this.shown, (change) => this.list.stay(entry, change)),
+            link: (entry) => copyLink({at: cursorOf(entry)}),
+            trace: (entry, id) => hooks.trace({time: BigInt(entry.time), id}),
+            around: async (entry, row) => (await later("lines/around"))?.around(entry, row, this.shown, (change) => this.list.stay(entry, change)),
         };
         this.setWrapped(kept.get("wrap", false));
         byId("lines").addEventListener("click", (event) => this.#click(event));
@@ -47,26 +44,26 @@ export class Results {
         byId("scroller").addEventListener("scroll", () => byId("offer")?.remove(), {passive: true});
     }
 
-    get shown() { return {zone: view.zone, hasDates: this.hasDates, columns: this.columns, isRaw: kept.get("raw", false), isForward: view.live || view.order === "oldest"}; }
+    get shown() { return {zone: scope.zone, hasDates: this.hasDates, columns: this.columns, isRaw: kept.get("raw", false), isForward: states.search.live || states.search.order === "oldest"}; }
 
     /// Shows other lines; columns that nobody chose are those that tell the lines apart.
     show(entries) {
         const {from, to} = range();
-        this.hasDates = written(from, view.zone).slice(0, 10) !== written(to, view.zone).slice(0, 10);
+        this.hasDates = written(from, scope.zone).slice(0, 10) !== written(to, scope.zone).slice(0, 10);
         this.#chooseColumns(entries);
-        this.source = {query: view.query, order: view.live ? "oldest" : view.order};
+        this.source = {query: states.search.query, order: states.search.live ? "oldest" : states.search.order};
         this.list.replace(entries);
     }
 
     #chooseColumns(entries) {
         const services = new Set(entries.slice(0, 500).map((entry) => entry.labels.service_name));
-        const sorted = sortKey()?.name ?? wholeRangeStages(view.query).sort?.words[1].text;
-        this.columns = view.columns ?? [...new Set([services.size > 1 && "service_name", sorted].filter(Boolean))];
+        const sorted = sortKey()?.name ?? wholeRangeStages(states.search.query).sort?.words[1].text;
+        this.columns = states.search.columns ?? [...new Set([services.size > 1 && "service_name", sorted].filter(Boolean))];
         this.#template(entries);
     }
 
     #template(entries) {
-        const hasLine = kept.get("line", true) || !view.columns?.length;
+        const hasLine = kept.get("line", true) || !states.search.columns?.length;
         const widths = this.columns.map((name) => {
             const longest = entries.slice(0, 300).reduce((most, entry) => Math.max(most, valueOf(entry, name).length), Math.min(name.length + 4, 16));
             return `minmax(0, ${Math.min(columnMax, longest)}ch)`;
@@ -78,25 +75,25 @@ export class Results {
     }
 
     #timeHead() {
-        const onclick = () => this.hooks.order(view.order === "newest" ? "oldest" : "newest");
-        const arrow = view.live ? "" : {newest: "↓", oldest: "↑"}[view.order];
-        return el("div", {}, el("button", {type: "button", title: "Sort by time", disabled: view.live, onclick}, el("span", {}, "time"), arrow));
+        const onclick = () => this.hooks.go({order: states.search.order === "newest" ? "oldest" : "newest"});
+        const arrow = states.search.live ? "" : {newest: "↓", oldest: "↑"}[states.search.order];
+        return el("div", {}, el("button", {type: "button", title: "Sort by time", disabled: states.search.live, onclick}, el("span", {}, "time"), arrow));
     }
 
     /// A click sorts the whole range: the largest first, then the smallest first, then by time again.
     #head(name) {
         const key = sortKey()?.name === name ? sortKey() : null;
         const next = !key ? `by:${name}` : key.isDescending ? `up:${name}` : "newest";
-        const sort = el("button", {type: "button", title: `Sort the whole range by ${termName(name)}`, disabled: view.live || !/^[A-Za-z_]\w*$/.test(name), onclick: () => this.hooks.order(next)},
+        const sort = el("button", {type: "button", title: `Sort the whole range by ${termName(name)}`, disabled: states.search.live || !/^[A-Za-z_]\w*$/.test(name), onclick: () => this.hooks.go({order: next})},
             el("span", {}, termName(name)), key && (key.isDescending ? "↓" : "↑"));
         const remove = el("button", {type: "button", class: "remove", title: "Remove the column", "aria-label": `Remove the column ${termName(name)}`, onclick: () => this.toggleColumn(name)}, "×");
         return el("div", {class: key && "sorted"}, sort, remove);
     }
 
     toggleColumn(name) {
-        view.columns = this.columns.includes(name) ? this.columns.filter((other) => other !== name) : [...this.columns, name];
+        states.search.columns = this.columns.includes(name) ? this.columns.filter((other) => other !== name) : [...this.columns, name];
         this.redraw();
-        this.hooks.columns();
+        update("search");
     }
 
     /// After another zone or other columns.
@@ -136,14 +133,9 @@ export class Results {
 
     get entry() { return this.list.entries[this.list.current]; }
 
-    copyLink(entry = null) {
-        const {from, to} = shownRange();
-        copy(new URL(address({from, to, refresh: "", at: entry ? cursorOf(entry) : null, live: false}), location.href).href, "Link copied");
-    }
-
     /** @param {number} step */
     async nextError(step) {
-        (await this.hooks.later("errors/tab"))?.nextError(this, step);
+        (await later("errors/tab"))?.nextError(this, step);
     }
 
     /** @param {number} step */
@@ -166,7 +158,7 @@ export class Results {
         clearTimeout(this.#offerTimer);
         this.#offerTimer = setTimeout(async () => {
             byId("offer")?.remove();
-            if (!getSelection().isCollapsed) (await this.hooks.later("lines/selection"))?.offerSelection(this.hooks.query);
+            if (!getSelection().isCollapsed) (await later("lines/selection"))?.offerSelection(this.hooks.query);
         }, 150);
     }
 }

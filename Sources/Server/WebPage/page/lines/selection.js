@@ -2,7 +2,7 @@
 import { byId, copy, el } from "../common/dom.js";
 import { openExtract } from "../fields/extract.js";
 import { quote, withStage } from "../logql/query.js";
-import { view } from "../common/state.js";
+import { states } from "../common/state.js";
 import { bare } from "../common/text.js";
 
 const lengthMax = 500;
@@ -42,8 +42,8 @@ export function offerSelection(query) {
     const bar = el(
         "div",
         { id: "offer", role: "toolbar", "aria-label": "Selected text", onpointerdown },
-        button("Include", () => query(withStage(view.query, `|= ${quote(text)}`))),
-        button("Exclude", () => query(withStage(view.query, `!= ${quote(text)}`))),
+        button("Include", () => query(withStage(states.search.query, `|= ${quote(text)}`))),
+        button("Exclude", () => query(withStage(states.search.query, `!= ${quote(text)}`))),
         isStored && button("Extract field", () => openExtract(selected, query)),
         button("Copy", () => copy(text)),
     );

@@ -1,8 +1,8 @@
 // Shows the manual that is built into the server, and so describes exactly its version.
 import { Refusal, request } from "../common/api.js";
 import { byId, el } from "../common/dom.js";
-import { linkTo, pageLink } from "../common/links.js";
-import { view } from "../common/state.js";
+import { pageLink } from "../common/links.js";
+import { linkTo } from "../common/state.js";
 import { loadStyles } from "../common/styles.js";
 import { markdown } from "./markdown.js";
 
@@ -20,7 +20,7 @@ const linksFrom = (path) => (content, target) => {
             content,
             el("small", { title: "In Sigyn's source code" }, ` (${pathname.slice(1)})`),
         ];
-    const href = linkTo({ page: "manual", section: page + hash.replace("#", ":") });
+    const href = linkTo("manual", { section: page + hash.replace("#", ":") });
     return el("a", { href }, content);
 };
 
@@ -35,8 +35,8 @@ async function load(path, signal) {
 }
 
 /** @param {import("../admin/parts.js").Page} page */
-export async function showPage({ box, signal }) {
-    const [path, anchor] = (view.section || "README").split(":");
+export async function showPage({ box, signal, state }) {
+    const [path, anchor] = (state.section || "README").split(":");
     const [text] = await Promise.all([load(path, signal), styles]);
     if (signal.aborted) return;
     const back = path !== "README" && pageLink("← Contents", "manual");

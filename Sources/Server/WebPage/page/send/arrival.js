@@ -2,12 +2,13 @@
 import { api, changes, messageOf } from "../admin/parts.js";
 import { getJSON } from "../common/api.js";
 import { el } from "../common/dom.js";
-import { linkTo, pageLink } from "../common/links.js";
+import { pageLink } from "../common/links.js";
 import { appendLine } from "../common/text.js";
 import { nowNanoseconds, second } from "../common/time.js";
 import { phrase, termName } from "../logql/plain.js";
 import { quote } from "../logql/query.js";
 import { cursorOf, read } from "../logql/search.js";
+import { linkTo } from "../common/state.js";
 
 /**
  * @typedef {{label: string, value: string, entry?: import("../logql/search.js").Entry}} Sender
@@ -50,7 +51,10 @@ async function success(sender) {
     const line = el("pre", {});
     appendLine(line, entry?.text.slice(0, charactersMax) ?? "", true);
     const isRecent = entry && nowNanoseconds() - BigInt(entry.time) < hour / 2n;
-    const href = linkTo({ q: `${termName(label)}=${phrase(value)}`, t: isRecent ? "1h" : "24h" });
+    const href = linkTo("search", {
+        text: `${termName(label)}=${phrase(value)}`,
+        typed: isRecent ? "1h" : "24h",
+    });
     return [
         el("b", {}, `A line has arrived from ${value}`),
         line,

@@ -5,7 +5,7 @@ import { action, api, copyable, section, showSheet, styles } from "../admin/part
 import { request } from "../common/api.js";
 import { el } from "../common/dom.js";
 import { isLocal, manualLink, pageLink } from "../common/links.js";
-import { view } from "../common/state.js";
+import { scope } from "../common/state.js";
 import { loadStyles } from "../common/styles.js";
 import { askTenant } from "../shell/states.js";
 import { agents } from "./agents.js";
@@ -196,13 +196,13 @@ export async function showPage(page) {
     // This fails for the same reason as the session did, such as a missing sign-in.
     if (!session.permissions) Object.assign(session, await api("session", { signal }));
     const only = session.tenants?.length === 1 ? session.tenants[0] : "";
-    const tenant = session.multiTenant ? view.tenant || only : "";
+    const tenant = session.multiTenant ? scope.tenant || only : "";
     const isOneTenant = new RegExp(`^${patterns.tenant}$`).test(tenant);
     if (session.multiTenant && !isOneTenant) return askTenant(session.tenants, page.selectTenant);
     // The audit log takes no pushes.
-    if (view.tenant && !session.multiTenant) return location.replace("#page=send");
+    if (scope.tenant && !session.multiTenant) return location.replace("#/send");
     if (tenant !== entered.tenant) Object.assign(entered, { tenant, token: "" });
-    const name = Object.hasOwn(snippets, view.section) ? view.section : "curl";
+    const name = Object.hasOwn(snippets, page.state.section) ? page.state.section : "curl";
     const [guide] = await Promise.all([checklist(page), styles, ownStyles]);
     // Last, because it polls only while it is shown.
     const content = await new Steps(name, page).render();

@@ -1,10 +1,10 @@
 // What is needed rarely.
 import {credentials} from "../common/api.js";
-import {dialog, el, menuKeys, popUp} from "../common/dom.js";
-import {linkTo, manualLink} from "../common/links.js";
+import {dialog, el, later, menuKeys, popUp} from "../common/dom.js";
+import {manualLink} from "../common/links.js";
 import {summarise} from "../fields/fields.js";
 import {termName} from "../logql/plain.js";
-import {applyTheme, kept, shownRange, themes, view} from "../common/state.js";
+import {applyTheme, current, kept, linkTo, scope, shownRange, states, themes} from "../common/state.js";
 import {loadStyles} from "../common/styles.js";
 
 await loadStyles("shell/menu.css");
@@ -38,14 +38,14 @@ export function openKeys() {
 
 /**
  * The lines that may be deleted or masked. Charts and tails omit lines of their query.
- * @param {{query: string, isCurrent: boolean, readAt: bigint, entries: {time: string}[]}} result
+ * @param {import("../search/page.js").SearchPage} page
  * @returns {import("../logql/search.js").Question | null}
  */
-function erasable({query, isCurrent, readAt, entries}) {
-    if (!isCurrent || view.live || document.body.dataset.view !== view.tab) return null;
+function erasable({shown: {query}, isCurrent, readAt, results}) {
+    if (!isCurrent || states.search.live || document.body.dataset.view !== states.search.tab) return null;
     const {from, to} = shownRange();
     // A range that ends in the future has gained lines since it was read.
-    const ends = entries.map(({time}) => BigInt(time) + 1n);
+    const ends = results.list.entries.map(({time}) => BigInt(time) + 1n);
     const end = ends.reduce((a, b) => (a > b ? a : b), readAt);
     return end > from ? {query, from, to: end < to ? end : to} : null;
 }
@@ -55,7 +55,7 @@ export function openColumns(opener, results) {
     const names = summarise(results.list.entries).map(({name}) => name);
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Columns"}));
     const refill = () => { const at = document.activeElement.textContent; fill(); [...menu.children].find((item) => item.textContent === at)?.focus(); };
-    const option = (title, name, standard) => el("button", {type: "button", "aria-pressed": kept.get(name, standard) !== standard, disabled: name === "line" && !view.columns?.length,
+    const option = (title, name, standard) => el("button", {type: "button", "aria-pressed": kept.get(name, standard) !== standard, disabled: name === "line" && !states.search.columns?.length,
         onclick: () => { kept.set(name, !kept.get(name, standard)); results.redraw(); refill(); }}, title);
     const fill = () => menu.replaceChildren(option("Raw lines", "raw", false), option("Columns only", "line", true), el("hr", {}), ...[...new Set([...results.columns, ...names])].slice(0, 200).map((name) =>
         el("button", {type: "button", "aria-pressed": results.columns.includes(name), onclick: () => { results.toggleColumn(name); refill(); }}, termName(name))));
@@ -72,15 +72,14 @@ function openHelp(show) {
             el("tr", {}, el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", onclick: () => { box.close(); show(text); }}, el("code", {}, text))), el("td", {}, meaning)))))]);
 }
 
-/// - Parameter page: `{later(module), go(changes), show(query), session, result()}`.
-export async function openMore(opener, {later, go, show, session, result}) {
+export async function openMore(opener, {go, show, session}, searchPage) {
     const run = () => go();
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "More"}));
     const panel = popUp(menu, opener, {align: "right"});
     const item = (text, action, note) => el("button", {type: "button", onclick: () => { panel.close(); action(); }}, text, note && el("small", {}, note));
     const more = el("div", {});
     menu.append(
-        item("Query help", () => openHelp(show)), item("Manual", () => location.assign(linkTo({page: "manual"}))),
+        item("Query help", () => openHelp(show)), el("a", {class: "button", href: linkTo("manual"), onclick: () => panel.close()}, "Manual"),
         item("Keyboard shortcuts", openKeys, "?"), item(kept.get("bars", true) ? "Hide histogram" : "Show histogram", () => { kept.set("bars", !kept.get("bars", true)); run(); }), more,
         el("hr", {}),
         ...Object.keys(themes).map((name) => el("button", {type: "button", "aria-pressed": kept.get("theme", "system") === name, onclick: () => { kept.set("theme", name); applyTheme(); panel.close(); }},
@@ -91,11 +90,11 @@ export async function openMore(opener, {later, go, show, session, result}) {
     if (credentials.authorization) menu.append(item("Sign out", async () => (await later("shell/session"))?.signOut()));
     panel.place();
     menu.firstChild.focus();
-    if (view.page || view.dashboard) return;
+    if (current.page !== "search") return;
     const manage = await later("shell/manage"), deletes = await manage?.offersDeletes();
-    const lines = erasable(result());
+    const lines = erasable(searchPage);
     if (!deletes || !lines) return;
-    const search = {...lines, zone: view.zone, done: run};
+    const search = {...lines, zone: scope.zone, done: run};
     more.append(item("Mask text in matching logs…", async () => (await later("shell/redact"))?.openRedact(search)),
         item("Delete matching logs…", () => manage.openDelete(search)));
     panel.place();

@@ -1,9 +1,9 @@
 // The sign-in form: single sign-on, a password or a token.
 import {credentials, request} from "../common/api.js";
-import {el} from "../common/dom.js";
+import {el, notice} from "../common/dom.js";
 import {usePassword, useToken} from "./session.js";
 import * as signOn from "./signon.js";
-import {alone} from "./states.js";
+import {alone, askTenant} from "./states.js";
 
 /** @param {() => void} done */
 function passwordForm(done) {
@@ -48,7 +48,7 @@ async function methods() {
  * @param {{status: number, message: string}} refusal the server's response
  * @param {() => void} done called with a password or token in place
  */
-export async function signIn({status, message}, done) {
+async function signIn({status, message}, done) {
     const {singleSignOn, passwords} = await methods();
     const hasPassword = Boolean(credentials.authorization) && !credentials.renew;
     const problem = el("p", {class: "wrong", role: "alert"}, signOn.problem() || (credentials.authorization ? message : ""));
@@ -67,4 +67,18 @@ export async function signIn({status, message}, done) {
         passwords && el("details", {open: hasPassword}, el("summary", {}, "Use a password or token"), form));
     (hasPassword ? input : button).focus();
     if (status === 401 && !hasPassword && signOn.isAutomatic()) await start();
+}
+
+/**
+ * Asks for what a request with status 401 or 403 has lacked. The address stays, so its page opens afterwards.
+ * @param {{status: number, message: string}} refusal
+ * @param {import("../app.js").App} app
+ */
+export async function askAccess(refusal, {connecting, selectTenant, begin}) {
+    const ask = () => {
+        notice("");
+        return signIn(refusal, begin);
+    };
+    if (refusal.status === 403) return notice(refusal.message, ask, "Sign in as another user");
+    return /no org id/.test(refusal.message) ? askTenant((await connecting).tenants, selectTenant) : ask();
 }

@@ -1,16 +1,16 @@
 // What stands in place of lines: a start, an empty store, nothing found, who are you.
-import {getJSON} from "../common/api.js";
+import {getJSON, send} from "../common/api.js";
 import {countLines} from "../logql/counts.js";
 import {card, el} from "../common/dom.js";
-import {linkTo, pageLink} from "../common/links.js";
+import {pageLink} from "../common/links.js";
 import {translate} from "../logql/plain.js";
 import {parse} from "../logql/query.js";
 import {read} from "../logql/search.js";
 import {countRejected} from "./rejections.js";
-import {view} from "../common/state.js";
+import {linkTo, range, scope, states} from "../common/state.js";
 import {tenantChoices} from "./tenants.js";
 import {number} from "../common/text.js";
-import {lasting, nowNanoseconds} from "../common/time.js";
+import {lasting, nowNanoseconds, rangeLabel} from "../common/time.js";
 
 /// A card without anything around it: there is nothing to see, or nobody to see it.
 export function alone(...all) {
@@ -24,19 +24,26 @@ function rejectedNote() {
     countRejected().then((count) => {
         note.hidden = !count;
         note.append(`${number(count)} ${count === 1 ? "push was" : "pushes were"} rejected in the last 24 hours. `,
-            el("button", {type: "button", class: "small", onclick: () => location.assign(linkTo({page: "admin"}))}, "Show why"));
+            pageLink("Show why", "admin"));
     });
     return note;
 }
 
-export function starting(reason) {
+export function notFound() {
+    document.title = "Page not found · Sigyn";
+    alone("Page not found", el("p", {}, "The link may be incomplete, or from a newer release."), pageLink("Open Search", "search"));
+}
+
+/// The server is replaying its WAL.
+export function starting(reason, begin) {
+    setTimeout(() => send("ready").then(() => begin(), (error) => starting(error.message, begin)), 1000);
     alone("Sigyn is starting", el("p", {}, reason.replace(/^Sigyn is starting: /, "").replace(/^./, (letter) => letter.toUpperCase()), ". This page reloads automatically."));
 }
 
 function emptyStore() {
     alone("No logs yet", rejectedNote(),
         el("p", {}, "Connect a host, Docker, your application, or any agent for Loki or OpenTelemetry. The first line that arrives opens this view."),
-        el("button", {type: "button", class: "strong", onclick: () => location.assign(linkTo({page: "send"}))}, "Send your first logs"));
+        el("a", {class: "button strong", href: linkTo("send")}, "Send your first logs"));
 }
 
 /// The newest line of the last day, week or month, as `{time, days}`; null if there is none.
@@ -59,35 +66,37 @@ function countsByPart({query, from, to}) {
 /**
  * @typedef {import("../logql/plain.js").Diagnosis} Diagnosis
  * @typedef {import("../logql/search.js").Question} Question
- * @typedef {{go: (changes: object) => void, query: (text: string) => void, begin: () => void}} Hooks
+ * @typedef {{go: (changes: object) => void, show: (text: string) => void, begin: () => void}} Hooks
  */
 
 /**
- * Says why a search has no lines. For an empty store, resolves to the timer that waits for the first line.
+ * Says why a search has no lines. An empty store is polled until `signal` aborts.
  * @param {import("../logql/plain.js").Translation} search
  * @param {Question} question
- * @param {string} when names the range
  * @param {AbortSignal} signal
  * @param {Hooks} hooks
  */
-export async function nothingFound({text}, question, when, signal, hooks) {
+export async function nothingFound({text}, question, signal, hooks) {
+    const {label} = range();
+    const when = /^Last /.test(label) ? `in the ${label.toLowerCase()}` : `from ${rangeLabel(question.from, question.to, scope.zone)}`;
     // The result is right without a diagnosis.
-    const diagnose = () => translate(text, question, {isID: Boolean(view.trace), signal, diagnose: true}).then(({diagnosis}) => diagnosis, () => undefined);
+    const diagnose = () => translate(text, question, {isID: Boolean(states.search.trace), signal, diagnose: true}).then(({diagnosis}) => diagnosis, () => undefined);
     const diagnosis = diagnose();
     const isEmpty = !(await getJSON("labels?since=720h")).data?.length && (await diagnosis)?.cause === "store";
     if (signal.aborted) return;
     if (!isEmpty) return nothingHere(question, when, explanation(diagnosis, hooks), hooks.go);
     emptyStore();
-    return setInterval(async () => { if (((await diagnose())?.cause ?? "store") !== "store") hooks.begin(); }, 2000);
+    const timer = setInterval(async () => { if (((await diagnose())?.cause ?? "store") !== "store") hooks.begin(); }, 2000);
+    signal.addEventListener("abort", () => clearInterval(timer));
 }
 
 /** @type {(diagnosis: Promise<Diagnosis | undefined>, hooks: Hooks) => HTMLElement} */
-function explanation(diagnosis, {go, query}) {
+function explanation(diagnosis, {go, show}) {
     const box = el("div", {id: "diagnosis", "aria-live": "polite"});
     diagnosis.then((found) => {
         if (!found) return;
         const {message, suggestions, start, end} = found;
-        const choices = suggestions.map((text) => el("button", {type: "button", class: "strong", onclick: () => query(text)}, `Search ${text}`));
+        const choices = suggestions.map((text) => el("button", {type: "button", class: "strong", onclick: () => show(text)}, `Search ${text}`));
         if (start && end) choices.push(el("button", {type: "button", class: "strong", onclick: () => go({from: BigInt(start), to: BigInt(end)})}, "Show the day of that line"));
         box.append(el("p", {}, message.split("`").map((part, index) => (index % 2 ? el("code", {}, part) : part))));
         if (choices.length) box.append(el("div", {class: "choices"}, choices), el("p", {}));

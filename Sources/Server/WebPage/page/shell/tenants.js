@@ -1,6 +1,6 @@
 // Selecting a tenant: those of the credential, or any by name.
 import {el, menuKeys, popUp} from "../common/dom.js";
-import {kept, view} from "../common/state.js";
+import {kept, scope} from "../common/state.js";
 
 /**
  * @param {string[] | null} allowed null if the credential is for any tenant
@@ -18,7 +18,7 @@ export function tenantChoices(allowed, select) {
     const name = el("input", {id: "tenant", autocapitalize: "off", spellcheck: "false", required: true});
     const onsubmit = (/** @type {Event} */ event) => { event.preventDefault(); choose(name.value.trim()); };
     return [
-        ...(allowed ?? recent).map((tenant) => el("button", {type: "button", "aria-pressed": tenant === view.tenant, onclick: () => choose(tenant)}, tenant)),
+        ...(allowed ?? recent).map((tenant) => el("button", {type: "button", "aria-pressed": tenant === scope.tenant, onclick: () => choose(tenant)}, tenant)),
         ...(allowed ? [] : [el("form", {onsubmit}, el("label", {}, "Tenant", name), el("button", {class: "strong"}, "Continue"))]),
     ];
 }

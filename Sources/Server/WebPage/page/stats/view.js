@@ -9,17 +9,15 @@ import {instantOf} from "../charts/plot.js";
 import {isPlain} from "../logql/query.js";
 import {loadStats, renderStats} from "./result.js";
 import {read} from "../logql/search.js";
-import {iso, range, shownRange, view} from "../common/state.js";
+import {copyLink, iso, range, scope, shownRange} from "../common/state.js";
 import {bytes, plural} from "../common/text.js";
 
 /**
  * @typedef {import("./clause.js").Clause} Clause
  * @typedef {import("./result.js").Stats} Stats
- * @typedef {(changes: Partial<Clause>) => void} Change
+ * @typedef {(changes: Partial<Clause>) => unknown} Change
  * @typedef {{name: string, isNumeric: boolean}} Field
- * @typedef {{app: {search: object}, editor: {text: string, remember: () => void}, record: () => void, show: (what: string) => void,
- *     showParts: (text: string) => void, arrived: () => void, query: (text: string, changes?: object) => void, go: (changes: object) => void,
- *     link: () => void}} Page
+ * @typedef {import("../search/page.js").SearchPage} Page
  */
 
 const sampleSize = 500;
@@ -113,13 +111,13 @@ function exportCSV({by, measures, rows, step}) {
     save([names, ...lines].map((line) => `${line.map((value) => cell(String(value ?? ""))).join(",")}\n`), {extension: "csv", type: "text/csv"});
 }
 
-/** @type {(text: string, stats: Stats, page: Page) => void} */
-function draw(text, stats, {query, go, link}) {
+/** @type {(text: string, stats: Stats, app: Page["app"]) => void} */
+function draw(text, stats, {show: query, go}) {
     const clause = parseClause(text), box = byId("chart"), {from, to} = shownRange();
     /** @type {Change} */
     const change = (changes) => query(clauseText({...clause, ...changes}));
     const context = {
-        text, from, to, zone: view.zone, go, link, show: query,
+        text, from, to, zone: scope.zone, go, link: () => copyLink(), show: query,
         sort: (/** @type {string} */ name, /** @type {boolean} */ isDescending) => change({sort: `${name} ${isDescending ? "desc" : "asc"}`}),
     };
     const command = `logq query --from ${iso(from)} --to ${iso(to)}${serverFlags()} -- ${quoted(text)}`;
@@ -140,32 +138,24 @@ function draw(text, stats, {query, go, link}) {
 /**
  * Runs the text if it has `stats`, and tells whether it has.
  * @param {string} text
- * @param {AbortSignal} signal
+ * @param {import("../search/page.js").Context} context
  * @param {Page} page
  */
-export async function runStats(text, signal, page) {
+export async function runStats(text, context, page) {
+    const {state, signal} = context;
     if (signal.aborted) return true;
     if (!splitStats(text)) return false;
     const {from, to} = range();
-    const stats = await loadStats(text, {from, to}, signal).catch((error) => {
-        // A search that needs a sign-in or a retry stays in the address.
-        if (!signal.aborted && error.status !== 400) { view.text = text; page.record(); }
-        throw error;
-    });
-    page.app.search = {text, plain: isPlain(text), query: stats.logql, terms: []};
-    Object.assign(view, {text, query: stats.logql, live: false, shown: {from, to}});
-    document.title = `${text.slice(0, 80)} · Sigyn`;
-    page.showParts(page.editor.text);
-    page.record();
-    page.show("chart");
+    const stats = await loadStats(text, {from, to}, signal);
+    Object.assign(state, {live: false, shown: {from, to}});
+    page.accept({text, plain: isPlain(text), query: stats.logql, terms: []}, "chart", context);
     page.arrived();
-    draw(text, stats, page);
+    draw(text, stats, page.app);
     const summary = `${plural(stats.groups, "group")} of ${plural(stats.lines, "line")}`;
     byId("found").replaceChildren(el("b", {}, stats.by.length ? summary : plural(stats.lines, "line")),
         el("span", {}, stats.cost.bytes ? ` · ${bytes(stats.cost.bytes)} read in ${stats.cost.seconds.toFixed(2)} s` : ""));
     if (stats.lines) notice(stats.warnings.join("\n"));
-    else notice(["No lines match.", ...stats.warnings].join("\n"), () => page.query(parseClause(text).lines), "Show why", true);
+    else notice(["No lines match.", ...stats.warnings].join("\n"), () => context.show(parseClause(text).lines), "Show why", true);
     say(summary);
-    page.editor.remember();
     return true;
 }

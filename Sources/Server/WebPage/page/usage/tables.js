@@ -1,6 +1,6 @@
 // The tables of the usage page.
 import {dialog, el, svg} from "../common/dom.js";
-import {address, auditTenant, view} from "../common/state.js";
+import {auditTenant, linkTo, scope} from "../common/state.js";
 import {appendPattern, bytes, number, percent, plural} from "../common/text.js";
 import {lasting, nowNanoseconds, second, spoken} from "../common/time.js";
 import {termName} from "../logql/plain.js";
@@ -42,7 +42,7 @@ function lastQueried(time) {
 }
 
 /** @param {string} time */
-export const trackedSince = (time) => `Queries have been recorded since ${spoken(BigInt(time), view.zone)}.`;
+export const trackedSince = (time) => `Queries have been recorded since ${spoken(BigInt(time), scope.zone)}.`;
 
 /** @type {(name: string, days: string[], row: Row) => HTMLElement} */
 function perDay(name, days, {linesPerDay, bytesPerDay}) {
@@ -75,8 +75,8 @@ export class Tables {
 
     /** @type {(tenant: string, query: string, content: unknown) => HTMLElement} */
     #link(tenant, query, content) {
-        const range = {typed: "24h", from: null, to: null};
-        return el("a", {href: address({...range, page: "", by: "", days: "30", tab: "lines", query, tenant: this.hasTenants || tenant === auditTenant ? tenant : ""})}, content);
+        const search = {text: query, typed: "24h", tenant: this.hasTenants || tenant === auditTenant ? tenant : ""};
+        return el("a", {href: linkTo("search", search)}, content);
     }
 
     /** @param {Usage} usage */

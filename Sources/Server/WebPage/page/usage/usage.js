@@ -3,7 +3,7 @@ import {getJSON, send} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
 import {manualLink, pageLink} from "../common/links.js";
 import {termName} from "../logql/plain.js";
-import {view} from "../common/state.js";
+import {scope, states} from "../common/state.js";
 import {loadStyles} from "../common/styles.js";
 import {bytes, number} from "../common/text.js";
 import {nowNanoseconds, second} from "../common/time.js";
@@ -41,9 +41,9 @@ function controls(by, hasTenants, go) {
         "aria-label": "Group by another label", placeholder: "another label", list: names.id, pattern: "[A-Za-z_]\\w*", autocapitalize: "off", spellcheck: "false",
         value: [byTenant, service].includes(by) ? "" : by, onchange: () => label.reportValidity() && go({by: label.value}),
     });
-    if (!hasTenants || view.tenant) label.addEventListener("focus", suggest, {once: true});
+    if (!hasTenants || scope.tenant) label.addEventListener("focus", suggest, {once: true});
     const days = el("select", {"aria-label": "Period", onchange: () => go({days: days.value})},
-        [...new Set(["1", "7", "30", "90", "365", view.days])].map((value) => el("option", {value, selected: value === view.days}, value === "1" ? "Today" : `Last ${value} days`)));
+        [...new Set(["1", "7", "30", "90", "365", states.usage.days])].map((value) => el("option", {value, selected: value === states.usage.days}, value === "1" ? "Today" : `Last ${value} days`)));
     return el("div", {class: "controls"}, el("h2", {}, "Usage"), el("span", {}, "Group by"), hasTenants && choice("Tenant", byTenant), choice("Service", service), label, names, days);
 }
 
@@ -98,15 +98,17 @@ async function unqueried(by, tables, signal) {
     ];
 }
 
-/** @param {{hasTenants: boolean, signal: AbortSignal, go: Go}} options */
-export async function showUsage({hasTenants, signal, go}) {
-    const by = view.by || (hasTenants ? byTenant : service), label = by === byTenant ? service : by;
-    const page = byId("usage"), tables = new Tables(hasTenants), now = nowNanoseconds();
+/** @param {import("../app.js").Context} context */
+export async function showPage({box: page, session, signal, go}) {
+    const hasTenants = Boolean(session.multiTenant);
+    page.scrollTop = 0;
+    const by = states.usage.by || (hasTenants ? byTenant : service), label = by === byTenant ? service : by;
+    const tables = new Tables(hasTenants), now = nowNanoseconds();
     const bar = controls(by, hasTenants, go);
     await styles;
     // After an error the choices can still be changed.
     if (!page.firstChild) page.append(bar);
-    const start = now - (now % day) - (BigInt(view.days) - 1n) * day;
+    const start = now - (now % day) - (BigInt(states.usage.days) - 1n) * day;
     const usage = await get("", {start: `${start}`, end: `${now}`, ...(by !== byTenant && {by})}, signal);
     const [largest, unused] = [1, 2].map(() => el("div", {}, el("p", {}, "Loading…")));
     page.replaceChildren(el("div", {}, bar, warnings(usage), overview(usage, tables),

@@ -1,0 +1,130 @@
+// What the Search page does on request: its tools, a chart and a live tail.
+import { byId, el, later, notice, say } from "../common/dom.js";
+import { address, copyLink, range, scope, shownRange, states } from "../common/state.js";
+import { bytes, number } from "../common/text.js";
+import { summarise } from "../fields/fields.js";
+import { traceKey } from "../lines/line.js";
+import { refined } from "../logql/plain.js";
+
+/** @typedef {import("./page.js").SearchPage} Page */
+
+const state = states.search;
+
+/** @param {Page} page */
+export async function openQueries({ app, scopedText }) {
+    await (await later("editor/saved"))?.openQueries(scopedText, app.show, await app.connecting);
+}
+
+/** @type {(page: Page, choice?: string) => Promise<void>} `choice` is that of a link */
+export async function openChanges({ app, search }, choice) {
+    /** @type {(query: string, changes?: object) => unknown} */
+    const show = (query, changes) => app.show(refined(search, query), changes);
+    const question = { query: search.query, ...shownRange() };
+    (await later("fields/changes"))?.openChanges({ ...question, zone: scope.zone, show }, choice);
+}
+
+/** @param {Page} page */
+export async function openAlert({ app, shown, fields }) {
+    const condition = { search: shown.text, query: shown.query };
+    const options = { condition, zone: scope.zone, fields: fields.all, done: app.countAlerts };
+    await (await later("alerts/newalert"))?.openAlertDialog(options);
+}
+
+/** @param {Page} page */
+export async function openExport({ search, shown, pager, results }) {
+    const hasLoaded = shown === search;
+    const lines = { query: shown.query, total: hasLoaded ? pager.total : null, hasLoaded };
+    (await later("lines/export"))?.openExport(byId("export"), { ...lines, results, notice });
+}
+
+/** @param {Page} page */
+export async function openAdd({ app, shown }) {
+    await (await later("dashboards/add"))?.openAdd(byId("pin"), shown, app.navigate);
+}
+
+/** @param {Page} page */
+export async function openColumns({ results }) {
+    (await later("shell/menu"))?.openColumns(byId("columns"), results);
+}
+
+/** @type {(page: Page, line: {time: bigint, id: string}) => Promise<void>} */
+export async function followTrace({ app }, { time, id }) {
+    const reach = 900_000_000_000n;
+    await app.show(id, {
+        trace: id,
+        from: time - reach,
+        to: time + reach,
+        order: "oldest",
+        columns: null,
+        split: "service_name",
+    });
+}
+
+/** @type {(page: Page, field?: any) => Promise<void>} */
+export async function showRequests(
+    { app, shown, fields },
+    field = fields.all.find(({ name }) => traceKey.test(name)),
+) {
+    const before = address();
+    const found = await (await later("fields/drill"))?.sameRequests(
+        { query: shown.query, ...shownRange() },
+        field,
+    );
+    if (!found || address() !== before) return;
+    const { text, note } = found;
+    await app.show(text, {
+        columns: [...new Set(["service_name", field.name])],
+        order: "newest",
+        tab: "lines",
+    });
+    if (note && state.text === text && byId("notice").hidden) notice(note);
+}
+
+/** @type {(page: Page, signal: AbortSignal) => Promise<void>} */
+export async function runChart(page, signal) {
+    const module = await later("charts/chart");
+    if (!module || signal.aborted) return;
+    state.shown = range();
+    const hooks = { go: page.app.go, show: page.app.show, link: () => copyLink() };
+    const { count, warnings, summary } = await module.runMetric(page.question(), signal, hooks);
+    page.arrived();
+    const { totalBytesProcessed: size, execTime } = summary;
+    byId("found").replaceChildren(
+        el("b", {}, count ? `${number(count)} series` : "No data"),
+        size ? ` · ${bytes(size)} read in ${execTime.toFixed(2)} s` : "",
+    );
+    notice(warnings.join("\n"));
+    say(`${number(count)} series shown`);
+}
+
+/** @type {(page: Page, signal: AbortSignal) => Promise<void>} */
+export async function runTail(page, signal) {
+    const { app, results, fields } = page;
+    const module = await later("lines/live");
+    if (!module || signal.aborted) return;
+    page.arrived();
+    results.show([]);
+    const live = new module.Live({
+        query: state.query,
+        list: results.list,
+        first(/** @type {import("../logql/search.js").Entry[]} */ entries) {
+            results.show(entries);
+            fields.show(summarise(entries));
+        },
+        failed(/** @type {import("../common/api.js").Refusal} */ error) {
+            state.live = false;
+            page.show("lines");
+            byId("found").replaceChildren(el("b", {}, "Live tail stopped"));
+            app.refused(error);
+        },
+    });
+    page.live = live;
+    state.shown = {
+        get from() {
+            return live.range.from;
+        },
+        get to() {
+            return live.range.to;
+        },
+    };
+}

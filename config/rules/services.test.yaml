@@ -22,17 +22,18 @@ tests:
         alert: ServiceErrors
         firing: [{labels: {service_name: shop, severity: warning}}, {labels: {service_name: disks, severity: warning}}]
 
-  - name: a service goes quiet, and comes back
+  - name: a service goes quiet, and comes back; a job just ends
     lines:
-      - {stream: '{service_name="shop"}', values: {0s..30m/10s: alive, 50m: alive}}
-      - {stream: '{service_name="aws_alb", job="aws_alb"}', values: {0s..30m/10s: late}}
-      - {stream: '{service_name="aws_cloudfront", job="aws_cloudfront"}', values: {0s..30m/10s: late}}
-      - {stream: '{service_name="aws_cloudwatch", job="aws_cloudwatch"}', values: {0s..30m/10s: late}}
-      - {stream: '{service_name="rare"}', values: {0s..30m/10m: alive}}
+      - {stream: '{service_name="shop"}', values: {0s..4h30m/20s: alive, 4h50m: alive}}
+      - {stream: '{service_name="aws_alb", job="aws_alb"}', values: {0s..4h30m/20s: late}}
+      - {stream: '{service_name="aws_cloudfront", job="aws_cloudfront"}', values: {0s..4h30m/20s: late}}
+      - {stream: '{service_name="aws_cloudwatch", job="aws_cloudwatch"}', values: {0s..4h30m/20s: late}}
+      - {stream: '{service_name="rare"}', values: {0s..4h30m/10m: alive}}
+      - {stream: '{service_name="nightly"}', values: {4h..4h30m/5s: exported}}
     alerts:
-      - {at: 39m, alert: LogsStopped, firing: []}
-      - {at: 41m, alert: LogsStopped, firing: [{labels: {service_name: shop, severity: warning}}]}
-      - {at: 51m, alert: LogsStopped, firing: []}
+      - {at: 4h39m, alert: LogsStopped, firing: []}
+      - {at: 4h41m, alert: LogsStopped, firing: [{labels: {service_name: shop, severity: warning}}]}
+      - {at: 4h51m, alert: LogsStopped, firing: []}
 
   - name: a certificate
     lines:
@@ -69,3 +70,4 @@ tests:
       - {stream: '{service_name="busy", level="error"}', values: {0s..5m/20s: card declined}}
     alerts:
       - {at: 5m, alert: ServiceOutage, firing: [], pending: []}
+      - {at: 5m, alert: ServiceErrors, firing: [{labels: {service_name: ssh, severity: warning}}], pending: []}

@@ -3,16 +3,24 @@ groups:
   - name: services
     interval: 1m
     rules:
+      # Errors that any visitor can cause, such as missing files, do not count.
       - alert: ServiceErrors
-        expr: sum by (service_name) (count_over_time({service_name=~".+"} | errors [5m])) > 50
+        expr: |
+          sum by (service_name) (count_over_time({service_name=~".+"}
+              !~ `" (failed|is not found) \((2|20|36): |" is forbidden|forbidden by rule|SSL_do_handshake.*while SSL handshaking, `
+              !~ `File does not exist: |client denied by server|Primary script unknown|Invalid HTTP_HOST|RoutingError|NotFoundHttpException`
+              !~ `HTTP/[0-9.]+" [1-4][0-9][0-9] `
+              | errors [5m])) > 50
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.service_name }} had {{ $value }} errors in 5 minutes'
+      # A service that was not running three hours ago is a job, which may end.
       # AWS delivers its logs late: aws.yaml has the rule for them.
       - alert: LogsStopped
         expr: >-
           sum by (service_name) (count_over_time({service_name=~".+", job!~"aws_.+"} [1h] offset 10m)) > 100
+            and sum by (service_name) (count_over_time({service_name=~".+"} [1h] offset 3h))
             unless sum by (service_name) (count_over_time({service_name=~".+"} [10m]))
         annotations:
           summary: '{{ $labels.service_name }} has sent nothing for 10 minutes, and {{ $value }} lines in the hour before'

@@ -170,3 +170,6 @@ class Run:
         directory = work_directory(f"drill/{self._scenario.name}")
         shutil.copytree(self.host.logs, directory / "log")
         shutil.copytree(self.host.output, directory / "output")
+        if (store := self.host.root / "var/lib/sigyn").exists():
+            self.host.stop("sigyn")
+            shutil.copytree(store, directory / "data")

@@ -75,7 +75,6 @@ class TestOrdinaryLife:
     def test_pages_nobody(self, record: Record) -> None:
         assert record.phases[ORDINARY].pages == []
 
-    @not_yet("issues 90 and 91: missing images and nightly jobs notify", strict=True)
     @on(QUIET)
     def test_sends_no_message(self, record: Record) -> None:
         assert record.phases[ORDINARY].messages == []
@@ -83,14 +82,12 @@ class TestOrdinaryLife:
 
 @each_bug
 class TestBug:
-    @not_yet("issue 90: on a service's first day, only a burst notifies", strict=True)
     def test_gives_one_message_within_90_seconds(self, record: Record, bug: Bug) -> None:
         phase = record.phases[bug.name]
         assert phase.seconds_until_told <= 90
         assert len(phase.messages) == 1
         assert phase.pages == []
 
-    @not_yet("issue 90: messages have no headline", strict=True)
     def test_message_has_exception_text_and_file(self, record: Record, bug: Bug) -> None:
         phase = record.phases[bug.name]
         assert phase.names_cause, phase.first_message.visible_text

@@ -151,7 +151,9 @@ let folders: KeyValuePairs<String, [Target]> = [
     ],
     "Sources/Queries": [
         module("IngestRules", .warm, uses: ["LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI"]),
-        module("Rules", .warm, uses: ["GoTemplate", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "YAMLInput", "Yams"]),
+        module(
+            "Rules", .warm,
+            uses: ["GoTemplate", "LineReading", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "YAMLInput", "Yams"]),
         module("LogAnalysis", .hot, uses: ["ChangeStatistics", "LineReading", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan"]),
         module(
             "LogEngine", .hot, uses: ["CShims", "GoTemplate", "LineReading", "LineStages", "LogModel", "LogQL", "LogScan"],

@@ -11,7 +11,6 @@ final class GroupLoop: Sendable {
         var evaluation: RuleEvaluation
         /// Returns the work for one evaluation.
         var work: @Sendable () -> Work
-        var newestLine: @Sendable (AlertLines, TimeRange) async -> String?
         /// Reads what other nodes have changed in the catalog; false: that has failed.
         var follow: @Sendable () async -> Bool
         var metrics: RulerMetrics
@@ -191,26 +190,11 @@ final class GroupLoop: Sendable {
         // Another node may have accepted a silence, or fired an alert with the same labels, a moment ago.
         if state.planner(at: time, interval: interval, isCatchUp: isCatchUp).hasNews(in: draft.run) { _ = await dependencies.follow() }
         draft.notifications = state.planner(at: time, interval: interval, isCatchUp: isCatchUp).plan(&draft.run)
-        await addLines(to: &draft.notifications)
+        await state.quotes?.addQuotes(to: &draft.notifications, interval: interval)
         if Task.isCancelled { return }
         state.commit(draft, isCatchUp: isCatchUp)
         dependencies.metrics.evaluated(draft.run)
         noteProgress()
-    }
-
-    /// A notification does not wait long for its lines.
-    private func addLines(to notifications: inout [Notification]) async {
-        var found: [(query: AlertNotice.LineQuery, line: String?)] = []
-        let deadline = dependencies.clock.monotonic() + min(interval, 5 * .nanosecondsPerSecond)
-        for number in notifications.indices {
-            let wanted = notifications[number].notices.enumerated().compactMap { place, notice in notice.lineQuery.map { (place, $0) } }
-            for (place, query) in wanted.prefix(ChatMessage.entriesMax) {
-                if !found.contains(where: { $0.query == query }) && dependencies.clock.monotonic() < deadline {
-                    found.append((query, await dependencies.newestLine(query.lines, query.lines.times(at: query.time))?.cut(to: 4096)))
-                }
-                notifications[number].notices[place].line = found.first { $0.query == query }?.line
-            }
-        }
     }
 
     private func logChanges(from before: GroupRun, to after: GroupRun) {

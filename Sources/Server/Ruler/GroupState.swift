@@ -12,6 +12,8 @@ final class GroupState: Sendable {
         var silences: @Sendable (_ tenant: String) -> [Silence] = { _ in [] }
         /// Returns the alerts of the tenant's groups and reports, except those of this one.
         var otherAlerts: @Sendable (RuleGroupRecord.Key) -> [Alert] = { _ in [] }
+        /// Returns nil if no line matches.
+        var quote: (@Sendable (LineQuery, _ tenant: String) async throws -> Quote?)?
     }
 
     private struct State {
@@ -41,6 +43,10 @@ final class GroupState: Sendable {
 
     /// How long a notification waits for the catalog.
     private static let saveWait: Int64 = 2 * .nanosecondsPerSecond
+    /// A first attempt within this time uses the quotes that the evaluation has read.
+    private static let quoteAgeMax: Int64 = 3 * .nanosecondsPerSecond
+    /// How long a digest waits while none of its lines can be read.
+    private static let quoteWait: Int64 = 30 * .nanosecondsPerSecond
     /// Nobody waits for the end of a removed group's alerts after this time.
     private static let relevantFor: Int64 = 86_400 * .nanosecondsPerSecond
 
@@ -85,6 +91,10 @@ final class GroupState: Sendable {
     var isForgotten: Bool { state.withLock { $0.isForgotten } }
     /// Whether it has never been handed to or taken from another node.
     var isFresh: Bool { state.withLock { $0.tenure == 0 } }
+
+    var quotes: QuoteReader? {
+        context.quote.map { [tenant = key.tenant] find in QuoteReader(find: { try await find($0, tenant) }, clock: clock) }
+    }
 
     /// Whether this node evaluates it; notices when that has ended.
     func checkOwned() -> Bool {
@@ -212,6 +222,7 @@ final class GroupState: Sendable {
                     guard checkOwned() && state.withLock({ $0.tenure }) == tenure else { return .obsolete }
                     return inheritedAt.map { .inherited(seconds: Double(clock.monotonic() - $0) / 1e9) } ?? .ready
                 }
+                message.quoted = { [self, queuedAt = clock.monotonic()] in quoted($0, for: receiver, queuedAt: queuedAt) }
                 message.remaining = { [self] notices in withdraw(from: notices, to: receiver) }
                 message.onError = { [self] reason in changeOutbox(tenure) { $0.errors.updateValue(reason, forKey: receiver) == nil } }
                 notifier.send(message, to: receiver) { [self] in
@@ -219,6 +230,14 @@ final class GroupState: Sendable {
                 }
             }
         }
+    }
+
+    private func quoted(_ notices: [AlertNotice], for receiver: String, queuedAt: Int64) -> [AlertNotice]? {
+        let age = clock.monotonic() - queuedAt
+        let isCurrent = age < Self.quoteAgeMax && outbox.errors[receiver] == nil && notices.contains { $0.quote != nil }
+        guard !isCurrent, let refreshed = quotes?.refreshed(notices) else { return notices }
+        let isUnreadDigest = refreshed.allSatisfy { $0.event != nil && $0.awaitsQuote }
+        return isUnreadDigest && age < Self.quoteWait ? nil : refreshed
     }
 
     /// Returns the notices that no silence, pause, deletion or newer alert has made obsolete.

@@ -51,7 +51,6 @@ public final class Ruler: Sendable {
     let imports: ImportTable
     /// By tenant, what late evaluation and the blindness check read. It is set before ``load(conditions:)``.
     public let data = Mutex<(@Sendable (String) -> RuleData)?>(nil)
-    private let newestLine: @Sendable (AlertLines, TimeRange, String) async -> String?
     private let query: @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer
     /// Which groups this server evaluates, of several; nil: it is fenced.
     private let work: @Sendable () -> SharedWork?
@@ -73,13 +72,13 @@ public final class Ruler: Sendable {
 
     /// - Parameters:
     ///   - query: a tenant's metric query at one time.
-    ///   - newestLine: of a tenant's log query.
+    ///   - quote: the newest line of a tenant's log query.
     /// - Throws: ``StorageError`` when what the configuration names cannot be used.
     public init(
         _ config: Config, tenants: TenantTable, scheduler: WorkScheduler, log: Logger, documents: DocumentStore, diskPlan: DiskPlan,
         work: @escaping @Sendable () -> SharedWork?, refreshWork: (@Sendable () -> Void)?, clock: WallClock,
         query: @escaping @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer,
-        newestLine: @escaping @Sendable (AlertLines, TimeRange, String) async -> String?
+        quote: @escaping @Sendable (LineQuery, String) async throws -> Quote?
     ) throws(StorageError) {
         self.config = config
         self.tenants = tenants
@@ -89,7 +88,6 @@ public final class Ruler: Sendable {
         (self.work, self.refreshWork) = (work, refreshWork)
         self.query = query
         self.log = log
-        self.newestLine = newestLine
         let silences = SilenceTable(store: documents, clock: clock, log: log)
         let notifier: Notifier
         do {
@@ -101,7 +99,7 @@ public final class Ruler: Sendable {
         (self.documents, self.silences, self.notifier) = (documents, silences, notifier)
         receivers = ReceiverTable(store: documents, notifier: notifier, log: log)
         context = GroupState.Context(
-            silences: { silences.all(of: $0) }, otherAlerts: { [reference] in reference.ruler?.alerts(beside: $0) ?? [] })
+            silences: { silences.all(of: $0) }, otherAlerts: { [reference] in reference.ruler?.alerts(beside: $0) ?? [] }, quote: quote)
         stateWriter = RuleStateWriter(notifier.writers, interval: config.ruler.batchSendDeadline, log: log) {
             change throws(CatalogError) in
             try documents.commit(change)
@@ -247,7 +245,7 @@ public final class Ruler: Sendable {
                 stateMemory: scheduler.pools.state
             ) { [query] metric, time in await query(metric, time, key.tenant) },
             work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
-            newestLine: { [newestLine] in await newestLine($0, $1, key.tenant) }, follow: { [documents] in await documents.follow() },
+            follow: { [documents] in await documents.follow() },
             metrics: metrics, clock: clock, log: log, startedAt: startedAt, catchUpMax: config.ruler.catchUpMax,
             catchUpDelay: config.ruler.catchUpDelay)
         let data = data.withLock { $0 }?(key.tenant)

@@ -38,14 +38,16 @@ struct RuleQueries: Sendable {
         } catch { return .failed("\(error)") }
     }
 
-    /// Returns nil if none is found, also for an error: a notification does without.
-    @Sendable func newestLine(_ lines: AlertLines, in time: TimeRange, for tenant: String) async -> String? {
-        let request = LogQueryRequest(query: lines.query, time: time, limit: lines.mayMatchOthers ? 50 : 1)
-        let streams = try? await run(.log(lines.query), for: tenant) { queries, source, work in
+    /// Returns nil if no line matches.
+    @Sendable func quote(_ lines: LineQuery, for tenant: String) async throws -> Quote? {
+        guard case .log(let query) = try Query(parsing: lines.text) else { return nil }
+        let request = LogQueryRequest(query: query, time: lines.times, limit: lines.limit)
+        let streams = try await run(.log(query), for: tenant) { queries, source, work in
             try await queries.lines(try queries.check(request, origin: .derived), over: source, in: work)
         }
-        let entries = streams?.filter { lines.includes($0.labels) }.compactMap(\.entries.first)
-        return entries?.max { $0.time < $1.time }.map { String(decoding: $0.line, as: UTF8.self) }
+        let matching = streams.filter { lines.includes($0.labels) && !$0.entries.isEmpty }
+        guard let newest = matching.max(by: { $0.entries[0].time < $1.entries[0].time }) else { return nil }
+        return Quote(String(decoding: newest.entries[0].line, as: UTF8.self), labels: newest.labels)
     }
 
     func run<T: Sendable>(

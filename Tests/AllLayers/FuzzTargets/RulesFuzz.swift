@@ -63,7 +63,7 @@ private enum RulesRun {
         var routes = AlertRoutes()
         (routes.alertmanagers, routes.direct) = (["a"], [DirectReceiver(name: "c", wantsContext: true)])
         for notification in NotificationPlanner(routes, at: time, interval: interval).plan(&run) {
-            let message = ChatMessage(notification.notices)
+            let message = ChatMessage(notification)
             bodies += [AlertmanagerBody.json(notification.notices), WebhookBody.json(notification, tenant: "t", externalURL: "")]
             bodies += [message.slack, message.discord, message.teams]
         }

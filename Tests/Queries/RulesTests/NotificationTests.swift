@@ -187,7 +187,8 @@ import Testing
     ])
     func `a line with a further label is of another series, unless the rule removes that label`(query: String, isIncluded: Bool) throws {
         let lines = try #require(AlertLines(CompiledRule(Rule(.alert, "A", query)), series: Labels([Label("a", "b")])))
-        #expect(lines.includes(Labels([Label("a", "b")])) && lines.includes(Labels([Label("a", "b"), Label("host", "c")])) == isIncluded)
+        let query = lines.lineQuery(at: 0)
+        #expect(query.includes(Labels([Label("a", "b")])) && query.includes(Labels([Label("a", "b"), Label("host", "c")])) == isIncluded)
     }
 
     @Test mutating func `an alert that has moved to another group is not resolved`() async throws {
@@ -216,10 +217,10 @@ import Testing
                 labels: Labels([Label("alertname", name), Label("k", text())]), annotations: [Label("summary", text())], value: 1,
                 startsAt: 0, endsAt: 0,
                 isResolved: random.oneIn(4))
-            (notice.line, notice.link) = (text(), "http://x/" + String(repeating: "q", count: random.oneIn(5) ? 5000 : 50))
+            (notice.quote, notice.link) = (Quote(text()), "http://x/" + String(repeating: "q", count: random.oneIn(5) ? 5000 : 50))
             return notice
         }
-        let message = ChatMessage(notices)
+        let message = ChatMessage(Notification(notices))
         for (body, member, limit) in [
             (message.slack, "text", 2000), (message.discord, "content", 2000), (message.mattermost, "text", 4000),
         ] {
@@ -243,10 +244,10 @@ import Testing
             var notice = AlertNotice(
                 labels: Labels([Label("alertname", "A"), Label("n", "\(number)")]), annotations: [], value: 1, startsAt: 0, endsAt: 0,
                 isResolved: false)
-            (notice.line, notice.link) = ("line " + String(repeating: "x", count: 200), "http://x/#q=1&to=2")
+            (notice.quote, notice.link) = (Quote("line " + String(repeating: "x", count: 200)), "http://x/#q=1&to=2")
             return notice
         }
-        let text = try #require(try JSONValue(parsing: ChatMessage(notices).slack)["text"]?.string)
+        let text = try #require(try JSONValue(parsing: ChatMessage(Notification(notices)).slack)["text"]?.string)
         #expect(text.hasPrefix("\u{1F525} *A* is firing (13)\n\u{2022} n=0  <http://x/#q=1&amp;to=2|lines>\n`line x"))
         #expect(text.hasSuffix("\u{2022} n=9  <http://x/#q=1&amp;to=2|lines>\n\u{2026} and 3 more"))
     }

@@ -19,7 +19,7 @@ import Testing
         var notice = AlertNotice(
             labels: Labels([Label("alertname", text()), Label("host", text()), Label("severity", text())]),
             annotations: [Label("summary", text())], value: .nan, startsAt: 0, endsAt: 0, isResolved: false)
-        (notice.line, notice.link, notice.silenceURL) = (text(), "http://x/#q=1", "http://x/#silence=1")
+        (notice.quote, notice.link, notice.silenceURL) = (Quote(text()), "http://x/#q=1", "http://x/#silence=1")
         return notice
     }
 
@@ -38,15 +38,15 @@ import Testing
             """
         let json = try JSONValue(parsing: try body(template, notice))
         #expect(json.object?.map(\.name) == ["line", "cut", "labels", "slack"])
-        #expect(json["line"]?.string == notice.line && json["labels"]?["host"]?.string == notice.labels["host"])
+        #expect(json["line"]?.string == notice.quote?.line && json["labels"]?["host"]?.string == notice.labels["host"])
         #expect(json["slack"]?.string?.contains("<!") == false)
 
         let line = "{{ range .Alerts }}{{ .Line }}{{ end }}"
         let form = try body(line, notice, type: "application/x-www-form-urlencoded")
-        #expect(PercentEncoding.decode(form, plusIsSpace: true) == notice.line && !form.utf8.contains { "&=".utf8.contains($0) })
+        #expect(PercentEncoding.decode(form, plusIsSpace: true) == notice.quote?.line && !form.utf8.contains { "&=".utf8.contains($0) })
         #expect(try !body(line, notice, type: "text/xml; charset=utf-8").utf8.contains { "<>\"'\0".utf8.contains($0) })
         #expect(try !body(line, notice, type: "text/plain").utf8.contains { $0 < 0x20 })
-        #expect(try body("{{ range .Alerts }}{{ raw .Line }}{{ end }}", notice, type: "text/plain") == notice.line)
+        #expect(try body("{{ range .Alerts }}{{ raw .Line }}{{ end }}", notice, type: "text/plain") == notice.quote?.line)
     }
 
     @Test(arguments: [
@@ -60,7 +60,7 @@ import Testing
     @Test(arguments: SeededRandom.seeds(30)) func `users' text adds no header to an e-mail`(seed: UInt64) throws {
         let address = try #require(MailMessage.Address("ops@example.com"))
         let bytes = MailMessage(from: address, to: [address, address]).bytes(
-            ChatMessage([Self.hostileNotice(seed: seed)]), identity: "a\r\nb", at: 0)
+            ChatMessage(Notification([Self.hostileNotice(seed: seed)])), identity: "a\r\nb", at: 0)
         let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\r\n", omittingEmptySubsequences: false)
         #expect(lines.allSatisfy { $0.utf8.count <= 998 && $0.utf8.allSatisfy { (0x20...0x7E).contains($0) } })
         let names = lines.prefix { !$0.isEmpty }.filter { !$0.hasPrefix(" ") }.map { $0.prefix { $0 != ":" } }
@@ -73,7 +73,8 @@ import Testing
     @Test(arguments: SeededRandom.seeds(30)) func `a PagerDuty event is within the documented limits`(seed: UInt64) throws {
         var notice = Self.hostileNotice(seed: seed)
         func event(tenant: String = "t") throws -> JSONValue {
-            try JSONValue(parsing: PagerDutyEvent.json(notice, routingKey: "k", tenant: tenant, externalURL: "", isBrief: false))
+            try JSONValue(
+                parsing: PagerDutyEvent.json(Notification([notice]), routingKey: "k", tenant: tenant, externalURL: "", isBrief: false))
         }
         let (trigger, ofOtherTenant) = (try event(), try event(tenant: "u"))
         #expect((1...1024).contains(trigger["payload"]?["summary"]?.string?.utf8.count ?? 0))
@@ -89,11 +90,11 @@ import Testing
         var notice = AlertNotice(
             labels: Labels([Label("alertname", "A")]), annotations: period, value: 1, startsAt: 0, endsAt: 0, isResolved: false)
         (notice.link, notice.silenceURL) = ("http://x/the-lines", "http://x/the-silence")
-        let chat = ChatMessage([notice])
+        let chat = ChatMessage(Notification([notice]))
         let bodies = [
             chat.slack, chat.discord, chat.mattermost, chat.teams, Array(chat.sns[2].value.utf8),
             WebhookBody.json(Notification(receivers: [], notices: [notice]), tenant: "t", externalURL: ""),
-            PagerDutyEvent.json(notice, routingKey: "k", tenant: "t", externalURL: "", isBrief: false),
+            PagerDutyEvent.json(Notification([notice]), routingKey: "k", tenant: "t", externalURL: "", isBrief: false),
             Array(try body("\"{{ .Text }}\"", notice).utf8),
         ]
         for text in bodies.map({ String(decoding: $0, as: UTF8.self) }) {

@@ -16,6 +16,7 @@ extension AlertNotice {
     }
 
     var links: [(title: String, url: String)] {
-        [(title: "lines", url: link), (title: "silence", url: isResolved ? "" : silenceURL)].filter { !$0.url.isEmpty }
+        [(title: event == nil ? "lines" : "error", url: link), (title: "silence", url: isResolved ? "" : silenceURL)]
+            .filter { !$0.url.isEmpty }
     }
 }

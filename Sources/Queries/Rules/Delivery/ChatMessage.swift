@@ -5,7 +5,7 @@ import LokiAPI
 public struct ChatMessage: Sendable {
     /// The alerts that one message names; the others are counted.
     public static let entriesMax = 10
-    /// The Unicode scalars of a line that are shown.
+    /// The Unicode scalars of a headline that are shown.
     public static let lineMax = 300
 
     /// One alert, cut to size and not yet escaped.
@@ -20,9 +20,12 @@ public struct ChatMessage: Sendable {
 
     private let notices: [AlertNotice]
     private let isBrief: Bool
+    private let digest: ErrorDigest?
 
     /// - Parameter isBrief: only the name and the state, for a service that has rejected the full message.
-    public init(_ notices: [AlertNotice], isBrief: Bool = false) {
+    public init(_ notification: Notification, isBrief: Bool = false) {
+        let notices = notification.notices
+        digest = ErrorDigest(notification)
         (self.notices, self.isBrief) = (notices.filter { !$0.isResolved } + notices.filter(\.isResolved), isBrief)
     }
 
@@ -36,14 +39,6 @@ public struct ChatMessage: Sendable {
 
     private var name: String { names.joined(separator: ", ") }
 
-    /// Whether it should be sent in parts, because it names errors whose links do not fit into the smallest of the chats' limits.
-    public var lacksErrorLinks: Bool {
-        let errors = notices.filter { $0.labels.has(AlertNotice.errorLabel) && !$0.isResolved }
-        guard !errors.isEmpty, (2...Self.entriesMax).contains(notices.count) else { return false }
-        let shown = fitted({ $0 }, fits: { text($0, .slack).utf8.count <= 2000 })
-        return shown.count { !$0.links.isEmpty } < firing
-    }
-
     private func title(_ markup: ChatMarkup) -> String {
         let name = markup.bold(name.cut(to: 100))
         let verb = names.count > 1 ? "are" : "is"
@@ -55,7 +50,10 @@ public struct ChatMessage: Sendable {
     private var subjectPrefix: String { firing > 0 ? "[FIRING:\(firing)] " : "[RESOLVED] " }
 
     /// One line, with the summary of a single alert.
-    var subject: String {
+    ///
+    /// - Parameter quotes: whether a digest's may have a headline.
+    func subject(quotes: Bool) -> String {
+        if let digest, !isBrief { return subjectPrefix + ChatMarkup.plain.code(name.cut(to: 60) + ": " + digest.summary(quotes: quotes)) }
         let summary = notices.count == 1 && !isBrief ? notices[0].summary.map { ": " + $0 } : nil
         return subjectPrefix + ChatMarkup.plain.code((name + (summary ?? "")).cut(to: 150))
     }
@@ -82,7 +80,7 @@ public struct ChatMessage: Sendable {
                 isResolvedAmongFiring: notice.isResolved && firing > 0,
                 summary: summary.cut(to: layout.textMax), period: notice.period?.cut(to: 100),
                 labels: notice.summary == nil || labels.isEmpty || isBare ? nil : labels.cut(to: layout.textMax),
-                line: isDetailed && !notice.isResolved ? notice.line?.cut(to: min(layout.textMax, Self.lineMax)) : nil,
+                line: isDetailed && !notice.isResolved ? notice.quote?.text(headlineMax: min(layout.textMax, Self.lineMax)) : nil,
                 links: isDetailed ? notice.links : number < layout.linked ? Array(notice.links.prefix(1)) : [])
         }
     }
@@ -109,7 +107,8 @@ public struct ChatMessage: Sendable {
 
     /// - Parameter lengthMax: in UTF-8 bytes, which no service's count of characters exceeds.
     func text(_ markup: ChatMarkup, lengthMax: Int) -> String {
-        fitted({ text($0, markup) }, fits: { $0.utf8.count <= lengthMax })
+        if let digest { return digest.fitted(isBrief: isBrief, markup.text(of:)) { $0.utf8.count <= lengthMax } }
+        return fitted({ text($0, markup) }, fits: { $0.utf8.count <= lengthMax })
     }
 
     private func text(_ entries: [Entry], _ markup: ChatMarkup) -> String {
@@ -152,33 +151,52 @@ public struct ChatMessage: Sendable {
             .members([("type", .text("TextRun")), ("text", .text(ChatMarkup.inert(text)))] + more)
         }
         func block(_ runs: [JSONValue]) -> JSONValue { .members([("type", .text("RichTextBlock")), ("inlines", .array(runs))]) }
+        func link(title: String, url: String) -> JSONValue? {
+            // The action needs an absolute address.
+            guard url.hasPrefix("http") else { return nil }
+            return run(title, ("selectAction", .members([("type", .text("Action.OpenUrl")), ("url", .text(url))])))
+        }
+        func inline(_ span: ErrorDigest.Span) -> JSONValue? {
+            switch span {
+            case .text(let text): run(text)
+            case .bold(let text): run(text, ("weight", .text("Bolder")))
+            case .code(let text): run(text, ("fontType", .text("Monospace")))
+            case .link(let title, let url): link(title: title, url: url)
+            }
+        }
+        func fits(_ card: [UInt8]) -> Bool { card.count <= 20_000 }
+        if let digest {
+            return digest.fitted(isBrief: isBrief, { rows in Self.card(rows.map { block($0.compactMap(inline)) }) }, fits: fits)
+        }
         return fitted { entries in
             var body = [block([run(title(.plain), ("weight", .text("Bolder")))])]
             for entry in entries {
-                // The action needs an absolute address.
-                let links = entry.links.filter { $0.url.hasPrefix("http") }.map {
-                    run($0.title, ("selectAction", .members([("type", .text("Action.OpenUrl")), ("url", .text($0.url))])))
-                }
+                let links = entry.links.compactMap(link)
                 let summary = run((entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + entry.summary + "  ")
                 let details = [entry.period, entry.labels].compactMap(\.self).map { run($0 + "  ", ("isSubtle", .boolean(true))) }
                 body.append(block([summary] + details + Array(links.map { [$0] }.joined(separator: [run("  ")]))))
                 if let line = entry.line { body.append(block([run(line, ("fontType", .text("Monospace")))])) }
             }
             if let footer = footer(entries.count) { body.append(block([run(footer)])) }
-            let card = JSONValue.members([
-                ("$schema", .text("http://adaptivecards.io/schemas/adaptive-card.json")), ("type", .text("AdaptiveCard")),
-                ("version", .text("1.2")), ("body", .array(body)), ("msteams", .members([("width", .text("Full"))])),
-            ])
-            let attachment = JSONValue.members([("contentType", .text("application/vnd.microsoft.card.adaptive")), ("content", card)])
-            return Array(JSONValue.members([("type", .text("message")), ("attachments", .array([attachment]))]).text.utf8)
+            return Self.card(body)
         } fits: {
-            $0.count <= 20_000
+            fits($0)
         }
+    }
+
+    private static func card(_ body: [JSONValue]) -> [UInt8] {
+        let card = JSONValue.members([
+            ("$schema", .text("http://adaptivecards.io/schemas/adaptive-card.json")), ("type", .text("AdaptiveCard")),
+            ("version", .text("1.2")), ("body", .array(body)), ("msteams", .members([("width", .text("Full"))])),
+        ])
+        let attachment = JSONValue.members([("contentType", .text("application/vnd.microsoft.card.adaptive")), ("content", card)])
+        return Array(JSONValue.members([("type", .text("message")), ("attachments", .array([attachment]))]).text.utf8)
     }
 
     /// The parameters of SNS's `Publish`. A subject is less than 100 characters of printable ASCII, and an SMS at most 1,600 bytes.
     public var sns: [(name: String, value: String)] {
-        let name = name.unicodeScalars.prefix(70).map { (0x20...0x7E).contains($0.value) ? String($0) : "?" }
+        let summary = isBrief ? nil : digest.map { ": " + $0.summary(quotes: true) }
+        let name = (name + (summary ?? "")).unicodeScalars.prefix(70).map { (0x20...0x7E).contains($0.value) ? String($0) : "?" }
             .joined()
         var message = JSONObject()
         message.string("default", text(.plain, lengthMax: 32_000))

@@ -25,7 +25,7 @@ public struct MailMessage: Equatable, Sendable {
         let headers = [
             "From: Sigyn <\(from.text)>",
             "To: " + to.map(\.text).joined(separator: ",\r\n "),
-            "Subject: " + Self.encoded(subject: message.subject),
+            "Subject: " + Self.encoded(subject: message.subject(quotes: true)),
             "Date: " + GoTime(utcNanoseconds: time).formatted("Mon, 02 Jan 2006 15:04:05 -0700"),
             "Message-ID: <\(PercentEncoding.encode(identity))\(from.text.drop { $0 != "@" })>",
             // RFC 3834: prevents out-of-office replies.

@@ -1,7 +1,7 @@
 import LogModel
 import LokiAPI
 
-/// An event of PagerDuty's Events API v2, which triggers or resolves one alert.
+/// An event of PagerDuty's Events API v2, which triggers or resolves one alert, or triggers one for a whole digest.
 public enum PagerDutyEvent {
     public static let url = "https://events.pagerduty.com/v2/enqueue"
 
@@ -10,7 +10,12 @@ public enum PagerDutyEvent {
     private static let detailLengthMax = 1000
 
     /// - Parameter isBrief: only the required fields, after PagerDuty has rejected the full event.
-    public static func json(_ notice: AlertNotice, routingKey: String, tenant: String, externalURL: String, isBrief: Bool) -> [UInt8] {
+    public static func json(
+        _ notification: Notification, routingKey: String, tenant: String, externalURL: String, isBrief: Bool
+    ) -> [UInt8] {
+        let digest = ErrorDigest(notification)
+        let notice = (digest?.notices ?? notification.notices)[0]
+        let summary = digest.map { notice.name + ": " + $0.summary(quotes: true) } ?? headline(notice)
         var object = JSONObject()
         object.string("routing_key", routingKey)
         object.string("event_action", notice.isResolved ? "resolve" : "trigger")
@@ -18,7 +23,7 @@ public enum PagerDutyEvent {
         if notice.isResolved { return object.closed }
         object.object("payload") { payload in
             // The maximum is 1,024 characters, and this is at most 1,003 bytes.
-            payload.string("summary", ChatMarkup.plain.code((isBrief ? notice.name : headline(notice)).cut(to: 250)))
+            payload.string("summary", ChatMarkup.plain.code((isBrief ? notice.name : summary).cut(to: 250)))
             payload.string("source", (["host", "instance", "service_name"].compactMap { notice.labels[$0] }.first ?? "sigyn").cut(to: 60))
             payload.string("severity", severity(notice.labels["severity"]))
             if isBrief { return }
@@ -28,7 +33,11 @@ public enum PagerDutyEvent {
                 details.pairs("labels", shortened(notice.labels.pairs))
                 details.pairs("annotations", shortened(notice.annotations))
                 details.string("value", GoNumber.general(notice.value))
-                if let line = notice.line { details.string("line", line) }
+                if let quote = notice.quote {
+                    details.string("headline", quote.text())
+                    details.string("line", quote.line)
+                }
+                if digest != nil { details.string("errors", ChatMessage(notification).text(.plain, lengthMax: 32_000)) }
             }
         }
         if isBrief { return object.closed }

@@ -1,7 +1,7 @@
 import LogModel
 import LokiAPI
 
-/// Version 4 of Alertmanager's webhook, grouped by `alertname` or `group_by`, with `tenant` and each alert's `value`, `line` and `silenceURL` added.
+/// Version 4 of Alertmanager's webhook, grouped by `alertname` or `group_by`, with the additions in docs/reference/receivers.md.
 public enum WebhookBody {
     public static func json(_ notification: Notification, tenant: String, externalURL: String) -> [UInt8] {
         let all = notification.notices + notification.context
@@ -27,7 +27,11 @@ public enum WebhookBody {
             if !notice.silenceURL.isEmpty { alert.string("silenceURL", notice.silenceURL) }
             alert.string("fingerprint", notice.fingerprint)
             alert.string("value", GoNumber.general(notice.value))
-            if let line = notice.line { alert.string("line", line) }
+            if let quote = notice.quote {
+                alert.string("line", quote.line)
+                alert.string("headline", quote.text())
+            }
+            if let event = notice.event { alert.object("event") { event.write(to: &$0) } }
         }
         return object.closed
     }

@@ -72,7 +72,7 @@ public struct WebhookTemplate: Equatable, Sendable {
             var notice = AlertNotice(
                 labels: Labels([Label("alertname", "Example")]), annotations: [Label("summary", "an example")], value: 1, startsAt: 0,
                 endsAt: 0, isResolved: isResolved)
-            notice.line = isResolved ? nil : "a \"line\""
+            notice.quote = isResolved ? nil : Quote("a \"line\"")
             for notices in [[notice], [notice, notice]] {
                 _ = try body(Notification(receivers: [], notices: notices), receiver: "example", tenant: "example", externalURL: "")
             }
@@ -84,12 +84,12 @@ public struct WebhookTemplate: Equatable, Sendable {
         _ notification: Notification, receiver: String, tenant: String, externalURL: String, isBrief: Bool = false
     ) throws(TemplateMistake) -> [UInt8] {
         var all = notification.notices + notification.context
-        for place in all.indices where isBrief { (all[place].line, all[place].annotations) = (nil, []) }
-        let message = ChatMessage(notification.notices, isBrief: isBrief)
+        for place in all.indices where isBrief { (all[place].quote, all[place].annotations) = (nil, []) }
+        let message = ChatMessage(notification, isBrief: isBrief)
         let data = Self.record([
             "Receiver": .string(receiver), "Tenant": .string(tenant), "ExternalURL": .string(externalURL),
             "Status": .string(all.allSatisfy(\.isResolved) ? "resolved" : "firing"),
-            "Title": .string(message.subject), "Text": .string(message.text(.plain, lengthMax: 4000)),
+            "Title": .string(message.subject(quotes: false)), "Text": .string(message.text(.plain, lengthMax: 4000)),
             "GroupLabels": .labelSet(notification.shownGroupLabels),
             "CommonLabels": .labelSet(Labels(all.common(\.labels.pairs))),
             "CommonAnnotations": .labelSet(Labels(all.common(\.annotations))),
@@ -112,7 +112,8 @@ public struct WebhookTemplate: Equatable, Sendable {
             "Labels": .labelSet(notice.labels), "Annotations": .labelSet(Labels(notice.annotations)),
             "StartsAt": .string(RFC3339.text(notice.startsAt)), "EndsAt": .string(notice.isResolved ? RFC3339.text(notice.endsAt) : ""),
             "GeneratorURL": .string(notice.link), "SilenceURL": .string(notice.silenceURL),
-            "Value": .string(GoNumber.general(notice.value)), "Line": .string(notice.line ?? ""),
+            "Value": .string(GoNumber.general(notice.value)), "Line": .string(notice.quote?.line ?? ""),
+            "Headline": .string(notice.quote?.text() ?? ""), "Event": .string(notice.event?.kind.rawValue ?? ""),
         ])
     }
 

@@ -17,13 +17,25 @@ public struct AlertLinks: Sendable {
 
     var alertsPage: String { pageURL + "/#page=alerts" + tenantParameter }
 
+    func errorPage(_ term: String) -> String {
+        let parameters = tenant == nil ? "" : "?" + tenantParameter.dropFirst()
+        return pageURL + "/#/errors/" + PercentEncoding.encode(term) + parameters
+    }
+
+    /// The list of errors, in whole seconds, from the oldest line of a digest until it was made.
+    func inbox(since start: Timestamp, now: Timestamp) -> String {
+        let second = Int64.nanosecondsPerSecond
+        let from = RFC3339.text(min(start, now) / second * second)
+        let to = RFC3339.text((now / second + 1) * second)
+        return pageURL + "/#/errors?from=\(from)&to=\(to)" + tenantParameter
+    }
+
     func explore(_ query: String) -> String {
         AlertmanagerBody.exploreURL(query, externalURL: externalURL, datasource: datasource)
     }
 
     func link(to lines: AlertLines, at time: Timestamp) -> String {
-        let lines = lines.shortened
-        return datasource.isEmpty
+        datasource.isEmpty
             ? lines.link(externalURL: pageURL, tenant: tenant, at: time)
             : explore(lines.query.description)
     }

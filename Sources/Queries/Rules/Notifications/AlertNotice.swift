@@ -19,14 +19,10 @@ public struct AlertNotice: Equatable, Sendable {
     /// The key of the incident that it shares with other alerts.
     public var incident: String?
     /// The newest line behind it.
-    public var line: String?
-    /// How that line is found; it is not stored.
+    public var quote: Quote?
     public var lineQuery: LineQuery?
-
-    public struct LineQuery: Equatable, Sendable {
-        public var lines: AlertLines
-        public var time: Timestamp
-    }
+    /// Set if it announces an ``ErrorEvent``.
+    public var event: ErrorEvent.Facts?
 
     /// The annotation that says why an alert has ended although its condition may still hold.
     static let reasonAnnotation = "sigyn_reason"
@@ -79,6 +75,8 @@ public struct Notification: Equatable, Sendable {
     public var groupLabels: Labels?
     /// For Alertmanagers, the nanoseconds for which a firing alert counts; 0 for chats.
     public var validity: Int64 = 0
+    /// Of a digest, the page that lists all its errors.
+    public var inboxLink = ""
     /// Its place in a ``NotificationOutbox``.
     public internal(set) var sequence = 0
 
@@ -89,6 +87,9 @@ public struct Notification: Equatable, Sendable {
     /// An Alertmanager gets repeats every minute, so they need not survive a restart.
     public var isDurable: Bool { validity == 0 || notices.contains { !$0.isRepeat } }
 
+    /// Whether it has events instead of alerts.
+    public var isDigest: Bool { notices.first?.event != nil }
+
     /// The labels by which a webhook's alerts are grouped.
     var shownGroupLabels: Labels { groupLabels ?? Labels([Label("alertname", (notices + context).first?.name ?? "")]) }
 
@@ -97,7 +98,10 @@ public struct Notification: Equatable, Sendable {
     }
 
     /// The same whenever this notification is sent again.
-    public var identity: String { AlertNotice.hash(notices.map { "\($0.fingerprint) \($0.endsAt) \($0.isResolved)" }) }
+    public var identity: String {
+        if isDigest, let incident = notices[0].incident { return incident }
+        return AlertNotice.hash(notices.map { "\($0.fingerprint) \($0.endsAt) \($0.isResolved)" })
+    }
 
     public var byteCount: Int {
         (notices + context).reduce(0) { sum, notice in

@@ -175,7 +175,7 @@ struct DirectPlan {
             before.group.queryOffset)
         notice.link = routes.links.link(to: lines, at: time)
         if lines.isExact && !notice.isResolved {
-            notice.lineQuery = AlertNotice.LineQuery(lines: lines, time: time)
+            notice.lineQuery = lines.lineQuery(at: time)
         }
         return notice
     }

@@ -23,7 +23,7 @@ public struct NotificationOutbox: Equatable, Sendable {
         for var notification in notifications {
             lastSequence += 1
             notification.sequence = lastSequence
-            for place in notification.notices.indices { notification.notices[place].lineQuery = nil }
+            for place in notification.context.indices { notification.context[place].lineQuery = nil }
             pending.append(notification)
         }
     }
@@ -51,7 +51,12 @@ extension NotificationOutbox {
             object.int("validity", Int(notification.validity))
             object.int("omitted", notification.omitted)
             if let labels = notification.groupLabels { object.pairs("group", labels.pairs) }
-            object.objects("alerts", notification.notices) { $0.write(to: &$1) }
+            if notification.isDigest { object.string("inbox", notification.inboxLink) }
+            object.objects("alerts", notification.notices) { notice, object in
+                var bare = notice
+                bare.forgetQuote()
+                bare.write(to: &object)
+            }
             object.objects("context", notification.context) { $0.write(to: &$1) }
         }
         return object.closed
@@ -67,6 +72,7 @@ extension NotificationOutbox {
             notification.validity = try member.required("validity", \.integer)
             notification.omitted = Int(try member.required("omitted", \.integer))
             if member["group"] != nil { notification.groupLabels = Labels(try member.pairs("group")) }
+            notification.inboxLink = try member.optional("inbox", \.string) ?? ""
             add([notification])
         }
     }
@@ -83,7 +89,8 @@ extension AlertNotice {
         object.bool("repeat", isRepeat)
         object.string("link", link)
         if !silenceURL.isEmpty { object.string("silence", silenceURL) }
-        if let line { object.string("line", line) }
+        if let lineQuery { object.object("line_query") { lineQuery.write(to: &$0) } }
+        if let event { object.object("event") { event.write(to: &$0) } }
         if let incident { object.string("incident", incident) }
     }
 
@@ -92,8 +99,46 @@ extension AlertNotice {
             labels: Labels(try json.pairs("labels")), annotations: try json.pairs("annotations"),
             value: Double(try json.required("value", \.string)) ?? .nan, startsAt: try json.required("starts", \.integer),
             endsAt: try json.required("ends", \.integer), isResolved: json["resolved"] == .boolean(true))
-        (isRepeat, link, line) = (json["repeat"] == .boolean(true), try json.required("link", \.string), json["line"]?.string)
+        (isRepeat, link) = (json["repeat"] == .boolean(true), try json.required("link", \.string))
+        // Up to 0.6.0, the line itself was stored.
+        quote = json["line"]?.string.map { Quote($0) }
+        if let stored = json["line_query"] { lineQuery = try LineQuery(stored) }
+        if let stored = json["event"] { event = try ErrorEvent.Facts(stored) }
         silenceURL = json["silence"]?.string ?? ""
         incident = json["incident"]?.string
+    }
+}
+
+extension LineQuery {
+    fileprivate func write(to object: inout JSONObject) {
+        object.string("query", text)
+        object.int("start", Int(times.start))
+        object.int("end", Int(times.end))
+        if let labelNames { object.strings("labels", labelNames.sorted()) }
+    }
+
+    fileprivate init(_ json: JSONValue) throws(FormatError) {
+        text = try json.required("query", \.string)
+        times = TimeRange(start: try json.required("start", \.integer), end: try json.required("end", \.integer))
+        labelNames = try json.optional("labels", \.array).map { Set($0.compactMap(\.string)) }
+    }
+}
+
+extension ErrorEvent.Facts {
+    /// The same form is stored, and sent to webhooks.
+    func write(to object: inout JSONObject) {
+        object.string("kind", kind.rawValue)
+        object.string("term", term)
+        object.string("environment", environment)
+        object.string("version", version)
+        if let usualCount { object.string("usual", GoNumber.general(usualCount)) }
+    }
+
+    fileprivate init(_ json: JSONValue) throws(FormatError) {
+        kind = try json.required("kind") { $0.string.flatMap(ErrorEvent.Kind.init) }
+        term = try json.required("term", \.string)
+        environment = try json.required("environment", \.string)
+        version = try json.required("version", \.string)
+        usualCount = try json.optional("usual", \.string).flatMap { Double($0) }
     }
 }

@@ -75,7 +75,7 @@ public struct NotificationPlanner {
     }
 
     /// Receivers that get the same notification share it.
-    private static func add(_ notification: Notification, to planned: inout [Notification]) {
+    static func add(_ notification: Notification, to planned: inout [Notification]) {
         var notification = notification
         let receiver = notification.receivers[0]
         notification.notices.removeAll { $0.isAboutFailure(of: receiver) }

@@ -19,6 +19,10 @@ public struct Withdrawal: Sendable {
         let record = AlertReceiver.direct(name)
         self.record = record
         remaining = notices.filter { $0.isResolved || isReport || run.hasRule(for: $0) }
+        if notices.first?.event != nil {
+            remaining.removeAll { silences.cover($0.labels, at: now) }
+            return
+        }
         // An Alertmanager has silences of its own.
         guard let receiver = routes.direct.first(where: { $0.name == name }) else { return }
         // Another group may have opened the incident again, and will then close it too.

@@ -13,10 +13,7 @@ public struct AlertLines: Equatable, Sendable {
     /// The only labels that its lines have; nil: the rule aggregates all others away.
     private var names: Set<String>?
 
-    /// A filter cannot exclude the lines that have further labels, and so form another series.
-    public var mayMatchOthers: Bool { names != nil }
-
-    public func includes(_ labels: Labels) -> Bool { names.map { names in labels.pairs.allSatisfy { names.contains($0.name) } } ?? true }
+    public func lineQuery(at time: Timestamp) -> LineQuery { LineQuery(query: query, times: times(at: time), labelNames: names) }
 
     /// Nil where the rule reads no lines.
     ///
@@ -35,23 +32,6 @@ public struct AlertLines: Equatable, Sendable {
         for name in source.grouped.union(series.pairs.map(\.name)).subtracting(known).subtracting(source.replaced).sorted() {
             query.stages.append(.labelFilter(.string(Matcher(name, .equal, series[name] ?? ""))))
         }
-    }
-
-    /// For a link to one error, without the stages that its fingerprint makes redundant. A message then has room for several.
-    var shortened: AlertLines {
-        func isFilter(_ stage: Stage, on name: String) -> Bool {
-            if case .labelFilter(.string(let matcher)) = stage { matcher.name == name && matcher.operation == .equal } else { false }
-        }
-        guard query.stages.contains(where: { isFilter($0, on: AlertNotice.errorLabel) }) else { return self }
-        var lines = self
-        lines.query.stages.removeAll { stage in
-            if case .search(let search) = stage {
-                search.alternatives.first?.test != .errors
-            } else {
-                isFilter(stage, on: ErrorLabel.title)
-            }
-        }
-        return lines
     }
 
     /// Of the lines that were counted at this time.

@@ -13,6 +13,8 @@ final class NotificationSender: Sendable {
         var isBrief = false
         /// May block for a few seconds.
         var readiness: @Sendable () -> Readiness = { .ready }
+        /// Returns the notices with current quotes, or nil if they should wait for them. May block for a few seconds.
+        var quoted: @Sendable ([AlertNotice]) -> [AlertNotice]? = { $0 }
         /// Returns those of the notices that are still to be sent.
         var remaining: @Sendable ([AlertNotice]) -> [AlertNotice] = { $0 }
         var onError: @Sendable (String) -> Void = { _ in }
@@ -63,10 +65,8 @@ final class NotificationSender: Sendable {
         let endpoint = channel.endpoint
         let receiver = endpoint.receiver
         let (isAlertmanager, count) = (receiver.kind == .alertmanager, message.notification.notices.count)
-        if count > receiver.kind.alertsMax { return .replace(split(message, every: receiver.kind.alertsMax)) }
-        if receiver.kind.hasShortMessages && ChatMessage(message.notification.notices).lacksErrorLinks {
-            return .replace(split(message, every: (count + 1) / 2))
-        }
+        let isOneIncident = receiver.kind.hasIncidents && message.notification.isDigest
+        if count > receiver.kind.alertsMax && !isOneIncident { return .replace(split(message, every: receiver.kind.alertsMax)) }
         let (tenant, lane) = (message.tenant, message.lane)
         func attempt(_ request: Receiver.Rendering) -> ReceiverResponse {
             channel.record(endpoint.send(request), tenant: tenant, lane: lane)
@@ -76,7 +76,8 @@ final class NotificationSender: Sendable {
         case .inherited(let seconds) where seconds < receiver.timeoutSeconds:
             return .retry(.lane, afterSeconds: receiver.timeoutSeconds - seconds)
         case .ready, .inherited:
-            message.notification.notices = message.remaining(message.notification.notices)
+            guard let quoted = message.quoted(message.notification.notices) else { return .retry(.lane, afterSeconds: 5) }
+            message.notification.notices = message.remaining(quoted)
             if !message.notification.notices.isEmpty { request = receiver.request(message, pageURL: pageURL, at: clock.now()) }
         case .obsolete: break
         }
@@ -113,11 +114,14 @@ final class NotificationSender: Sendable {
     private func split(_ message: Message, every count: Int) -> [Message] {
         let (notices, context) = (message.notification.notices, message.notification.context)
         // One firing alert is enough to keep the status of a webhook true.
-        let firing = (context + notices).filter { !$0.isResolved }.prefix(1)
+        var firing = (context + notices).filter { !$0.isResolved && $0.event == nil }.prefix(1)
+        for index in firing.indices { firing[index].forgetQuote() }
         return stride(from: 0, to: notices.count, by: count).map { start in
             var part = message
             part.notification.notices = Array(notices[start...].prefix(count))
-            part.notification.context = firing.filter { !part.notification.notices.contains($0) }
+            part.notification.context = firing.filter { alert in
+                !part.notification.notices.contains { $0.labels == alert.labels && !$0.isResolved }
+            }
             part.notification.omitted += notices.count + context.count - part.notification.notices.count - part.notification.context.count
             return part
         }

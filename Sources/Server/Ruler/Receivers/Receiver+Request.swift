@@ -19,7 +19,7 @@ extension Receiver {
 
     private func render(_ message: NotificationSender.Message, pageURL: String, at now: Timestamp) throws -> ReceiverRequest? {
         let (notification, tenant) = (message.notification, message.tenant)
-        let chat = ChatMessage(notification.notices, isBrief: message.isBrief)
+        let chat = ChatMessage(notification, isBrief: message.isBrief)
         var request = ReceiverRequest(tenant: tenant, body: [])
         switch kind {
         case .chat(.slack): request.body = chat.slack
@@ -31,12 +31,12 @@ extension Receiver {
             request.body = try template.body(notification, receiver: name, tenant: tenant, externalURL: pageURL, isBrief: message.isBrief)
             request.headers = [HTTPHeader("Content-Type", template.contentType)]
         case .pagerDuty(let key):
-            guard let notice = notification.notices.first else { return nil }
+            if notification.notices.isEmpty { return nil }
             let routingKey = try key.read()
             // PagerDuty would reject the event, which is never retried.
             if routingKey.isEmpty { throw ConfigError("routing_key_file is empty") }
             request.body = PagerDutyEvent.json(
-                notice, routingKey: routingKey, tenant: tenant, externalURL: pageURL, isBrief: message.isBrief)
+                notification, routingKey: routingKey, tenant: tenant, externalURL: pageURL, isBrief: message.isBrief)
         case .mail(let mail, _): request.body = mail.bytes(chat, identity: "\(notification.identity)-\(tenant)-\(name.prefix(64))", at: now)
         case .sns(let topic):
             var form = [("Action", "Publish"), ("Version", "2010-03-31"), ("TopicArn", topic)] + chat.sns.map { ($0.name, $0.value) }

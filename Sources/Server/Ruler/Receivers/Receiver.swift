@@ -86,8 +86,6 @@ extension Receiver.Kind {
     var isHeartbeat: Bool { if case .heartbeat = self { true } else { false } }
     var takesAlerts: Bool { self != .remoteWrite && !isHeartbeat }
     var hasIncidents: Bool { if case .pagerDuty = self { true } else { false } }
-    /// Whether its messages are too short for the links of ten errors.
-    var hasShortMessages: Bool { [.chat(.slack), .chat(.discord), .chat(.mattermost)].contains(self) }
     var isMail: Bool { if case .mail = self { true } else { false } }
 
     /// Whether its body lists every alert, including the rule's unchanged ones.

@@ -1,0 +1,42 @@
+import LogModel
+
+/// News about one error group. Unlike an alert, it is sent once, and never resolves.
+public struct ErrorEvent: Equatable, Sendable {
+    public enum Kind: String, CaseIterable, Sendable { case new, returned, surging }
+
+    /// What a message says about the group, apart from its count and its headline.
+    public struct Facts: Equatable, Sendable {
+        public var kind: Kind
+        /// The group's search term, which names its page.
+        public var term: String
+        public var environment: String
+        public var version: String
+        /// Of a surge, the usual count in an equally long period.
+        public var usualCount: Double?
+
+        public init(
+            kind: Kind, term: String, environment: String = "", version: String = "",
+            usualCount: Double? = nil
+        ) {
+            self.kind = kind
+            self.term = term
+            self.environment = environment
+            self.version = version
+            self.usualCount = usualCount
+        }
+    }
+
+    /// The labels and annotations from the rule. Its value is the number of occurrences.
+    public var alert: Alert
+    public var facts: Facts
+    public var lines: LineQuery
+    /// Nil: all to which its labels are routed.
+    public var receivers: Set<String>?
+
+    public init(alert: Alert, facts: Facts, lines: LineQuery, receivers: Set<String>? = nil) {
+        self.alert = alert
+        self.facts = facts
+        self.lines = lines
+        self.receivers = receivers
+    }
+}

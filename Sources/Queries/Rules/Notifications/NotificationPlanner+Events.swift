@@ -1,0 +1,69 @@
+import LogModel
+import LogQL
+
+extension NotificationPlanner {
+    /// An Alertmanager has no events, so each is an alert that expires. This is longer than its
+    /// usual `group_interval`, and shorter than its `repeat_interval`.
+    private static let eventValidity: Int64 = 3600 * .nanosecondsPerSecond
+
+    /// Returns the receivers that would be told of an event with these labels now.
+    public func recipients(of labels: Labels) -> [String] {
+        silences.cover(routes.outgoing(labels), at: now) ? [] : routes.receivers(of: labels)
+    }
+
+    /// Returns one digest for each receiver and each value of its `group_by`.
+    public func plan(events: [ErrorEvent]) -> [Notification] {
+        var notices: [String: [AlertNotice]] = [:]
+        for event in events {
+            let notice = notice(of: event)
+            for name in recipients(of: event.alert.labels)
+            where event.receivers?.contains(name) != false {
+                notices[name, default: []].append(notice)
+            }
+        }
+        var planned: [Notification] = []
+        for name in routes.alertmanagers {
+            var notification = Notification(receivers: [name], notices: notices[name] ?? [])
+            notification.validity = Self.eventValidity
+            Self.add(notification, to: &planned)
+        }
+        for receiver in routes.direct {
+            let batches = Dictionary(grouping: notices[receiver.name] ?? []) {
+                receiver.groupLabels(of: $0.labels) ?? Labels()
+            }
+            for (labels, batch) in batches.sorted(by: { $0.key < $1.key }) {
+                Self.add(digest(of: batch, groupedBy: labels, for: receiver), to: &planned)
+            }
+        }
+        return planned
+    }
+
+    private func notice(of event: ErrorEvent) -> AlertNotice {
+        var notice = AlertNotice(
+            event.alert, externalLabels: routes.externalLabels, validUntil: time)
+        notice.event = event.facts
+        notice.lineQuery = event.lines
+        notice.link = routes.links.errorPage(event.facts.term)
+        notice.silenceURL = routes.links.silenceURL(for: notice.labels.withoutErrorTitle)
+        return notice
+    }
+
+    private func digest(
+        of notices: [AlertNotice], groupedBy labels: Labels, for receiver: DirectReceiver
+    ) -> Notification {
+        var digest = Notification(receivers: [receiver.name], notices: ErrorDigest.ranked(notices))
+        if receiver.groupBy != nil { digest.groupLabels = labels.withoutErrorTitle }
+        let start = notices.compactMap(\.lineQuery?.times.start).min() ?? time
+        digest.inboxLink = routes.links.inbox(since: start, now: now)
+        // Each digest opens an incident of its own, so that an open one never hides a later error.
+        let incident = digest.identity
+        for index in digest.notices.indices { digest.notices[index].incident = incident }
+        return digest
+    }
+}
+
+extension Labels {
+    fileprivate var withoutErrorTitle: Labels {
+        Labels(pairs.filter { $0.name != ErrorLabel.title })
+    }
+}

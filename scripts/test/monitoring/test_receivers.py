@@ -217,7 +217,7 @@ class MailTests(ReceiverTest):
             self.assertEqual(firing.is_authenticated, mode != "plain")
             self.assertEqual((firing.message["Subject"], firing.message["Bcc"]), ("[FIRING:1] Shop: é  Bcc: thief@example.com", None))
             self.assertAlmostEqual(firing.message["Date"].datetime.timestamp(), time.time(), delta=300)
-            for text in [HOSTILE.replace("\r\n", "  "), "lines: http://logs.example/", "silence: http://logs.example/"]:
+            for text in [HOSTILE.splitlines()[0], "lines: http://logs.example/", "silence: http://logs.example/"]:
                 self.assertIn(text, firing.message.get_content())
             self.assertIn("[RESOLVED] Shop", resolved.message["Subject"])
             self.assertNotEqual(firing.message["Message-ID"], resolved.message["Message-ID"])

@@ -26,7 +26,9 @@ public struct ChatMessage: Sendable {
     public init(_ notification: Notification, isBrief: Bool = false) {
         let notices = notification.notices
         digest = ErrorDigest(notification)
-        (self.notices, self.isBrief) = (notices.filter { !$0.isResolved } + notices.filter(\.isResolved), isBrief)
+        (self.notices, self.isBrief) = (
+            notices.filter { !$0.isResolved } + notices.filter(\.isResolved), isBrief
+        )
     }
 
     private var firing: Int { notices.count { !$0.isResolved } }
@@ -42,9 +44,11 @@ public struct ChatMessage: Sendable {
     private func title(_ markup: ChatMarkup) -> String {
         let name = markup.bold(name.cut(to: 100))
         let verb = names.count > 1 ? "are" : "is"
-        let reason = notices.first?.annotation(AlertNotice.reasonAnnotation).map { " (\($0))" } ?? ""
+        let reason =
+            notices.first?.annotation(AlertNotice.reasonAnnotation).map { " (\($0))" } ?? ""
         return firing > 0
-            ? "\u{1F525} \(name) \(verb) firing" + (notices.count > 1 ? " (\(firing))" : "") : "\u{2705} \(name) \(verb) resolved" + reason
+            ? "\u{1F525} \(name) \(verb) firing" + (notices.count > 1 ? " (\(firing))" : "")
+            : "\u{2705} \(name) \(verb) resolved" + reason
     }
 
     private var subjectPrefix: String { firing > 0 ? "[FIRING:\(firing)] " : "[RESOLVED] " }
@@ -53,7 +57,10 @@ public struct ChatMessage: Sendable {
     ///
     /// - Parameter quotes: whether a digest's may have a headline.
     func subject(quotes: Bool) -> String {
-        if let digest, !isBrief { return subjectPrefix + ChatMarkup.plain.code(name.cut(to: 60) + ": " + digest.summary(quotes: quotes)) }
+        if let digest, !isBrief {
+            return subjectPrefix
+                + ChatMarkup.plain.code(name.cut(to: 60) + ": " + digest.summary(quotes: quotes))
+        }
         let summary = notices.count == 1 && !isBrief ? notices[0].summary.map { ": " + $0 } : nil
         return subjectPrefix + ChatMarkup.plain.code((name + (summary ?? "")).cut(to: 150))
     }
@@ -79,9 +86,12 @@ public struct ChatMessage: Sendable {
             return Entry(
                 isResolvedAmongFiring: notice.isResolved && firing > 0,
                 summary: summary.cut(to: layout.textMax), period: notice.period?.cut(to: 100),
-                labels: notice.summary == nil || labels.isEmpty || isBare ? nil : labels.cut(to: layout.textMax),
-                line: isDetailed && !notice.isResolved ? notice.quote?.text(headlineMax: min(layout.textMax, Self.lineMax)) : nil,
-                links: isDetailed ? notice.links : number < layout.linked ? Array(notice.links.prefix(1)) : [])
+                labels: notice.summary == nil || labels.isEmpty || isBare
+                    ? nil : labels.cut(to: layout.textMax),
+                line: isDetailed && !notice.isResolved
+                    ? notice.quote?.text(headlineMax: min(layout.textMax, Self.lineMax)) : nil,
+                links: isDetailed
+                    ? notice.links : number < layout.linked ? Array(notice.links.prefix(1)) : [])
         }
     }
 
@@ -90,8 +100,12 @@ public struct ChatMessage: Sendable {
     private func fitted<Body>(_ render: ([Entry]) -> Body, fits: (Body) -> Bool) -> Body {
         let count = isBrief ? 0 : min(notices.count, Self.entriesMax)
         let counts = stride(from: count, to: 0, by: -1)
-        var layouts = counts.map { Layout(count: count, detailed: $0, linked: count, textMax: 1000) }
-        layouts += [(1, 300), (1, 100), (0, 100)].map { Layout(count: count, detailed: $0, linked: count, textMax: $1) }
+        var layouts = counts.map {
+            Layout(count: count, detailed: $0, linked: count, textMax: 1000)
+        }
+        layouts += [(1, 300), (1, 100), (0, 100)].map {
+            Layout(count: count, detailed: $0, linked: count, textMax: $1)
+        }
         layouts += counts.map { Layout(count: count, detailed: $0, linked: 0, textMax: 1000) }
         layouts.append(Layout(count: count, detailed: 1, linked: 0, textMax: 300))
         layouts += counts.map { Layout(count: $0, detailed: 1, linked: 0, textMax: 100) }
@@ -103,22 +117,33 @@ public struct ChatMessage: Sendable {
         return render([])
     }
 
-    private func footer(_ shown: Int) -> String? { shown > 0 && shown < notices.count ? "\u{2026} and \(notices.count - shown) more" : nil }
+    private func footer(_ shown: Int) -> String? {
+        shown > 0 && shown < notices.count ? "\u{2026} and \(notices.count - shown) more" : nil
+    }
 
     /// - Parameter lengthMax: in UTF-8 bytes, which no service's count of characters exceeds.
     func text(_ markup: ChatMarkup, lengthMax: Int) -> String {
-        if let digest { return digest.fitted(isBrief: isBrief, markup.text(of:)) { $0.utf8.count <= lengthMax } }
+        if let digest {
+            return digest.fitted(isBrief: isBrief, markup.text(of:)) { $0.utf8.count <= lengthMax }
+        }
         return fitted({ text($0, markup) }, fits: { $0.utf8.count <= lengthMax })
     }
 
     private func text(_ entries: [Entry], _ markup: ChatMarkup) -> String {
         let lines = entries.flatMap { entry in
-            let texts = [markup.text(entry.summary), entry.period.map(markup.text), entry.labels.map(markup.code)].compactMap(\.self)
+            let texts = [
+                markup.text(entry.summary), entry.period.map(markup.text),
+                entry.labels.map(markup.code),
+            ].compactMap(\.self)
             let parts = texts + entry.links.map { markup.link(title: $0.title, url: $0.url) }
-            return ["\u{2022} " + (entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + parts.joined(separator: "  ")]
+            return [
+                "\u{2022} " + (entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "")
+                    + parts.joined(separator: "  ")
+            ]
                 + [entry.line.map(markup.code)].compactMap(\.self)
         }
-        return ([title(markup)] + lines + [footer(entries.count)].compactMap(\.self)).joined(separator: "\n")
+        return ([title(markup)] + lines + [footer(entries.count)].compactMap(\.self)).joined(
+            separator: "\n")
     }
 
     /// Many services accept this form. Its limit is the lowest of theirs, Discord's.
@@ -150,11 +175,18 @@ public struct ChatMessage: Sendable {
         func run(_ text: String, _ more: (name: String, value: JSONValue)...) -> JSONValue {
             .members([("type", .text("TextRun")), ("text", .text(ChatMarkup.inert(text)))] + more)
         }
-        func block(_ runs: [JSONValue]) -> JSONValue { .members([("type", .text("RichTextBlock")), ("inlines", .array(runs))]) }
+        func block(_ runs: [JSONValue]) -> JSONValue {
+            .members([("type", .text("RichTextBlock")), ("inlines", .array(runs))])
+        }
         func link(title: String, url: String) -> JSONValue? {
             // The action needs an absolute address.
             guard url.hasPrefix("http") else { return nil }
-            return run(title, ("selectAction", .members([("type", .text("Action.OpenUrl")), ("url", .text(url))])))
+            return run(
+                title,
+                (
+                    "selectAction",
+                    .members([("type", .text("Action.OpenUrl")), ("url", .text(url))])
+                ))
         }
         func inline(_ span: ErrorDigest.Span) -> JSONValue? {
             switch span {
@@ -166,16 +198,27 @@ public struct ChatMessage: Sendable {
         }
         func fits(_ card: [UInt8]) -> Bool { card.count <= 20_000 }
         if let digest {
-            return digest.fitted(isBrief: isBrief, { rows in Self.card(rows.map { block($0.compactMap(inline)) }) }, fits: fits)
+            return digest.fitted(
+                isBrief: isBrief, { rows in Self.card(rows.map { block($0.compactMap(inline)) }) },
+                fits: fits)
         }
         return fitted { entries in
             var body = [block([run(title(.plain), ("weight", .text("Bolder")))])]
             for entry in entries {
                 let links = entry.links.compactMap(link)
-                let summary = run((entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + entry.summary + "  ")
-                let details = [entry.period, entry.labels].compactMap(\.self).map { run($0 + "  ", ("isSubtle", .boolean(true))) }
-                body.append(block([summary] + details + Array(links.map { [$0] }.joined(separator: [run("  ")]))))
-                if let line = entry.line { body.append(block([run(line, ("fontType", .text("Monospace")))])) }
+                let summary = run(
+                    (entry.isResolvedAmongFiring ? "\u{2705} resolved: " : "") + entry.summary
+                        + "  ")
+                let details = [entry.period, entry.labels].compactMap(\.self).map {
+                    run($0 + "  ", ("isSubtle", .boolean(true)))
+                }
+                body.append(
+                    block(
+                        [summary] + details
+                            + Array(links.map { [$0] }.joined(separator: [run("  ")]))))
+                if let line = entry.line {
+                    body.append(block([run(line, ("fontType", .text("Monospace")))]))
+                }
             }
             if let footer = footer(entries.count) { body.append(block([run(footer)])) }
             return Self.card(body)
@@ -186,18 +229,26 @@ public struct ChatMessage: Sendable {
 
     private static func card(_ body: [JSONValue]) -> [UInt8] {
         let card = JSONValue.members([
-            ("$schema", .text("http://adaptivecards.io/schemas/adaptive-card.json")), ("type", .text("AdaptiveCard")),
-            ("version", .text("1.2")), ("body", .array(body)), ("msteams", .members([("width", .text("Full"))])),
+            ("$schema", .text("http://adaptivecards.io/schemas/adaptive-card.json")),
+            ("type", .text("AdaptiveCard")),
+            ("version", .text("1.2")), ("body", .array(body)),
+            ("msteams", .members([("width", .text("Full"))])),
         ])
-        let attachment = JSONValue.members([("contentType", .text("application/vnd.microsoft.card.adaptive")), ("content", card)])
-        return Array(JSONValue.members([("type", .text("message")), ("attachments", .array([attachment]))]).text.utf8)
+        let attachment = JSONValue.members([
+            ("contentType", .text("application/vnd.microsoft.card.adaptive")), ("content", card),
+        ])
+        return Array(
+            JSONValue.members([("type", .text("message")), ("attachments", .array([attachment]))])
+                .text.utf8)
     }
 
     /// The parameters of SNS's `Publish`. A subject is less than 100 characters of printable ASCII, and an SMS at most 1,600 bytes.
     public var sns: [(name: String, value: String)] {
         let summary = isBrief ? nil : digest.map { ": " + $0.summary(quotes: true) }
-        let name = (name + (summary ?? "")).unicodeScalars.prefix(70).map { (0x20...0x7E).contains($0.value) ? String($0) : "?" }
-            .joined()
+        let name = (name + (summary ?? "")).unicodeScalars.prefix(70).map {
+            (0x20...0x7E).contains($0.value) ? String($0) : "?"
+        }
+        .joined()
         var message = JSONObject()
         message.string("default", text(.plain, lengthMax: 32_000))
         message.string("sms", text(.plain, lengthMax: 600))
@@ -211,6 +262,7 @@ public struct ChatMessage: Sendable {
 extension String {
     /// By Unicode scalars: one character may have any number of them.
     public func cut(to count: Int) -> String {
-        unicodeScalars.dropFirst(count).isEmpty ? self : String(String.UnicodeScalarView(unicodeScalars.prefix(count))) + "\u{2026}"
+        unicodeScalars.dropFirst(count).isEmpty
+            ? self : String(String.UnicodeScalarView(unicodeScalars.prefix(count))) + "\u{2026}"
     }
 }

@@ -217,14 +217,50 @@ static const struct {
     {"editor/timebox.js", (const unsigned char[]){
 #embed "page/editor/timebox.js" suffix(, 0)
     }},
+    {"errors/api.js", (const unsigned char[]){
+#embed "page/errors/api.js" suffix(, 0)
+    }},
     {"errors/errors.css", (const unsigned char[]){
 #embed "page/errors/errors.css" suffix(, 0)
+    }},
+    {"errors/impact.js", (const unsigned char[]){
+#embed "page/errors/impact.js" suffix(, 0)
+    }},
+    {"errors/inbox.css", (const unsigned char[]){
+#embed "page/errors/inbox.css" suffix(, 0)
+    }},
+    {"errors/inbox.js", (const unsigned char[]){
+#embed "page/errors/inbox.js" suffix(, 0)
     }},
     {"errors/mutes.js", (const unsigned char[]){
 #embed "page/errors/mutes.js" suffix(, 0)
     }},
+    {"errors/notifications.js", (const unsigned char[]){
+#embed "page/errors/notifications.js" suffix(, 0)
+    }},
+    {"errors/occurrences.js", (const unsigned char[]){
+#embed "page/errors/occurrences.js" suffix(, 0)
+    }},
+    {"errors/page.css", (const unsigned char[]){
+#embed "page/errors/page.css" suffix(, 0)
+    }},
+    {"errors/page.js", (const unsigned char[]){
+#embed "page/errors/page.js" suffix(, 0)
+    }},
+    {"errors/parts.js", (const unsigned char[]){
+#embed "page/errors/parts.js" suffix(, 0)
+    }},
+    {"errors/request.js", (const unsigned char[]){
+#embed "page/errors/request.js" suffix(, 0)
+    }},
     {"errors/tab.js", (const unsigned char[]){
 #embed "page/errors/tab.js" suffix(, 0)
+    }},
+    {"errors/table.js", (const unsigned char[]){
+#embed "page/errors/table.js" suffix(, 0)
+    }},
+    {"errors/triage.js", (const unsigned char[]){
+#embed "page/errors/triage.js" suffix(, 0)
     }},
     {"fields/changes.js", (const unsigned char[]){
 #embed "page/fields/changes.js" suffix(, 0)
@@ -279,6 +315,12 @@ static const struct {
     }},
     {"lines/selection.js", (const unsigned char[]){
 #embed "page/lines/selection.js" suffix(, 0)
+    }},
+    {"lines/trace.css", (const unsigned char[]){
+#embed "page/lines/trace.css" suffix(, 0)
+    }},
+    {"lines/trace.js", (const unsigned char[]){
+#embed "page/lines/trace.js" suffix(, 0)
     }},
     {"logql/counts.js", (const unsigned char[]){
 #embed "page/logql/counts.js" suffix(, 0)

@@ -64,7 +64,7 @@ def scope_of_deletes(web):
 
     server, view = errors_tab(web, "e", "service=e cart OR till")
     view.page.get_by_role("link", name="till is down").click()
-    view.page.locator("#errors").wait_for(state="hidden")
+    view.page.get_by_title("Show these lines").click()
     view.page.click("#tab-errors")
     view.settled()
     delete(view)
@@ -131,8 +131,9 @@ def scope_keeps_meaning(web):
         view.page.click("#alert")
         texts = [view.page.input_value("dialog textarea")]
         view.page.keyboard.press("Escape")
-        view.page.click("#errors a")
-        view.page.locator("#errors").wait_for(state="hidden")
+        view.page.click("#errors tbody a")
+        view.page.get_by_title("Show these lines").click()
+        view.rows()
         for text in [*texts, typed(view)]:
             query = server.get("/sigyn/api/v1/translate", query=text)["query"]
             assert len(server.lines(query)) == 1, (search, text)

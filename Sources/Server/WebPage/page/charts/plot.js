@@ -118,7 +118,10 @@ export function plot(all, {title, grid: {start, end, step}, zone, width, height,
     /** @param {PointerEvent} event */
     const timeAt = (event) => start + Math.max(0, Math.min(1, (event.clientX - picture.getBoundingClientRect().left - left) / (width - left - right))) * (end - start);
     /** @param {PointerEvent} event */
-    const pointsAt = (event) => pointsNear(Math.max(start + step, Math[hasBars ? "ceil" : "round"](timeAt(event) / step) * step), event.clientY - picture.getBoundingClientRect().top);
+    const pointsAt = (event) => {
+        const steps = Math.max(1, Math[hasBars ? "ceil" : "round"]((timeAt(event) - start) / step));
+        return pointsNear(start + steps * step, event.clientY - picture.getBoundingClientRect().top);
+    };
     /**
      * The point of each series at a time, the nearest to a height first.
      * @param {number} time

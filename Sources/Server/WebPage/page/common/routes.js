@@ -49,7 +49,12 @@ export const routes = {
         },
     },
     errors: { range: "24h", parameters: { text, ...inbox, refresh } },
-    error: { path: "errors", rest: ["term", /./s], range: "24h", parameters: { at } },
+    error: {
+        path: "errors",
+        rest: ["term", /./s],
+        range: "24h",
+        parameters: { at: value("at", /^\d{1,19}(\.[0-9a-z]{1,16})?$/) },
+    },
     dashboards: {
         rest: ["dashboard", /^\w*$/],
         range: "1h",

@@ -1,9 +1,8 @@
-// Mutes of errors, which are silences of their service and fingerprint.
+// Finds mutes whose error an upgrade has regrouped.
 import { incidental, send, series } from "../common/api.js";
 import { quote } from "../logql/query.js";
 
 /**
- * @typedef {{service: string, fingerprint: string, title: string}} Group
  * @typedef {{id: string, comment: string, hasEarlierGrouping?: boolean, status: {state: string},
  *     matchers: {name: string, value: string, isRegex: boolean, isEqual: boolean}[]}} Silence
  * @typedef {{id: string, comment: string, hasEarlierGrouping?: boolean, service?: string,
@@ -19,7 +18,7 @@ function exactValue({ matchers }, label) {
 }
 
 /** @type {(signal: AbortSignal) => Promise<Mute[]>} */
-export async function loadMutes(signal) {
+async function loadMutes(signal) {
     /** @type {{silences: Silence[]}} */
     const { silences } = await (await send(path, { signal })).json();
     return silences
@@ -31,31 +30,12 @@ export async function loadMutes(signal) {
         }));
 }
 
-/** @type {(group: Group, createdBy: string) => Promise<string>} */
-export async function mute({ service, fingerprint, title }, createdBy) {
-    const matchers = [
-        { name: "service_name", value: service },
-        { name: "error_fingerprint", value: fingerprint },
-    ];
-    const body = JSON.stringify({
-        matchers,
-        duration: "365d",
-        comment: `Muted error: ${title}`,
-        createdBy,
-    });
-    const response = await send(path, { method: "POST", body, type: "application/json" });
-    return (await response.json()).silenceID;
-}
-
-/** @param {string[]} ids */
-export const unmute = (ids) =>
-    Promise.all(ids.map((id) => send(`${path}/${id}`, { method: "DELETE" })));
-
 /**
  * A warning for each mute from before a correction of the groups that matches no error any more.
- * @type {(mutes: Mute[], signal: AbortSignal) => Promise<string[]>}
+ * @type {(signal: AbortSignal) => Promise<string[]>}
  */
-export async function staleMutes(mutes, signal) {
+export async function staleMutes(signal) {
+    const mutes = await loadMutes(signal);
     const earlier = mutes.filter(
         ({ hasEarlierGrouping, service, fingerprint }) =>
             hasEarlierGrouping && service && /^\w+$/.test(fingerprint ?? ""),

@@ -89,9 +89,10 @@ export class SearchPage {
             changed: () => this.showParts(),
             history: action("openQueries"),
             left: () => {
-                if (!app.isRunning && this.results.list.count)
-                    byId("lines").focus({ preventScroll: true });
-                return document.activeElement === byId("lines");
+                if (app.isRunning) return false;
+                if (this.results.list.count) byId("lines").focus({ preventScroll: true });
+                byId("inbox")?.focus({ preventScroll: true });
+                return document.activeElement !== byId("query");
             },
         });
         this.results = new Results({
@@ -195,7 +196,7 @@ export class SearchPage {
     /** @param {boolean} isCurrent */
     setCurrent(isCurrent) {
         if (isCurrent && !this.isCurrent)
-            for (const id of ["patterns", "errors", "chart"]) byId(id).scrollTop = 0;
+            for (const id of ["patterns", "chart"]) byId(id).scrollTop = 0;
         this.isCurrent = isCurrent;
         for (const id of ["export", "pin", "alert", "requests"])
             byId(id).toggleAttribute("disabled", !isCurrent);
@@ -341,12 +342,12 @@ export class SearchPage {
         else if (state.tab === "patterns")
             await (await later("fields/patterns"))?.showPatterns(asked, this.narrow, signal);
         else if (state.tab === "errors")
-            await (await later("errors/tab"))?.showErrors(
-                asked,
+            await (await later("errors/inbox"))?.showPage({
+                ...context,
+                box: byId("errors"),
+                session: await app.connecting,
                 search,
-                await app.connecting,
-                signal,
-            );
+            });
         if (!signal.aborted) this.setCurrent(true);
     }
 

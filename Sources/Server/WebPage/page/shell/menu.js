@@ -26,13 +26,17 @@ const shortcuts = [
     ["Lines", [["j k", "next and previous"], ["g G", "first and last"], ["→ ←", "open and close"], ["e E", "next and previous error"], ["w W", "next and previous warning"],
         ["x", "show context"], ["c", "copy the line"], ["l", "copy a link to it"], ["z", "wrap"], ["f", "find in the loaded lines"], ["n N", "next and previous match"]]],
     ["Time", [["[ ]", "earlier and later"], ["-", "zoom out"], ["t", "type a time"], ["v", "live"], ["p", "pause, resume"]]],
+    ["Errors", [["j k", "next and previous"], ["Enter", "open"], ["x X", "select one, or a range"], ["a", "select all"],
+        ["r", "resolve, reopen"], ["m", "mute, unmute"], ["u", "undo"]]],
+    ["An error's page", [["j k", "older and newer occurrence"], ["g G", "newest and oldest"], ["c l", "copy it, or a link to it"],
+        ["r m", "resolve, mute"], ["u", "undo"], ["i", "back to the inbox"]]],
 ];
 
 export function openKeys() {
     dialog("Keyboard shortcuts", [
         el("div", {class: "inside-keys"}, shortcuts.map(([title, keys]) => el("section", {}, el("h3", {}, title),
             el("dl", {}, keys.map(([key, meaning]) => el("div", {}, el("dt", {}, key.split(" ").map((one) => el("kbd", {}, one))), el("dd", {}, meaning))))))),
-        el("p", {}, "Letter shortcuts work while the list of lines has focus."),
+        el("p", {}, "The keys for lines and time work while the list of lines has focus."),
     ]);
 }
 

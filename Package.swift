@@ -69,8 +69,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         program(
             "logq", .cold,
             uses: [
-                "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "LogAnalysis", "LogModel", "LogQL", "LogqLines",
-                "LokiAPI", "PlainSearch", "Rules",
+                "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "LineReading", "LogAnalysis", "LogModel", "LogQL",
+                "LogqLines", "LokiAPI", "PlainSearch", "Rules",
             ]),
         module(
             "LogqLines", .warm,
@@ -154,7 +154,9 @@ let folders: KeyValuePairs<String, [Target]> = [
         module(
             "Rules", .warm,
             uses: ["GoTemplate", "LineReading", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "YAMLInput", "Yams"]),
-        module("LogAnalysis", .hot, uses: ["ChangeStatistics", "LineReading", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan"]),
+        module(
+            "LogAnalysis", .hot,
+            uses: ["ChangeStatistics", "LineReading", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan", "PlainSearch"]),
         module(
             "LogEngine", .hot, uses: ["CShims", "GoTemplate", "LineReading", "LineStages", "LogModel", "LogQL", "LogScan"],
             exclude: ["Parse/README.md"]),

@@ -17,8 +17,10 @@ extension PlainSearch {
 
     /// - Parameter extractsFields: all of them, whichever are read.
     func logQL(of terms: [Term], reading fields: [String] = [], extractsFields: Bool = false) throws(SyntaxError) -> String {
-        var draft = Draft(extractsFields: extractsFields, fields: fields)
+        var draft = Draft(extractsFields: extractsFields)
         for term in terms { try draft.add(term.content) }
+        let errorLabels = draft.addErrorLabels(among: fields + draft.fields)
+        draft.fields += fields.filter { !errorLabels.contains($0) }
         if !draft.matchers.contains(where: \.selectsStreams) {
             draft.matchers.insert(Matcher(Self.serviceName, .matches, hasServiceNames ? ".+" : ".*"), at: 0)
         }
@@ -97,6 +99,15 @@ private struct Draft {
         }
     }
 
+    /// In a search for errors, adds the stage that sets those of the names that `fingerprint` has. Returns its labels.
+    mutating func addErrorLabels(among names: [String]) -> [String] {
+        let stage: Stage = names.contains(ErrorLabel.variant) ? .fingerprintVariant : .fingerprint
+        let selectsErrors = !errorStages.isEmpty || storedFilters.contains(Stage.errors.description)
+        guard selectsErrors, names.contains(where: stage.errorLabels.contains) else { return [] }
+        if !(errorStages + stages).contains(where: { $0.contains(stage.description) }) { errorStages.append(stage.description) }
+        return stage.errorLabels
+    }
+
     private mutating func addStage(anyOf conditions: [Condition]) {
         if let matcher = Self.serviceMatcher(conditions) { return matchers.append(matcher) }
         if conditions.count == 1 && conditions[0].isStage { return storedFilters.append("| " + conditions[0].text) }
@@ -139,7 +150,7 @@ extension Stage {
 
     fileprivate var readsFields: Bool {
         switch self {
-        case .lineFilter, .decolorize, .drop: false
+        case .lineFilter, .headline, .decolorize, .drop: false
         case .search(let search): search.alternatives.contains { $0.lineFilter == nil && $0.test != .errors }
         default: true
         }

@@ -22,14 +22,20 @@ extension LokiClient {
         do { return try QueryAnswer.decode(body) } catch { throw badAnswer(error) }
     }
 
-    /// Patterns of the lines that match, as the server orders them. Only Sigyn accepts more than a selector.
+    /// Patterns of the headlines that match, as the server orders them. Loki accepts only a selector, and mines whole lines.
     public func patterns(
         _ selector: String, start: Timestamp, end: Timestamp, step: Int64? = nil
     ) throws(LokiClientError) -> (patterns: [DrilldownResponses.Pattern], sampledLines: Int64?) {
         var form = Self.form(selector, start, end)
         if let step { form.append("step", "\(step / 1_000_000)ms") }
         let isSelector = selector.last { !$0.isWhitespace } == "}"
-        let body = try get(isSelector ? "/loki/api/v1/patterns" : "/sigyn/api/v1/patterns", form)
+        form.append("headlines", "true")
+        let body: [UInt8]
+        do { body = try get("/sigyn/api/v1/patterns", form) } catch {
+            // A proxy in front of Loki may deny unknown paths.
+            guard isSelector, [401, 403, 404].contains(where: { error.kind == .refused(status: $0) }) else { throw error }
+            body = try get("/loki/api/v1/patterns", form)
+        }
         do { return (try DrilldownReader.patterns(body), try JSONValue(parsing: body)["sampledLines"]?.integer) } catch {
             throw badAnswer(error)
         }

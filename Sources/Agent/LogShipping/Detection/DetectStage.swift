@@ -42,7 +42,7 @@ struct DetectStage: Stage {
     var counts = DetectionCounts()
     private(set) var joinedCount = 0
     private var waitNanoseconds = Timestamp.nanosecondsPerSecond
-    private var linesMax = 1000
+    private var linesMax = 10_000
     /// By slot.
     private var held: [Int: [Entry]] = [:]
     private var plain: [UInt8] = []

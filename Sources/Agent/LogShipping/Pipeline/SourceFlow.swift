@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 import LogParsing
 
@@ -234,7 +235,7 @@ package struct SourceFlow {
             var cut = lineBytesMax
             // Not within a character.
             while cut > 0 && record.line[cut] & 0xC0 == 0x80 { cut -= 1 }
-            record.line.removeSubrange(cut...)
+            record.line = TruncatedEntry.keepingException(of: record.line, bytesMax: cut) ?? Array(record.line[..<cut])
             metrics.add("logship_truncated_entries_total", [("source", name)])
         }
         record.metadata.repairText()

@@ -65,6 +65,8 @@ struct CompareCommand: ParsableCommand {
                 object.string("change", change.change.rawValue)
                 object.int("count", change.count)
                 object.int("expected", change.expected)
+                for (name, text) in change.errorTexts { object.string(name, text) }
+                if !change.stages.isEmpty { object.string("filter", change.stages.joined(separator: " ")) }
                 if let service = change.service { object.string("service", service.value) }
                 if let start = change.start { object.string("start", RFC3339.text(start)) }
                 if change.earlierCount > 0 { object.int("earlier_count", change.earlierCount) }
@@ -105,6 +107,7 @@ struct CompareCommand: ParsableCommand {
     private static func history(_ change: LineChange, _ zone: TimeOutput) -> String {
         let start = change.start.map { "  since \(zone.seconds(Int($0 / .nanosecondsPerSecond)))" } ?? ""
         return start + (change.earlierCount > 0 ? "  (happened before: \(plural(change.earlierCount, "line")))" : "")
+            + (change.errorTerm.map { "  \($0)" } ?? "")
     }
 
     private static func services(_ change: LineChange) -> String {
@@ -117,7 +120,7 @@ struct CompareCommand: ParsableCommand {
         let what =
             switch change.kind {
             case .volume: counts
-            case .pattern: "|> \(change.value)"
+            case .pattern: (change.headline ?? change.value) + (change.place.map { " (\($0))" } ?? "")
             case .number: "\(change.name) \(change.value)"
             case .label, .metadata, .field: "\(change.name) = \(change.value)"
             }
@@ -130,5 +133,12 @@ struct CompareCommand: ParsableCommand {
     static func percent(_ share: Double) -> String {
         let tenths = Int((min(max(share, 0), 1) * 1000).rounded())
         return "\(tenths / 10).\(tenths % 10)%"
+    }
+}
+
+extension LineChange {
+    /// The members that name a group of errors in JSON.
+    var errorTexts: [(name: String, text: String)] {
+        [("headline", headline), ("place", place), ("term", errorTerm)].compactMap { name, text in text.map { (name, $0) } }
     }
 }

@@ -11,31 +11,51 @@ struct ErrorsCommand: ParsableCommand {
         commandName: "errors",
         abstract:
             "List the groups of errors: those that have returned, the new ones, then the most frequent.",
-        discussion:
-            "A group's term is a plain search for its lines. With --output jsonl or csv, `example` has its last line."
+        discussion: """
+            A group's term is a plain search for its lines. Pass terms to see those errors with their traces.
+            With --output jsonl or csv, all states are listed, and `example` has a group's last line.
+            """
     )
 
     @Argument(
         help: ArgumentHelp(
-            "Plain search or log query whose errors are listed [all lines].", valueName: "query"))
-    var query = ""
+            "Plain search or log query whose errors are listed, or terms of groups [all lines].", valueName: "query"))
+    var words: [String] = []
+
+    @Option(help: "List only these groups [open: neither resolved nor muted].")
+    var state: ErrorGroups.State?
+
+    @Option(help: "Order: by state, last seen, first seen or count.")
+    var sort = ErrorGroups.Order.priority
 
     @Option(help: ArgumentHelp("Maximum groups.", valueName: "n"))
     var limit = 100
 
-    @Option(
-        help: ArgumentHelp(
-            "Resolve a group instead, so that it notifies if it comes back.", valueName: "term"))
+    @Option(parsing: .upToNextOption, help: ArgumentHelp("Resolve groups instead, so that they notify if they come back.", valueName: "term"))
     var resolve: [String] = []
+
+    @Option(parsing: .upToNextOption, help: ArgumentHelp("Undo --resolve.", valueName: "term"))
+    var reopen: [String] = []
+
+    @Option(parsing: .upToNextOption, help: ArgumentHelp("Mute groups instead, so that they do not notify.", valueName: "term"))
+    var mute: [String] = []
+
+    @Option(parsing: .upToNextOption, help: ArgumentHelp("Undo --mute.", valueName: "term"))
+    var unmute: [String] = []
 
     @OptionGroup var times: TimeOptions
     @OptionGroup var table: TableOptions
     @OptionGroup var server: ServerOptions
 
+    private var changedTerms: [String] { resolve + reopen + mute + unmute }
+
     func validate() throws {
         if limit < 1 { throw ValidationError("invalid --limit: expected at least 1") }
-        if !resolve.isEmpty && !query.isEmpty {
-            throw ValidationError("--resolve and a query cannot be combined")
+        if !changedTerms.isEmpty && !words.joined().isEmpty {
+            throw ValidationError("a query and --resolve, --reopen, --mute or --unmute cannot be combined")
+        }
+        if let invalid = changedTerms.first(where: { ErrorTerm(parsing: $0) == nil }) {
+            throw ValidationError("invalid term \(GoQuote.quoted(invalid)): expected one such as error:73483a9ba980823f@shop")
         }
     }
 
@@ -43,39 +63,75 @@ struct ErrorsCommand: ParsableCommand {
         let client = try server.client()
         let figures = try Figures(table, times.zone)
         let range = try times.range()
-        for term in resolve {
-            var form = FormValues()
-            form.append("group", term)
-            _ = try answered { () throws(LokiClientError) in
-                try client.post("/sigyn/api/v1/errors/resolution", form)
-            }
-            let found = try ErrorGroups(
-                term, in: range, offset: 0, limit: 1, zone: figures.zone, client: client)
-            if found.total == 0 {
-                server.warn([
-                    "\(term) is resolved, but no line in the time range has it: check the term"
-                ])
-            }
+        guard changedTerms.isEmpty else { return try change(in: range, client) }
+        let areTerms = !words.isEmpty && words.allSatisfy { ErrorTerm(parsing: $0) != nil }
+        var queries = areTerms ? words : [words.joined(separator: " ")]
+        if areTerms && !figures.isExact && state == nil {
+            queries = try report(in: range, zone: figures.zone, client)
+            if queries.isEmpty { return }
         }
-        guard resolve.isEmpty else { return }
-        server.warn(PlainSearch.warnings(for: query))
-        var rows: [[String]] = []
+        let state = state ?? (figures.isExact || areTerms ? .all : .open)
+        let groups = try queries.flatMap {
+            try list(ErrorGroups.Request(query: $0, range: range, state: state, order: sort), client)
+        }
+        let layout = figures.isExact ? ListedError.records : ListedError.overview
+        let listed = layout(groups, figures.zone)
+        try table.print(listed.names, listed.rows.map { $0.map { figures.text(.text($0)) } })
+    }
+
+    /// Prints each term's error, and returns the terms of which the server has no report.
+    private func report(in range: TimeRange, zone: TimeOutput, _ client: LokiClient) throws -> [String] {
+        var missing: [String] = []
+        for term in words {
+            guard let report = try ErrorReport(term, in: range, client: client) else {
+                server.warn(["cannot find a trace of \(term)"])
+                missing.append(term)
+                continue
+            }
+            server.warn(report.warnings)
+            report.print(zone: zone)
+        }
+        return missing
+    }
+
+    private func list(_ request: ErrorGroups.Request, _ client: LokiClient) throws -> [ListedError] {
+        server.warn(PlainSearch.warnings(for: request.query))
+        var groups: [ListedError] = []
         var page: ErrorGroups
         repeat {
-            let count = min(limit - rows.count, ErrorGroups.limitMax)
-            page = try ErrorGroups(
-                query, in: range, offset: rows.count, limit: count, zone: figures.zone,
-                client: client)
-            rows += page.table.rows
-        } while !page.table.rows.isEmpty && rows.count < min(limit, page.total)
+            let count = min(limit - groups.count, ErrorGroups.limitMax)
+            page = try ErrorGroups(request, offset: groups.count, limit: count, client: client)
+            groups += page.groups
+        } while !page.groups.isEmpty && groups.count < min(limit, page.total)
         var warnings = page.warnings
-        if rows.count < page.total {
-            warnings.append("only \(rows.count) of \(page.total) groups are shown: raise --limit")
+        if groups.count < page.total {
+            warnings.append("only \(groups.count) of \(page.total) groups are shown: raise --limit")
         }
+        if state == nil, let closed = page.closed { warnings.append("\(closed) not shown: add --state all") }
         server.warn(warnings)
-        let columns = page.table.names.count - (figures.isExact ? 0 : 1)
-        try table.print(
-            Array(page.table.names.prefix(columns)),
-            rows.map { $0.prefix(columns).map { figures.text(.text($0)) } })
+        return groups
+    }
+
+    private func change(in range: TimeRange, _ client: LokiClient) throws {
+        let changes = [
+            (terms: resolve, route: "resolution", result: "resolved", isUndo: false),
+            (terms: reopen, route: "resolution", result: "reopened", isUndo: true),
+            (terms: mute, route: "mute", result: "muted", isUndo: false),
+            (terms: unmute, route: "mute", result: "unmuted", isUndo: true),
+        ]
+        for change in changes {
+            let path = "/sigyn/api/v1/errors/" + change.route
+            for term in change.terms {
+                var form = FormValues()
+                form.append("group", term)
+                _ = try answered { () throws(LokiClientError) in
+                    try change.isUndo ? client.delete(path, form) : client.post(path, form)
+                }
+                let request = ErrorGroups.Request(query: term, range: range)
+                if try ErrorGroups(request, offset: 0, limit: 1, client: client).total == 0 {
+                    server.warn(["\(term) is \(change.result), but no line in the time range has it: check the term"])
+                }
+            }
+        }
     }
 }

@@ -8,8 +8,8 @@ import PlainSearch
 /// `logq patterns '{app="shop"}' --since 1h`
 struct PatternsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "patterns", abstract: "Print the patterns of a log query, the most frequent first.",
-        discussion: "With --output jsonl, `filter` has the stages that select a pattern's lines, such as |> \"<_> paid <_>\".")
+        commandName: "patterns", abstract: "Print the patterns of a query's headlines, the most frequent first.",
+        discussion: "With --output jsonl, `filter` has the stages that select a pattern's lines, such as | headline \"<_> paid <_>\".")
 
     @Argument(help: ArgumentHelp("Plain search or log query whose lines are grouped, e.g. '{app=\"shop\"}'.", valueName: "query"))
     var selector: String

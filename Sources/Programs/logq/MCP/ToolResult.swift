@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 import LogqLines
 
@@ -66,10 +67,11 @@ extension JSONValue {
         return .number(value != value.rounded() && abs(value) < 1e6 ? "\(Float(value))" : SampleText.number(value))
     }
 
-    /// The text, or its start and how much is missing.
+    /// The text, or its start and how much is missing. A stack trace loses frames instead.
     static func shortened(_ text: String, to bytesMax: Int = ToolResult.valueBytesMax) -> JSONValue {
         let bytes = Array(text.utf8)
         if bytes.count <= bytesMax { return .text(text) }
+        if EntrySummary(text).exception != nil { return .text(ShortEntry.text(of: text, bytesMax: bytesMax)) }
         var end = bytesMax
         while end > 0 && UTF8.isContinuation(bytes[end]) { end -= 1 }
         return .text(String(decoding: bytes[..<end], as: UTF8.self) + "…[\(bytes.count - end) more bytes]")

@@ -1,24 +1,39 @@
 import APIClient
+import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
 
 /// One page of the groups of errors, for `logq errors` and the tool of that name.
 struct ErrorGroups {
+    enum State: String, CaseIterable, ExpressibleByArgument {
+        case open, returned, new, known, resolved, muted, all
+    }
+
+    enum Order: String, CaseIterable, ExpressibleByArgument { case priority, last, first, count }
+
+    struct Request {
+        var query: String
+        var range: TimeRange
+        var state = State.all
+        var order = Order.priority
+    }
+
     static let limitMax = 1000
 
-    let table: Table
+    let groups: [ListedError]
     let total: Int
-    let warnings: [String]
+    /// `2 resolved and 1 muted`, if the state `open` leaves any out.
+    let closed: String?
+    private(set) var warnings: [String]
 
-    init(
-        _ query: String, in range: TimeRange, offset: Int, limit: Int, zone: TimeOutput,
-        client: LokiClient
-    ) throws(CommandFailure) {
+    init(_ request: Request, offset: Int, limit: Int, client: LokiClient) throws(CommandFailure) {
         var form = FormValues()
-        form.append("query", query)
-        form.append("start", RFC3339.shortestText(range.start))
-        form.append("end", RFC3339.shortestText(range.end))
+        form.append("query", request.query)
+        form.append("start", RFC3339.shortestText(request.range.start))
+        form.append("end", RFC3339.shortestText(request.range.end))
+        form.append("state", request.state.rawValue)
+        form.append("sort", request.order.rawValue)
         form.append("offset", "\(offset)")
         form.append("limit", "\(limit)")
         let json: JSONValue
@@ -31,23 +46,16 @@ struct ErrorGroups {
                     ? "cannot list errors: it needs a Sigyn server later than 0.5.0" : error.message
             )
         }
-        let rows = (json["groups"]?.array ?? []).map { group in
-            func text(_ name: String) -> String { group[name]?.string ?? "" }
-            func time(_ name: String) -> String {
-                Int64(text(name)).map { zone.seconds(Int($0 / .nanosecondsPerSecond)) } ?? ""
-            }
-            let count = "\(group["count"]?.integer ?? 0)"
-            return [
-                text("state"), count, time("firstSeen"), text("firstVersion"), time("lastSeen"),
-                text("term"), text("title"),
-                text("example"),
-            ]
-        }
-        table = Table(
-            names: [
-                "state", "count", "first_seen", "version", "last_seen", "term", "title", "example",
-            ], rows: rows)
+        groups = (json["groups"]?.array ?? []).map(ListedError.init)
         total = Int(json["total"]?.integer ?? 0)
+        let counts = [State.resolved, .muted].compactMap { state -> String? in
+            let count = json["counts"]?[state.rawValue]?.integer ?? 0
+            return count > 0 && request.state == .open ? "\(count) \(state.rawValue)" : nil
+        }
+        closed = counts.isEmpty ? nil : counts.joined(separator: " and ")
         warnings = json["warnings"]?.array?.compactMap(\.string) ?? []
+        if json["counts"] == nil && (request.state != .all || request.order != .priority) {
+            warnings.append("the state and order are ignored: they need a Sigyn server later than 0.6.0")
+        }
     }
 }

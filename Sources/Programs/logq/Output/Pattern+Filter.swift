@@ -7,7 +7,8 @@ extension DrilldownResponses.Pattern {
     /// - Parameter all: the patterns of the response, among which the same text may have another level.
     func filter(among all: [Self]) -> String? {
         guard let exclusions else { return nil }
-        var stages = ["|> " + GoQuote.quoted(text)] + exclusions.map { "!> " + GoQuote.quoted($0) }
+        var stages = stages
+        if stages.isEmpty { stages = ["|> " + GoQuote.quoted(text)] + exclusions.map { "!> " + GoQuote.quoted($0) } }
         if all.contains(where: { $0.text == text && $0.level != level }) { stages.append("| detected_level=" + GoQuote.quoted(level)) }
         return stages.joined(separator: " ")
     }

@@ -9,7 +9,9 @@ struct ChangeEvaluator {
 
     func run() async throws(QueryError) -> LineChanges {
         var samplers = [request.lines, request.base].map {
-            LineSampler(query: $0.query, time: $0.time, rowsMax: request.rowsMax, blocksMax: request.blocksMax, keepsLabels: true)
+            LineSampler(
+                query: $0.query, time: $0.time, rowsMax: request.rowsMax, blocksMax: request.blocksMax, keepsLabels: true,
+                depth: .errorGroups)
         }
         let (time, baseTime) = (request.lines.time, request.base.time)
         if time.start < baseTime.end && baseTime.start < time.end { samplers[1].excluded = (request.lines.query, time) }
@@ -34,9 +36,6 @@ struct ChangeEvaluator {
         if volume == nil && candidates.allSatisfy(\.finding.isMarginal) { return result }
         let ranking = ChangeRanking(facts: facts, tallies: tallies, context: context)
         result.changes = try ranking.changes(candidates, volume: volume, limit: request.limit)
-        for (index, change) in result.changes.enumerated() where change.kind == .pattern {
-            result.changes[index].stages = try facts.stages(selecting: change, context)
-        }
         return result
     }
 }

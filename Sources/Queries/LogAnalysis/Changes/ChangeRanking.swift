@@ -27,7 +27,10 @@ struct ChangeRanking {
         let orderedPatterns = ChangeOrder.patterns(found.filter { $0.change.kind == .pattern })
         let allValues = found.filter { $0.change.kind != .pattern }
         let parts = valuesRepeating(orderedPatterns, among: allValues)
-        let patterns = try merged(orderedPatterns)
+        var patterns = try merged(orderedPatterns)
+        for (index, pattern) in patterns.prefix(limit).enumerated() {
+            patterns[index].change.stages = try facts.stages(selecting: pattern.change, of: pattern.fact, context)
+        }
         let knownError = patterns.contains { $0.isNewError } ? nil : patterns.first.flatMap { $0.isTrouble ? $0 : nil }
         var locations: [ChangeCandidate] = []
         var values: [ChangeCandidate] = []
@@ -73,7 +76,8 @@ struct ChangeRanking {
             try context.check()
             let change = pattern.change
             let leaders = kept.indices.prefix(Self.leadersMax)
-            if let same = kept.firstIndex(where: { $0.isTrouble && $0.change.name == change.name && $0.change.value == change.value }) {
+            let key = facts.value(of: pattern.fact)
+            if let same = kept.firstIndex(where: { $0.isTrouble && $0.change.name == change.name && facts.value(of: $0.fact) == key }) {
                 kept[same].change.count += change.count
                 kept[same].change.expected += change.expected
                 kept[same].change.earlierCount += change.earlierCount
@@ -89,10 +93,10 @@ struct ChangeRanking {
         return kept
     }
 
-    /// Errors and warnings are merged only if they are the same lines: a message, and the text of its error field.
+    /// Errors and warnings are always listed.
     private func accompanies(_ pattern: ChangeCandidate, _ leader: ChangeCandidate) -> Bool {
         guard pattern.hasGrown, leader.hasGrown, pattern.change.service == leader.change.service else { return false }
-        if pattern.isTrouble { return haveSameLines(pattern, leader) }
+        if pattern.isTrouble { return false }
         let leaderRows = tallies.rows(of: leader.fact, inBase: false)
         let rows = tallies.rows(of: pattern.fact, inBase: false)
         // Near a frequent pattern, every line is close by chance.

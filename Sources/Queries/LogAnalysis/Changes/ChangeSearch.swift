@@ -105,6 +105,7 @@ struct ChangeSearch {
         var change = LineChange(
             kind: fact.kind, change: fact.kind == .number ? .shift : finding.change, name: facts.name(fact.name),
             value: facts.value(of: number))
+        facts.describeGroup(&change, of: number)
         change.parsers = (fact.needsJSON ? ["json"] : []) + (fact.needsLogfmt ? ["logfmt"] : [])
         if change.parsers.isEmpty, fact.kind == .field || fact.kind == .number, let stage = TextFields.stage(forName: change.name) {
             change.parsers = [stage]

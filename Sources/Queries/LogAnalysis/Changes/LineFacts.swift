@@ -2,8 +2,10 @@ import ChangeStatistics
 import LineReading
 import LogEngine
 import LogModel
+import LogQL
 
-/// What the sampled lines of both sides have: a pattern, and values of labels, metadata and fields. Each such fact has a number.
+/// What the sampled lines of both sides have: a pattern or error group, and values of labels, metadata and fields.
+/// Each such fact has a number.
 struct LineFacts {
     static let slices = FactTally.sliceCount
 
@@ -52,7 +54,6 @@ struct LineFacts {
     private static let keyPrefixBytes = 9
     private static let valueBytesMax = 200
     private static let fieldsOfLineMax = 100
-    private static let errorNames = ["error", "err", "error_message", "err_message", "exception", "reason"].map { Array($0.utf8) }
 
     private(set) var rows: [Row] = []
     private(set) var ofRows: [Int32] = []
@@ -70,13 +71,18 @@ struct LineFacts {
     /// By fact: a prefix, and its value.
     private var keys = TextNumbers()
     private var key: [UInt8] = []
-    private var mask = LineMask()
+    private let groups: SampledGroups
+    /// By fact of an error group: its latest row, outside the baseline if it has one there.
+    private var examples: [Int32: (side: Int, row: Int, time: Timestamp)] = [:]
+    /// The patterns that rows of error groups have.
+    private var groupedPatterns: Set<Int32> = []
     /// By name, the last row that had it.
     private var lastRows: [Int] = []
 
     /// - Parameter samples: the lines, and the baseline.
     init(_ samples: [LineSample], timeline: ChangeTimeline, _ context: QueryContext) throws(QueryError) {
         services = LineServices(samples)
+        groups = try SampledGroups(samples, context)
         let miner = try PatternMiner(samples, context)
         patterns = miner.patterns
         overlaps = try samples.indices.map { (side) throws(QueryError) in
@@ -99,13 +105,19 @@ struct LineFacts {
                 let service = services.number(of: row, in: sample)
                 let origin = Origin(level: levels[Int(row.level)], severity: severities[Int(row.level)], service: service)
                 let number = overlaps[side].owners[index]
-                var pattern = miner.patterns[Int(number)]
-                pattern.withUTF8 { bytes in
-                    let text = UnsafeRawBufferPointer(bytes)
-                    let severity = patternSeverities[SIMD2(number, row.level)] ?? PatternSeverity.of(pattern: text, level: origin.severity)
-                    patternSeverities[SIMD2(number, row.level)] = severity
-                    let fact = add(pattern: text, severity: severity, origin)
-                    facts[fact].isAccessPattern = miner.accessPatterns.contains(number)
+                if let group = groups.numbers[side][index] {
+                    add(group: groups.keys[Int(group)], side: side, row: index, of: sample, origin)
+                    groupedPatterns.insert(number)
+                } else {
+                    var pattern = miner.patterns[Int(number)]
+                    pattern.withUTF8 { bytes in
+                        let text = UnsafeRawBufferPointer(bytes)
+                        let pair = SIMD2(number, row.level)
+                        let severity = patternSeverities[pair] ?? PatternSeverity.of(pattern: text, level: origin.severity)
+                        patternSeverities[pair] = severity
+                        let fact = add(pattern: text, severity: severity, origin)
+                        facts[fact].isAccessPattern = miner.accessPatterns.contains(number)
+                    }
                 }
                 sample.withLine(row) { line in
                     let message = LineMessage(line)
@@ -113,7 +125,7 @@ struct LineFacts {
                         if category == .parsed && message != nil && LineMessage.Key(name[...]) != nil { return }
                         add(category == .stream ? .label : category == .metadata ? .metadata : .field, name: name, value)
                     }
-                    addFields(of: line, except: message?.text, origin, &table, &found)
+                    addFields(of: line, except: message?.text, &table, &found)
                 }
                 let bin = timeline.bin(of: row.time, isBase: side == 1)
                 rows.append(
@@ -141,16 +153,24 @@ struct LineFacts {
         keys.texts.withBytes(Int(fact)) { String(decoding: $0.dropFirst(Self.keyPrefixBytes), as: UTF8.self) }
     }
 
+    /// Replaces the digits that are the value of an error group by its pattern, and names it. Changes no other fact.
+    func describeGroup(_ change: inout LineChange, of fact: Int32) {
+        guard let example = examples[fact] else { return }
+        change.value = patterns[Int(overlaps[example.side].owners[example.row])]
+        groups.describe(&change, side: example.side, row: example.row)
+    }
+
     /// Returns the stages that select the lines that count for the change of a pattern; none if it needs too many exclusions.
-    func stages(selecting change: LineChange, _ context: QueryContext) throws(QueryError) -> [String] {
-        var exclusions: [String] = []
-        if let pattern = patterns.firstIndex(of: change.value) {
-            let side = change.count < change.expected ? 1 : 0
-            guard let found = try overlaps[side].exclusions(of: Int32(pattern), context) else { return [] }
-            exclusions = found
+    func stages(selecting change: LineChange, of fact: Int32, _ context: QueryContext) throws(QueryError) -> [String] {
+        var stages = change.stages
+        if stages.isEmpty, let pattern = patterns.firstIndex(of: change.value).map(Int32.init) {
+            let overlaps = overlaps[change.count < change.expected ? 1 : 0]
+            guard let exclusions = try overlaps.exclusions(of: pattern, context) else { return [] }
+            stages = overlaps.stages(of: pattern, excluding: exclusions)
+            if groupedPatterns.contains(pattern) && !facts[Int(fact)].isAccessPattern { stages.append(Stage.notErrors.description) }
         }
-        var stages = ["|> " + GoQuote.quoted(change.value)] + exclusions.map { "!> " + GoQuote.quoted($0) }
-        let same = facts.indices.filter { facts[$0].kind == .pattern && value(of: Int32($0)) == change.value }.map { facts[$0] }
+        let key = value(of: fact)
+        let same = facts.indices.filter { facts[$0].kind == .pattern && value(of: Int32($0)) == key }.map { facts[$0] }
         // Only errors and warnings are counted by service.
         if let service = change.service, same.contains(where: { $0.severity != .normal && name($0.name) == change.name }) {
             let tests = ([service.value] + change.otherServices).map { "\(service.name)=\(GoQuote.quoted($0))" }
@@ -164,8 +184,7 @@ struct LineFacts {
     }
 
     private mutating func addFields(
-        of line: UnsafeRawBufferPointer, except message: Range<Int>?, _ origin: Origin, _ table: inout LabelNameTable,
-        _ found: inout ExtractedLabels
+        of line: UnsafeRawBufferPointer, except message: Range<Int>?, _ table: inout LabelNameTable, _ found: inout ExtractedLabels
     ) {
         found.removeAll()
         let isJSON = line.first == UInt8(ascii: "{") && JSONParser().parse(line, names: &table, into: &found) == nil
@@ -187,26 +206,22 @@ struct LineFacts {
             if !isJSON && !logfmtValues.contains(field.source) { continue }
             table.bytes(field.name).withUnsafeBytes { name in
                 if message != nil && LineMessage.Key(name[...]) != nil { return }
-                if !field.isDecoded, field.range.count > 8, Self.errorNames.contains(where: name.elementsEqual),
-                    addPattern(of: UnsafeRawBufferPointer(rebasing: line[field.range]), origin)
-                {
-                    return
-                }
                 guard let fact = found.withValue(field, of: line, { add(.field, name: name, $0) }) else { return }
                 if isJSON { facts[fact].needsJSON = true } else { facts[fact].needsLogfmt = true }
             }
         }
     }
 
-    /// An error's text often has addresses and times in it, so that no two values are equal. Returns false if this one has none.
-    private mutating func addPattern(of value: UnsafeRawBufferPointer, _ origin: Origin) -> Bool {
-        mask.read(value)
-        guard mask.bytes.first != AccessMask.marker else { return false }
-        let parts = LineMask.joiningVariables(mask.bytes).split(separator: LineMask.variable)
-        guard mask.bytes.contains(LineMask.variable), parts.contains(where: { $0.count >= 8 }) else { return false }
-        let pattern = Array(([[]] + parts + [[]]).joined(separator: "<_>".utf8))
-        _ = pattern.withUnsafeBytes { add(pattern: $0, severity: PatternSeverity.of(pattern: $0, level: origin.severity), origin) }
-        return true
+    private mutating func add(group: [UInt8], side: Int, row index: Int, of sample: LineSample, _ origin: Origin) {
+        let row = sample.rows[index]
+        let number = group.withUnsafeBytes { fact(.pattern, origin.level, $0, service: origin.service) }
+        if facts[number].rows == 0 {
+            facts[number].severity = max(.warning, sample.withLine(row) { PatternSeverity.of(pattern: $0, level: origin.severity) })
+        }
+        facts[number].rows += 1
+        ofRows.append(Int32(number))
+        if let known = examples[Int32(number)], known.side < side || known.time >= row.time { return }
+        examples[Int32(number)] = (side, index, row.time)
     }
 
     /// An error that is usual in one service may be new in another, so errors and warnings are facts of their service.

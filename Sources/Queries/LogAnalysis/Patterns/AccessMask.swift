@@ -40,6 +40,16 @@ enum AccessMask {
         return append(request, line, to: &mask)
     }
 
+    /// Appends the mask of `GET /orders/17 502`.
+    static func append(headline: UnsafeRawBufferPointer, to mask: inout [UInt8]) {
+        mask.append(marker)
+        for word in headline.split(separator: space, omittingEmptySubsequences: false) {
+            if word.startIndex > 0 { mask.append(space) }
+            let isStatus = word.count == 3 && word.allSatisfy(Bytes.isDigit)
+            if isStatus { mask += word } else { append(url: word.buffer, to: &mask) }
+        }
+    }
+
     /// Reads a request in a JSON string, where quotes and white space are escaped.
     private static func append(
         inString string: Range<Int>, of line: UnsafeRawBufferPointer, to mask: inout [UInt8]

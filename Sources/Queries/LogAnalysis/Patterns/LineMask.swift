@@ -7,6 +7,8 @@ import LogModel
 ///     {"ts":7,"msg":"user 12 left"}   →   ␀"msg":"user ␀ left"␀
 struct LineMask {
     static let variable: UInt8 = 0
+    /// Begins the mask of an exception, whose type is never a variable.
+    static let exceptionMarker: UInt8 = 2
     /// What follows is one variable.
     private static let wordsMax = 64
     private static let bytesMax = 1024
@@ -38,8 +40,21 @@ struct LineMask {
     private static let units = ShortWords("b kb mb gb tb kib mib gib tib ns us ms s sec am pm", ignoresCase: true)
     static let levels = ShortWords("trace debug info notice warn warning error err fatal critical crit severe panic", ignoresCase: true)
 
-    mutating func read(_ line: UnsafeRawBufferPointer) {
+    mutating func read(_ text: UnsafeRawBufferPointer, form: LineSample.Form) {
         bytes.removeAll(keepingCapacity: true)
+        switch form {
+        case .line: append(line: text)
+        case .message: append(text)
+        case .request: AccessMask.append(headline: text, to: &bytes)
+        case .exception:
+            let type = text.prefix { $0 > 0x20 && $0 != UInt8(ascii: "<") }
+            bytes.append(Self.exceptionMarker)
+            bytes += type
+            append(text[type.endIndex...].buffer)
+        }
+    }
+
+    private mutating func append(line: UnsafeRawBufferPointer) {
         let message = LineMessage(line)
         if AccessMask.append(line, message: message?.text, to: &bytes) { return }
         guard let message else { return append(line) }

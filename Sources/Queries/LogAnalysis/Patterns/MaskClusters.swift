@@ -59,6 +59,7 @@ struct MaskClusters {
                     shape += bytes[at..<end]
                     at = end
                 }
+                if at < end && bytes[at] == LineMask.exceptionMarker { shape += bytes[at..<end].prefix { $0 != 0x20 } }
                 while at < end {
                     let start = at
                     // A variable is a word of its own, also next to another word.

@@ -34,7 +34,7 @@ struct PatternMiner {
             for (index, row) in sample.rows.enumerated() {
                 if index & 0xFFF == 0 { try context.check() }
                 let template = Int(ofMask[Int(numbers[side][index])])
-                sample.withLine(row) { filters[template].widen(toMatch: $0) }
+                sample.withText(row) { filters[template].widen(toMatch: $0) }
                 numbers[side][index] = Int32(template)
             }
         }
@@ -60,7 +60,7 @@ struct PatternMiner {
                 try context.check()
                 for (index, row) in sample.rows.enumerated() where row.key & (rounds - 1) == round {
                     if rounds == 1 && Self.size(of: masks) >= Self.maskBytesMax { return nil }
-                    sample.withLine(row) { mask.read($0) }
+                    sample.withText(row) { mask.read($0, form: row.form) }
                     numbers[side][index] = Int32(mask.bytes.withUnsafeBytes { Self.number($0, in: &masks) })
                 }
             }
@@ -88,7 +88,7 @@ struct PatternMiner {
 
         init(_ template: ArraySlice<UInt8>) {
             isAccessLog = template.first == AccessMask.marker
-            self.template = template.dropFirst(isAccessLog ? 1 : 0)
+            self.template = template.dropFirst(isAccessLog || template.first == LineMask.exceptionMarker ? 1 : 0)
         }
 
         var text: [UInt8] {

@@ -1,6 +1,7 @@
 import LineStages
 import LogEngine
 import LogModel
+import LogQL
 
 /// Separates patterns that match each other's lines, so that each one's filter selects exactly the sampled lines that count for it.
 ///
@@ -11,6 +12,7 @@ struct PatternOverlaps {
     private static let placeholder = "<_>"
     /// A variable that never contains one of these excludes all lines in which it does.
     private static let delimiters = ["/", " "]
+    private static let phraseBytes = 4...40
     private static let gramBytes = 4
     private static let bucketBits: UInt32 = 16
 
@@ -51,6 +53,24 @@ struct PatternOverlaps {
         return chosen.map(\.text).sorted()
     }
 
+    /// Returns the stages that select the lines of a pattern of headlines.
+    func stages(of pattern: Int32, excluding exclusions: [String]) -> [String] {
+        let filters = [HeadlineFilter(patterns[Int(pattern)])] + exclusions.map { HeadlineFilter($0, isNegative: true) }
+        let stages = filters.map { Stage.headline($0).description }
+        // Among many lines, an indexed filter saves reading most headlines.
+        guard !sample.isComplete, let phrase = commonPhrase(of: pattern) else { return stages }
+        return ["|= " + GoQuote.quoted(String(decoding: phrase, as: UTF8.self))] + stages
+    }
+
+    /// The pattern's longest run of words that all of its sampled lines contain.
+    private func commonPhrase(of pattern: Int32) -> [UInt8]? {
+        let runs = patterns[Int(pattern)].utf8.split { !Bytes.isNameByte($0) && $0 != 0x20 }
+        let phrases = runs.map { Array($0.split(separator: 0x20).joined(separator: [0x20]).prefix(Self.phraseBytes.upperBound)) }
+        return phrases.filter { Self.phraseBytes.contains($0.count) }.sorted { $0.count > $1.count }.first { phrase in
+            ownRows[Int(pattern)].allSatisfy { row in sample.withLine(sample.rows[Int(row)]) { Bytes.find(phrase, in: $0) != nil } }
+        }
+    }
+
     /// `GET /<_>/<_> done` for `GET /<_> done`, if none of that pattern's lines has a longer path.
     private func generalExclusions(of pattern: Int32) -> [(text: String, filter: LinePattern)] {
         let text = patterns[Int(pattern)]
@@ -65,7 +85,7 @@ struct PatternOverlaps {
         return found
     }
 
-    private func matches(_ filter: LinePattern, _ row: Int32) -> Bool { sample.withLine(sample.rows[Int(row)], filter.matches) }
+    private func matches(_ filter: LinePattern, _ row: Int32) -> Bool { sample.withText(sample.rows[Int(row)], filter.matches) }
 
     private mutating func assignRows(_ context: QueryContext) throws(QueryError) {
         let literals = patterns.map { Array($0.utf8).split(separator: Self.placeholder.utf8).map { Array($0) } }
@@ -76,7 +96,7 @@ struct PatternOverlaps {
         for (number, row) in sample.rows.enumerated() {
             if number & 0x3F == 0 { try context.check() }
             matching.removeAll(keepingCapacity: true)
-            sample.withLine(row) { line in
+            sample.withText(row) { line in
                 func test(_ pattern: Int32) {
                     guard exchange(&lastTested[Int(pattern)], with: number) != number else { return }
                     if compiled[Int(pattern)]?.matches(line) == true { matching.append(pattern) }
@@ -101,7 +121,7 @@ struct PatternOverlaps {
         var counts = [Int](repeating: 0, count: 1 << Self.bucketBits)
         for (number, row) in sample.rows.enumerated() {
             if number & 0xFF == 0 { try context.check() }
-            sample.withLine(row) { line in Self.forEachBucket(of: line) { counts[$0] += 1 } }
+            sample.withText(row) { line in Self.forEachBucket(of: line) { counts[$0] += 1 } }
         }
         var buckets = [[Int32]](repeating: [], count: counts.count)
         var unindexed: [Int32] = []

@@ -11,6 +11,8 @@ public struct PatternRequest: Sendable {
     public var limit: Int
     /// Reads everything, without short-cuts and caches.
     public var plain: Bool
+    /// Mines headlines instead of whole lines.
+    public var usesHeadlines = false
     /// Of more blocks or lines, a uniform sample is taken.
     public var blocksMax = 256
     public var rowsMax = 60_000
@@ -46,4 +48,6 @@ public struct LinePatternSeries: Sendable, Equatable {
     public var bytes = 0
     /// The patterns for `!>` without which `|>` would select lines of other patterns too. Nil: there are too many.
     public var exclusions: [String]? = []
+    /// The stages that select its lines, if it is a pattern of headlines.
+    public var stages: [String] = []
 }

@@ -7,10 +7,13 @@ import LogQL
 /// A line is kept if the hash of its time, stream and text is small enough, so the sample does not depend on the order of the scan. Errors have
 /// a bound of their own, so that a rare one is not lost among many other lines.
 struct LineSample: Sendable {
+    /// The kind of a row's text: its whole line, or a headline.
+    enum Form: UInt8, Sendable { case line, message, request, exception }
+
     struct Row: Sendable {
         var key: UInt64
         var time: Timestamp
-        /// In `bytes`: the line, and then its labels.
+        /// In `bytes`: the line, its labels, its error group, and its text unless the line contains it.
         var start: Int
         var lineCount: Int32
         var labelsCount: Int32
@@ -20,6 +23,11 @@ struct LineSample: Sendable {
         var slice: Int32
         var block: Int32
         var isError: Bool
+        /// The text that patterns are mined from, relative to `start`.
+        var text: Range<Int32>
+        var form = Form.line
+        /// The bytes of an error's fingerprint, variant and place.
+        var groupCount: Int32 = 0
     }
 
     /// Of errors and of other lines.
@@ -66,6 +74,19 @@ struct LineSample: Sendable {
         bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[row.start..<row.start + Int(row.lineCount)])) }
     }
 
+    func withText<T>(_ row: Row, _ body: (UnsafeRawBufferPointer) -> T) -> T {
+        let range = row.start + Int(row.text.lowerBound)..<row.start + Int(row.text.upperBound)
+        return bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[range])) }
+    }
+
+    /// Returns nil unless the row is counted by its error group.
+    func group(of row: Row) -> (fingerprint: ArraySlice<UInt8>, variant: ArraySlice<UInt8>, place: ArraySlice<UInt8>)? {
+        guard row.groupCount > 0 else { return nil }
+        let digits = 16
+        let group = bytes[(row.start + Int(row.lineCount + row.labelsCount))...].prefix(Int(row.groupCount))
+        return (group.prefix(digits), group.dropFirst(digits).prefix(digits), group.dropFirst(2 * digits))
+    }
+
     /// Adds the rows of one block.
     ///
     /// - Parameter names: the levels that the rows refer to.
@@ -87,7 +108,7 @@ struct LineSample: Sendable {
 
     private mutating func append(_ row: Row, from source: [UInt8]) {
         guard row.key <= keyMax(isError: row.isError) else { return }
-        let count = Int(row.lineCount + row.labelsCount)
+        let count = Int(max(row.lineCount + row.labelsCount + row.groupCount, row.text.upperBound))
         rows.append(row)
         rows[rows.count - 1].start = bytes.count
         bytes.append(contentsOf: source[row.start..<row.start + count])

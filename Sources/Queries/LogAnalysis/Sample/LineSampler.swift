@@ -1,3 +1,5 @@
+import ChangeStatistics
+import LineReading
 import LogEngine
 import LogModel
 import LogQL
@@ -20,6 +22,7 @@ struct LineSampler: Sendable {
     /// For a query with at least ``fullSampleMemory``.
     var bytesMax = 32 << 20
     var keepsLabels = false
+    var depth = SampleReader.Depth.lines
     /// The lines of this query and time are left out.
     var excluded: (query: LogQuery, time: TimeRange)?
 
@@ -39,14 +42,15 @@ struct LineSampler: Sendable {
 
     func run(_ context: QueryContext) async throws(QueryError) -> LineSample {
         context.beginPipeline()
-        let demand = PipelinePlan.Demand.rows(labels: keepsLabels ? .all : [Self.detectedLevel])
+        let needed = [Self.detectedLevel] + (depth == .lines ? [] : EntryReader.Attribute.allCases.map(\.rawValue))
+        let demand = PipelinePlan.Demand.rows(labels: keepsLabels ? .all : NameSet(needed))
         let plan = try await context.resolved(try PipelinePlan(query, for: demand, passes: context.passes), in: time)
         var exclusion: PipelinePlan?
         if let excluded {
             exclusion = try await context.resolved(try PipelinePlan(excluded.query, passes: context.passes), in: excluded.time)
         }
         var scanHints = plan.scanHints
-        scanHints.metadataNames = keepsLabels ? nil : scanHints.metadataNames?.union([Self.detectedLevel])
+        scanHints.metadataNames = keepsLabels ? nil : scanHints.metadataNames?.union(needed)
         let shared = Shared(LineSample(rowsMax: rowsMax, bytesMax: sampleBytes(within: context.budget)))
         var scans = SliceScans(time, of: context.snapshot, context)
         let sliceCount = scans.count
@@ -84,7 +88,8 @@ struct LineSampler: Sendable {
             scan,
             make: { (_) throws(QueryError) in
                 let other = try exclusion.map { (plan) throws(QueryError) in RowPipeline(try plan.recompiled()) }
-                return PipelineWorker(try plan.recompiled(), state: (sink: SampleSink(keepsLabels: keepsLabels), exclusion: other))
+                let sink = SampleSink(keepsLabels: keepsLabels, depth: depth)
+                return PipelineWorker(try plan.recompiled(), state: (sink: sink, exclusion: other))
             },
             body: { (worker, unit, batch) throws(QueryError) in
                 let keys = shared.state.withLock { ($0.sample.keyMax(isError: false), $0.sample.keyMax(isError: true)) }
@@ -124,15 +129,21 @@ private struct SampleSink: RowSink {
     private(set) var bytes: [UInt8] = []
     private(set) var levels: [String] = []
     private var isError: [Bool] = []
+    private var severities: [Severity?] = []
+    private var reader: SampleReader
     private var levelNumbers: [String: Int32] = [:]
     /// By row of the block.
     private var chosen: [(key: UInt64, level: Int32)] = []
 
-    init(keepsLabels: Bool) { self.keepsLabels = keepsLabels }
+    init(keepsLabels: Bool, depth: SampleReader.Depth) {
+        self.keepsLabels = keepsLabels
+        reader = SampleReader(depth)
+    }
 
     /// Returns the rows that belong to the sample, so that the pipeline runs for no others.
     mutating func choose(from batch: LogBatch, _ streams: StreamList, keyMax: UInt64, errorKeyMax: UInt64) -> [UInt32] {
         (levels, isError, levelNumbers) = ([], [], [:])
+        severities = []
         chosen = Array(repeating: (0, 0), count: batch.count)
         let detected = batch.metadataSets.map { set in set.first { $0.name == LineSampler.detectedLevel }.map { number($0.value) } }
         var (selection, next) = ([UInt32](), 0)
@@ -163,6 +174,7 @@ private struct SampleSink: RowSink {
         levelNumbers[level] = Int32(levels.count)
         levels.append(level)
         isError.append(LineSample.isError(level: level))
+        severities.append(PatternSeverity.of(level: level))
         return Int32(levels.count - 1)
     }
 
@@ -191,9 +203,10 @@ private struct SampleSink: RowSink {
             labels.withValue(item) { LineSample.append(item.category, name: names.table.bytes(Int(item.name)), value: $0, to: &bytes) }
         }
         let (key, level) = chosen[row]
-        rows.append(
-            LineSample.Row(
-                key: key, time: time, start: start, lineCount: Int32(count), labelsCount: Int32(bytes.count - start - count), level: level,
-                slice: slice, block: block, isError: isError[Int(level)]))
+        var sampled = LineSample.Row(
+            key: key, time: time, start: start, lineCount: Int32(count), labelsCount: Int32(bytes.count - start - count), level: level,
+            slice: slice, block: block, isError: isError[Int(level)], text: 0..<Int32(count))
+        reader.complete(&sampled, line: line, level: severities[Int(level)], labels, names, bytes: &bytes)
+        rows.append(sampled)
     }
 }

@@ -1,3 +1,4 @@
+import LineReading
 import LineStages
 import LogModel
 import LogQL
@@ -55,6 +56,7 @@ struct PipelineRow {
     var labels = RowLabels()
     var time: Timestamp = 0
     var templates = TemplateWork()
+    var reader = EntryReader()
     /// Working memory of parsers.
     var found = ExtractedLabels()
     var fingerprint = ErrorFingerprint()
@@ -67,6 +69,7 @@ extension Stage {
         switch self {
         case .lineFilter(let filter): try LineFilterStage(filter)
         case .labelFilter(let filter): try LabelFilterStage(filter, names: &names)
+        case .headline(let filter): try HeadlineStage(filter, names: &names)
         case .search(let search): try TextSearchStage(search, names: &names)
         case .decolorize: DecolorizeStage()
         case .fingerprint, .fingerprintVariant: FingerprintStage(self, names: &names)

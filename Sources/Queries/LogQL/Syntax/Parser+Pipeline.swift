@@ -59,6 +59,7 @@ extension Parser {
     /// What stands behind `|`.
     private mutating func stage() throws(SyntaxError) -> Stage {
         if let stage = try wholeRangeStage() { return stage }
+        if let filter = try headlineFilter() { return .headline(filter) }
         if let search = try textSearch() { return .search(search) }
         if takeStage(named: "autoparse") { return .autoparse }
         if takeStage(named: "fingerprint") { return take(name: "variant") ? .fingerprintVariant : .fingerprint }

@@ -18,6 +18,7 @@ public enum Stage: Equatable, Sendable {
     case drop([LabelSelection])
     case keep([LabelSelection])
     case search(TextSearch)
+    case headline(HeadlineFilter)
     case sort([SortKey])
     case distinct([String])
     case subquery(Subquery)
@@ -88,6 +89,7 @@ extension Stage: CustomStringConvertible {
         case .drop(let selections): "| drop " + selections.map(text).joined(separator: ",")
         case .keep(let selections): "| keep " + selections.map(text).joined(separator: ",")
         case .search(let search): "| \(search)"
+        case .headline(let filter): "| \(filter)"
         case .sort(let keys): "| sort " + keys.map(\.description).joined(separator: ", ")
         case .distinct(let names): "| distinct " + names.joined(separator: ", ")
         case .subquery(let subquery): "| \(subquery.name) in (\(subquery.query))"

@@ -94,7 +94,7 @@ extension Stage {
     /// Whether it only selects or orders lines.
     var isFilter: Bool {
         switch self {
-        case .lineFilter, .labelFilter, .search, .sort, .distinct, .subquery: true
+        case .lineFilter, .labelFilter, .headline, .search, .sort, .distinct, .subquery: true
         default: false
         }
     }

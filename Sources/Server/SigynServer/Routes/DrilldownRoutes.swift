@@ -71,9 +71,13 @@ enum DrilldownRoutes {
         let lines = try queries.checkScan(
             query, text: text, in: parameters.range, plain: call.isPlain, origin: acceptsStages ? .request : .index)
         let source = call.source(in: parameters.range, isLabelled: false)
-        let found = try await queries.patterns(of: lines, step: parameters.step, over: source, in: call.work)
+        let usesHeadlines = try acceptsStages && call.form()["headlines"] == "true"
+        let found = try await queries.patterns(of: lines, step: parameters.step, over: source, in: call.work) {
+            $0.usesHeadlines = usesHeadlines
+        }
         let patterns = found.series.map {
-            DrilldownResponses.Pattern(text: $0.pattern, level: $0.level, times: $0.times, counts: $0.counts, exclusions: $0.exclusions)
+            DrilldownResponses.Pattern(
+                text: $0.pattern, level: $0.level, times: $0.times, counts: $0.counts, exclusions: $0.exclusions, stages: $0.stages)
         }
         return .json(
             DrilldownResponses.patterns(

@@ -1,6 +1,7 @@
 import APIParameters
 import HTTPServer
 import HTTPTypes
+import LogAnalysis
 import LogEngine
 import LogModel
 import LogQL
@@ -60,9 +61,9 @@ enum ExploreRoutes {
     private static func write(_ page: EntryPage, hasReading: Bool, to body: inout ReplyStream, countingIn trace: QueryTrace) async throws {
         var (lines, bytes) = (0, 0)
         defer { trace.delivered(lines: lines, bytes: bytes) }
-        var describer = hasReading ? LineDescriber() : nil
+        var describer = hasReading ? EntryDescriber() : nil
         for line in page.lines {
-            let reading = describer?.json(of: line.entry.line)
+            let reading = describer?.json(of: line.entry, in: line.labels)
             try await body.write(ExportResponse.json(line.entry, labels: line.labels, reading: reading))
             lines += 1
             bytes += line.entry.line.count

@@ -1,5 +1,6 @@
 import APIParameters
 import HTTPServer
+import LogAnalysis
 import LogEngine
 import LogModel
 import LogQL
@@ -183,8 +184,8 @@ final class TailService: Sendable {
     /// - Throws: ``End`` if the tail must not go on, and another error when the client is gone.
     private static func send(_ message: TailResponse, of tail: Tail, to socket: WebSocketConnection) async throws {
         if let end = await denial(of: tail) { throw end }
-        var describer = tail.flags.hasReading ? LineDescriber() : nil
-        try await socket.send(message.json(tail.flags) { entry, _ in describer?.json(of: entry.line) })
+        var describer = tail.flags.hasReading ? EntryDescriber() : nil
+        try await socket.send(message.json(tail.flags) { describer?.json(of: $0, in: $1) })
         let entries = message.streams.lazy.flatMap(\.entries)
         tail.trace.delivered(lines: entries.count, bytes: entries.reduce(0) { $0 + $1.line.count })
     }

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// Truncates the longest metadata values of an entry until it is within the size limit, and marks it.
@@ -44,14 +45,17 @@ struct MetadataTruncation {
             let next = longestFirst.dropFirst(place + 1).first.map { pairs[$0].value.utf8.count } ?? 0
             guard valueBytes >= max(next, Self.valueBytesMin) else { continue }
             let cut = longestFirst[...place].sorted()
-            for index in cut { pairs[index] = Label(pairs[index].name, Self.prefix(of: pairs[index].value, bytes: valueBytes)) }
+            for index in cut { pairs[index] = Label(pairs[index].name, Self.shortened(pairs[index].value, bytes: valueBytes)) }
             return MetadataCodec.encode(pairs + [Label(Self.markerName, cut.map { pairs[$0].name }.joined(separator: ","))])
         }
         return nil
     }
 
     /// At most `bytes` with the suffix, and of whole characters.
-    private static func prefix(of value: String, bytes: Int) -> String {
+    private static func shortened(_ value: String, bytes: Int) -> String {
+        if let trace = TruncatedEntry.keepingException(of: Array(value.utf8), bytesMax: bytes - suffix.utf8.count) {
+            return String(decoding: trace, as: UTF8.self)
+        }
         var kept = Array(value.utf8.prefix(bytes - suffix.utf8.count + 1))
         while let last = kept.popLast(), UTF8.isContinuation(last) {}
         return String(decoding: kept, as: UTF8.self) + suffix

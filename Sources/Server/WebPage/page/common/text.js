@@ -4,6 +4,9 @@ import {el} from "./dom.js";
 /// Longer lines end here until they are opened.
 export const lineMax = 2000;
 
+/** @type {(text: string, length: number) => string} keeps both ends, since a traceback ends with its exception */
+export const shortened = (text, length) => (text.length > length ? `${text.slice(0, length / 2)}…${text.slice(-length / 2)}` : text);
+
 // Control characters but tab, marks that turn the direction of text, invisible ones, halves of pairs.
 const strange = /[\u0000-\u0008\u000a-\u001f\u007f-\u009f\u00ad\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff]|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
 const isStrange = new RegExp(strange.source);

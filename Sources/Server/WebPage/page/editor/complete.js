@@ -7,6 +7,7 @@ import {escapeRegex, fieldName, isPlain, parse, quote, tokens, unquote, withPars
 
 const stages = [
     ["json", "parse JSON"], ["logfmt", "parse key=value"], ["autoparse", "parse any format"], ["errors", "only errors"], ["fingerprint", "group errors"],
+    ["fingerprint variant", "group errors as the Errors list does"], ["headline", "a pattern of the message", 'headline ""'],
     ["pattern", "parse with a pattern", 'pattern "<_>"'], ["regexp", "parse with a regex", 'regexp ""'],
     ["unpack", "lines packed by an agent"], ["line_format", "rewrite the line", 'line_format "{{.}}"'], ["label_format", "rename labels"], ["decolorize", "remove color codes"],
     ["drop", "remove labels"], ["keep", "only these labels"], ["unwrap", "a field as number"],
@@ -101,6 +102,7 @@ export async function candidates(text, caret, range, isAskedFor = false) {
     if (isFieldList && stage[0] === "sort" && !["asc", "desc"].includes(previous)) {
         return {from, list: matching([{text: "desc", hint: "largest first"}, {text: "asc", hint: "smallest first"}], typed)};
     }
+    if (stage.join() === "fingerprint" && typed) return {from, list: matching([{text: "variant", hint: "also sets error_variant"}], typed)};
     if (selector && stage.length === 1 && typed && !stages.some(([name]) => name === stage[0])) {
         return {from, list: matching([{text: "in", hint: "the values of another query", insert: "in ({})", back: 2}], typed)};
     }
@@ -190,6 +192,7 @@ function exactly(sign, value) {
 async function searchNames(search, range) {
     const [pairs, labels] = await Promise.all([sample(search, range), labelNames("", range)]);
     const names = new Set(["service", "level", ...pairs.map(([name]) => name.replace(/_extracted$/, "")), ...labels]);
+    if (/(^|\s)is:error\b/.test(search)) names.add("error_title").add("error_variant");
     return [...names].filter((name) => !["service_name", "detected_level"].includes(name));
 }
 

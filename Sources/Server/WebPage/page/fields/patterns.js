@@ -7,7 +7,8 @@ import {loadStyles} from "../common/styles.js";
 
 await loadStyles("fields/patterns.css");
 
-/** @typedef {{pattern: string, level: string, total: number, bars: number[], exclusions: string[], ambiguous: boolean}} Row */
+/** @typedef {{pattern: string, level: string, total: number, bars: number[], exclusions: string[], ambiguous: boolean,
+ *     stages?: string[]}} Row */
 
 const barCount = 40, pageRows = 100;
 
@@ -25,12 +26,14 @@ export function sparkline(bars) {
  */
 export async function showPatterns({query, from, to}, show, signal) {
     const step = Math.max(1, Math.ceil(Number(to - from) / 1e9 / barCount)), first = Math.floor(Number(from) / 1e9 / step);
-    const {data, total, sampledLines} = await (await send("sigyn/api/v1/patterns", {form: {query, start: from, end: to, step}, signal})).json();
+    const form = {query, start: from, end: to, step, headlines: true};
+    const {data, total, sampledLines} = await (await send("sigyn/api/v1/patterns", {form, signal})).json();
     /** @type {Map<string, Row>} a pattern is one row, with the level that most of its lines have */
     const merged = new Map();
     let lines = 0;
-    for (const {pattern, level, samples, exclusions = [], ambiguous = false} of data) {
-        const row = merged.get(pattern) ?? {pattern, level: levelClass(level), total: 0, bars: Array(barCount + 1).fill(0), exclusions, ambiguous};
+    for (const {pattern, level, samples, exclusions = [], ambiguous = false, stages} of data) {
+        const row = merged.get(pattern)
+            ?? {pattern, level: levelClass(level), total: 0, bars: Array(barCount + 1).fill(0), exclusions, ambiguous, stages};
         merged.set(pattern, row);
         for (const [time, count] of samples) {
             row.bars[Math.max(0, Math.min(barCount, Math.floor(time / step) - first))] += count;
@@ -41,9 +44,12 @@ export async function showPatterns({query, from, to}, show, signal) {
     const rows = [...merged.values()].sort((a, b) => b.total - a.total);
 
     /** @param {Row} row */
-    function tableRow({pattern, level, total, bars, exclusions, ambiguous}) {
-        const selection = () => exclusions.reduce((text, other) => withStage(text, `!> ${quote(other)}`), withStage(query, `|> ${quote(pattern)}`));
-        // Line filters cannot spare the more specific patterns that this one matches.
+    function tableRow({pattern, level, total, bars, exclusions, ambiguous, stages}) {
+        // During an upgrade, an older server mines whole lines.
+        const filters = stages ?? [`|> ${quote(pattern)}`, ...exclusions.map((other) => `!> ${quote(other)}`)];
+        const selection = () => filters.reduce(withStage, query);
+        const hide = () => show(withStage(query, `${stages ? "| headline not" : "!>"} ${quote(pattern)}`));
+        // A filter cannot spare the more specific patterns that this one matches.
         const isBroad = ambiguous || exclusions.length > 0;
         const exclude = {type: "button", class: "small quiet", title: isBroad ? "Also hides the more specific patterns that this one matches" : null};
         const text = el("code", {});
@@ -52,7 +58,7 @@ export async function showPatterns({query, from, to}, show, signal) {
             el("td", {class: "count"}, number(total)), el("td", {class: "share"}, percent(total / lines)), el("td", {class: "trend"}, sparkline(bars)),
             el("td", {class: "level"}, level === "unknown" ? "–" : level),
             el("th", {scope: "row"}, el("button", {type: "button", title: ambiguous ? "Show these and similar lines" : "Show these lines", onclick: () => show(selection(), {tab: "lines"})}, text)),
-            el("td", {}, el("button", {...exclude, onclick: () => show(withStage(query, `!> ${quote(pattern)}`))}, isBroad ? "Exclude similar" : "Exclude")));
+            el("td", {}, el("button", {...exclude, onclick: hide}, isBroad ? "Exclude similar" : "Exclude")));
     }
 
     const body = el("tbody", {}), more = el("button", {type: "button", class: "small", onclick: () => extend()}, "Show more");

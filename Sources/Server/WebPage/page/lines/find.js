@@ -1,16 +1,32 @@
 // Finds text in all loaded lines, also in those that are no elements now, and marks it where it is seen.
 import {byId, el} from "../common/dom.js";
 import {parse, unquote} from "../logql/query.js";
-import {plural} from "../common/text.js";
+import {appendText, bare, plural} from "../common/text.js";
 
 const canMark = typeof Highlight === "function" && CSS.highlights;
 
-/// Marks texts in the rows that are drawn; no element is made for it.
+/// Adds the surroundings of the first text that the entry has and its row leaves out, such as a frame or a part of the header.
+function showExcerpt(row, wanted, name) {
+    const line = row.querySelector(":scope > .line"), key = wanted.join("\n");
+    if ((line.dataset[name] ?? "") === key || row.classList.contains("open")) return;
+    line.dataset[name] = key;
+    line.querySelector(`[data-for=${name}]`)?.remove();
+    const text = bare(row.entry.text), lower = text.toLowerCase(), shown = row.textContent.toLowerCase();
+    const hidden = wanted.find((want) => !shown.includes(want) && lower.includes(want));
+    if (!hidden) return;
+    const at = lower.indexOf(hidden), excerpt = el("span", {class: "rest", "data-for": name});
+    appendText(excerpt, `  …${text.slice(Math.max(0, at - 20), at + hidden.length + 20)}…`);
+    line.insertBefore(excerpt, line.querySelector(".rest"));
+}
+
+/// Marks texts in the rows that are drawn.
 export function mark(rows, texts, name) {
     if (!canMark) return;
     const ranges = [];
     const wanted = texts.map((text) => text.toLowerCase()).filter(Boolean);
-    if (wanted.length) for (const row of rows) {
+    for (const row of rows) {
+        showExcerpt(row, wanted, name);
+        if (!wanted.length) continue;
         const line = row.querySelector(":scope > .line");
         const walk = document.createTreeWalker(line, NodeFilter.SHOW_TEXT);
         for (let node = walk.nextNode(); node; node = walk.nextNode()) {

@@ -4,7 +4,7 @@ import {readObject, readWrapped} from "../common/json.js";
 import {isLevelKey, leaves, levelOf, messageOf, numericLevel, readFields} from "./message.js";
 import {termName} from "../logql/plain.js";
 import {fieldName} from "../logql/query.js";
-import {appendLine, appendText, bytes, lineMax} from "../common/text.js";
+import {appendLine, appendText, bytes, lineMax, shortened} from "../common/text.js";
 import {clock, lasting, nowNanoseconds, written, zoneName} from "../common/time.js";
 
 /// Longer values get the full width of an open line.
@@ -57,15 +57,16 @@ const parsedText = ({kind, text}) => (kind === "literal" && text === "null" ? ""
 /// Of a name that labels or metadata have, the server calls the one in the line so.
 const nameIn = (entry, name) => (Object.hasOwn(entry.labels, name) || Object.hasOwn(entry.metadata, name) ? `${name}_extracted` : name);
 
-/// The message first and the other fields after it, or the raw text; cut after `length` characters.
+/// The headline first and the other fields after it, or the raw text; shortened to `length` characters.
 function fillLine(line, entry, structured, length, breaks) {
-    const text = structured?.message ?? entry.text;
+    const text = (breaks ? structured?.whole : structured?.message) ?? entry.text;
     line.replaceChildren();
-    appendLine(line, text.slice(0, length), breaks);
+    appendLine(line, shortened(text, length), breaks);
     if (text.length > length) {
         const all = breaks && el("button", {type: "button", class: "small", onclick: () => fillLine(line, entry, structured, Infinity, true)}, `Show all ${bytes(text.length)}`);
         return line.append(el("span", {class: "rest"}, " … ", all || `${bytes(text.length - length)} more`));
     }
+    if (structured?.place && !breaks) appendText(line.appendChild(el("span", {class: "place"})), `  ${structured.place}`);
     if (!structured?.rest.length || breaks) return;
     const rest = el("span", {class: "rest"});
     appendText(rest, `  ${structured.rest.map(([key, value]) => (value === undefined ? key : `${keyName(key)}=${value}`)).join(" ")}`.replace(/(?<=^.{2000}).+/s, "…"));
@@ -82,7 +83,7 @@ export function makeRow(entry, view) {
         el("span", {role: "gridcell", class: "level"}, level === "unknown" ? "–" : level.replace("critical", "crit")),
         view.columns.map((name) => {
             const cell = el("span", {role: "gridcell", class: "column"});
-            appendText(cell, valueOf(entry, name).slice(0, lineMax));
+            appendText(cell, shortened(valueOf(entry, name), lineMax));
             return cell;
         }),
         line);

@@ -106,7 +106,7 @@ export class List {
         const measured = this.#measured.get(entry);
         if (measured) return measured;
         if (!this.isWrapped) return this.base;
-        const length = Math.min(bare(entry.text).length, lineMax);
+        const length = Math.min(bare(entry.reading?.exception ? entry.reading.headline : entry.text).length, lineMax);
         return this.base + (Math.max(1, Math.ceil(length / this.charactersPerLine)) - 1) * this.lineHeight;
     }
 

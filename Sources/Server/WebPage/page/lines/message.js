@@ -1,7 +1,7 @@
-// What a row shows of a structured line: its level, its message, and the other fields after it.
+// What a row shows of an entry: its level, the server's headline, and the other fields after it.
 import {readObject, readWrapped} from "../common/json.js";
-import {requestOf} from "./request.js";
-import {levelClass} from "../common/text.js";
+import {requestDetails} from "./request.js";
+import {bare, levelClass, shortened} from "../common/text.js";
 
 /**
  * @typedef {import("../logql/search.js").Entry} Entry
@@ -53,23 +53,45 @@ export function leaves(entry) {
 export const levelOf = ({labels, metadata, parsed}) => levelClass(metadata.detected_level ?? labels.detected_level ?? parsed.detected_level);
 
 /**
- * The message and the other fields of a line, without its time and level; null if it has no message field and is no access log.
+ * A headline is one short line without colors. Returns the text from the headline on, if it has it.
+ * @type {(text: string, headline: string) => string | undefined}
+ */
+function continued(text, headline) {
+    const start = headline.replace(/…$/, "");
+    /** @param {string} other */
+    const letters = (other) => other.replace(/[\s\p{C}]/gu, "");
+    if (letters(bare(text.slice(0, 4000))).startsWith(letters(start))) return text;
+    const at = text.lastIndexOf(start, text.search(/\n|$/));
+    return at < 0 ? undefined : text.slice(at);
+}
+
+/**
+ * The headline, its place, and the fields that it leaves out, without time and level. `whole` is the text of an open row, which is the
+ * value of the field `key` or the line. Null if the raw line is all there is to show.
  * @param {Entry} entry
  * @param {[string, Value][]} fields
+ * @returns {{key?: string, message: string, whole: string, place?: string, rest: string[][]} | null}
  */
 export function messageOf(entry, fields = leaves(entry)) {
-    /** @type {(matches: (name: string) => boolean) => [string, Value] | undefined} */
-    const find = (matches) => fields.find(([name, {kind, text}]) => kind === "string" && text && matches(name));
-    const key = entry.reading?.isRequest ? undefined : entry.reading?.message;
-    const found = key ? find((name) => name === key) ?? find((name) => name.endsWith(`.${key}`)) : undefined;
-    const rest = fields.filter((field) => field !== found && !isLevelKey(field[0]) && !timeKey.test(field[0]));
-    if (!found) {
-        const request = requestOf(entry, rest.map(([name, value]) => [name, brief(value)]));
-        return request && {key: "", ...request};
+    const {reading, text} = entry;
+    if (!reading?.headline) return null;
+    const {headline, place, logged} = reading;
+    const named = fields.filter(([name, {kind}]) => kind === "string" && `.${name}`.endsWith(`.${reading.message}`));
+    const [key, own] = named.find(([name]) => name === reading.message) ?? named[0] ?? [];
+    const others = fields.filter(([name]) => name !== key && !isLevelKey(name) && !timeKey.test(name));
+    const isShown = (/** @type {Value} */ {text = ""}) => headline.endsWith(`: ${text}`) || (reading.trace && text.includes("\n"));
+    const rest = others.filter(([, value]) => !isShown(value)).map(([name, value]) => [name, brief(value)]);
+    if (reading.isRequest || reading.fromMetadata) {
+        const {duration, details} = requestDetails(entry, rest);
+        return {message: headline + duration, whole: headline + duration, rest: details};
     }
-    // Serilog logs the template.
-    const message = found[0] !== "@mt" ? found[1].text : found[1].text.replace(/\{[@$]?(\w+)[^{}]*\}/g, (hole, key) => rest.find(([name]) => name === key)?.[1].text ?? hole);
-    return {key: found[0], message: message.trimEnd(), rest: rest.map(([name, value]) => [name, brief(value)])};
+    const isText = reading.format === "text" && !own;
+    const source = own?.text.trimEnd() ?? text;
+    const full = reading.exception ? undefined : continued(source, headline);
+    if (full === text) return null;
+    const whole = isText || (own && key !== "@mt") ? source : headline;
+    const after = [...(logged ? [[logged]] : []), ...(isText ? [] : rest)];
+    return {key, message: ((own || isText) && full) || headline, whole, place, rest: after};
 }
 
 /**
@@ -79,6 +101,6 @@ export function messageOf(entry, fields = leaves(entry)) {
 function brief({kind, text, items}) {
     if (kind === "object") return "{…}";
     if (kind === "array") return `[${items.slice(0, 5).map(brief).join(", ")}${items.length > 5 ? ", …" : ""}]`;
-    const start = text.slice(0, 120).split("\n")[0], shown = start === text ? text : `${start}…`;
+    const shown = shortened(text.trimEnd(), 120);
     return /^\S+$/.test(shown) ? shown : `"${shown}"`;
 }

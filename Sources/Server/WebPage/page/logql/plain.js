@@ -74,7 +74,8 @@ export function refined({text, plain, query, terms}, narrowed) {
     // Terms go before the stages, unless those make the fields or choose among the lines.
     const stages = terms.filter(({kind}) => kind === "stages"), end = stages[0]?.start ?? text.length;
     const others = added.filter((stage) => !termFor(stage));
-    const canPrecede = parse(["{}", ...stages.map(({text}) => text), ...others].join(" ")).stages.every(({op}) => ["sort", "|>", "!>"].includes(op));
+    const canPrecede = parse(["{}", ...stages.map(({text}) => text), ...others].join(" ")).stages
+        .every(({op}) => ["sort", "headline", "|>", "!>"].includes(op));
     const parts = canPrecede ? [text.slice(0, end).trim(), ...added.map(termFor), text.slice(end), ...others] : [text, ...added];
     const result = parts.filter((part) => part && part !== "*").join(" ");
     return isPlain(result) ? result : narrowed;

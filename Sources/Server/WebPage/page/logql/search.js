@@ -4,7 +4,11 @@ import {Refusal, credentials, send} from "../common/api.js";
 /**
  * @typedef {Record<string, string>} Labels
  * @typedef {{time: string, id: string, text: string, labels: Labels, metadata: Labels, parsed: Labels, reading?: Reading}} Entry
- * @typedef {{format: string, message?: string, isRequest?: boolean, seconds?: string, fields: Labels}} Reading how the server reads the line
+ * @typedef {{type: string, message: string}} Exception
+ * @typedef {{kind: string, text: string, path?: string, line?: number, function?: string, place?: string, source?: string}} TracePart
+ * @typedef {{format: string, message?: string, isRequest?: boolean, seconds?: string, fields: Labels, headline?: string, place?: string,
+ *     fromMetadata?: boolean, logged?: string, exception?: Exception, outer?: Exception, trace?: TracePart[], error?: string,
+ *     ids?: {name: string, value: string, kind: string}[]}} Reading how the server reads the line
  * @typedef {{query: string, from: bigint, to: bigint}} Question a log query; `to` is exclusive
  * @typedef {Question & {forward?: boolean, limit?: number, cursor?: string | null}} Request
  * @typedef {{next: string | null, bytes: number, seconds: number, warnings: string[], end: boolean}} Status

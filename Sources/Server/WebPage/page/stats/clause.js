@@ -200,7 +200,7 @@ const aggregate = /\b(?!(?:and|or)\b)[\w.]+\s*\(_*\)(?:\s*if\s*\()?|^count\b(?!\
 function splitFailures(search) {
     const { stages } = parse(search);
     const errors = stages.find(({ label }) => label === "errors");
-    if (errors && !stages.some(({ label }) => label === "fingerprint")) {
+    if (errors && !stages.some(({ op }) => op === "fingerprint")) {
         return { lines: without(search, errors), condition: "is:error" };
     }
     const outer = masked(search);

@@ -150,7 +150,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         .target(name: "CNghttp2", linkerSettings: [.linkedLibrary("nghttp2")]),
     ],
     "Sources/Queries": [
-        module("IngestRules", .warm, uses: ["LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI"]),
+        module("IngestRules", .warm, uses: ["LineReading", "LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI"]),
         module(
             "Rules", .warm,
             uses: ["GoTemplate", "LineReading", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "YAMLInput", "Yams"]),

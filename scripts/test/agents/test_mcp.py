@@ -55,6 +55,22 @@ class MCPTest(SharingTest):
         self.assertLess(len(content.text.encode()), RESULT_BYTES_MAX)
         return json.loads(content.text)
 
+    def test_a_shortened_trace_keeps_its_exception(self):
+        frames = '  File "/venv/site-packages/web/base.py", line 55, in inner\n    handle(request)\n' * 200
+        trace = f"ERROR failed\nTraceback (most recent call last):\n{frames}"
+        trace += "  File \"/srv/shop/views.py\", line 9, in price\n    table[key]\nKeyError: 'teapot'"
+        User(self.server, tenant="a").push_line(trace, app="web").checked("the push")
+
+        async def read():
+            (line,) = (await self.call("search", query="service=web"))["lines"]
+            (group,) = (await self.call("errors", query="service=web"))["groups"]
+            (pattern,) = (await self.call("patterns", query="service=web"))["patterns"]
+            self.assertEqual(line["headline"], "KeyError: 'teapot' (shop/views.py:9)")
+            for text in line["line"], group["example"], group["headline"], pattern["pattern"]:
+                self.assertIn("KeyError: 'teapot'", text)
+
+        self.session(read)
+
     def test_an_agent_investigates_an_incident(self):
         async def investigate():
             tools = (await self.client.list_tools()).tools
@@ -71,7 +87,7 @@ class MCPTest(SharingTest):
             self.assertEqual((change["change"], change["service"]), ("new", "db"), change)
             (pattern,) = (await self.call("patterns", query="level=error"))["patterns"]
             self.assertEqual(pattern["lines"], 90)
-            matches = await self.call("search", query=f"service=db |> {json.dumps(pattern['pattern'])}", limit=1)
+            matches = await self.call("search", query=f"service=db {pattern['filter']}", limit=1)
             self.assertEqual(matches["lines"][0]["metadata"], {"pod": "db-0"})
 
             found = await self.call("search", query="deadlock t42")

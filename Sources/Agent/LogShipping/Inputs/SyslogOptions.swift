@@ -8,7 +8,7 @@ package struct SyslogOptions: SourceType {
     var tcp: String?
     var tls: SyslogTLS?
     /// Longer messages are cut.
-    var messageBytesMax = 8192
+    var messageBytesMax = 64 << 10
     /// A connection that is silent for so long is closed.
     var idleSeconds = 120.0
     var connectionsMax = 256

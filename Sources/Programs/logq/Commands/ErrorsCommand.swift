@@ -124,8 +124,9 @@ struct ErrorsCommand: ParsableCommand {
             for term in change.terms {
                 var form = FormValues()
                 form.append("group", term)
-                _ = try answered { () throws(LokiClientError) in
-                    try change.isUndo ? client.delete(path, form) : client.post(path, form)
+                try answered { () throws(LokiClientError) in
+                    if change.isUndo { return try client.delete(path + "?" + form.encoded) }
+                    _ = try client.post(path, form)
                 }
                 let request = ErrorGroups.Request(query: term, range: range)
                 if try ErrorGroups(request, offset: 0, limit: 1, client: client).total == 0 {

@@ -1,3 +1,4 @@
+import LineReading
 import LogEngine
 import LogModel
 import LogScan
@@ -60,8 +61,8 @@ public struct RewriteEffect: Sendable {
         guard examples.count(where: { $0.isRemoved == isRemoved }) < Self.examplesMax else {
             return
         }
-        let bytes = columns.lines[columns.lineRange(row)].prefix(Self.exampleBytesMax)
-        let line = String(decoding: bytes, as: UTF8.self)
+        let whole = String(decoding: columns.lines[columns.lineRange(row)], as: UTF8.self)
+        let line = ShortEntry.text(of: whole, bytesMax: Self.exampleBytesMax)
         examples.append(Example(time: columns.timestamps[row], isRemoved: isRemoved, line: line))
     }
 }

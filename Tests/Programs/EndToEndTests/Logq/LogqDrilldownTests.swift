@@ -72,7 +72,7 @@ extension EndToEnd {
                      SHARE  BEFORE  CHANGE    WHAT
                      76.1%    0.0%  increase  version = 2.5.0
                      30.0%    2.1%  increase  path = /pay
-                    100.0%    0.9%  increase  |> <_> refused
+                    100.0%    0.9%  increase  <_> refused
 
                     """)
             #expect(

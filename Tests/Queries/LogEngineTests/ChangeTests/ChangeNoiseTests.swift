@@ -126,7 +126,7 @@ struct ChangeNoiseTests {
         guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot(lines)).0 else {
             throw UnexpectedCase()
         }
-        #expect(streams.flatMap(\.entries).count == found.count && found.stages.contains { $0.hasPrefix("!>") }, "\(found)")
+        #expect(streams.flatMap(\.entries).count == found.count && found.stages.contains { $0.contains(" not ") }, "\(found)")
     }
 
     @Test func `an earlier incident does not hide the same one`() async throws {

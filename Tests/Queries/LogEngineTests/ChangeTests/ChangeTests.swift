@@ -146,14 +146,14 @@ struct ChangeTests {
     }
 
     @Test(arguments: [
-        (#"10.0.0.1 - - "GET /a HTTP/1.1" 200 N"#, #"10.0.0.1 - - "GET /a HTTP/1.1" 503 N"#, #" <_> "GET /a HTTP/<_>" 503 <_>"#),
-        (#"proxied "GET /a HTTP/1.1" 200 N"#, #"proxied "GET /a HTTP/1.1" 503 N"#, #" <_> "GET /a HTTP/<_>" 503 <_>"#),
+        (#"10.0.0.1 - - "GET /a HTTP/1.1" 200 N"#, #"10.0.0.1 - - "GET /a HTTP/1.1" 503 N"#, " GET /a 503"),
+        (#"proxied "GET /a HTTP/1.1" 200 N"#, #"proxied "GET /a HTTP/1.1" 503 N"#, " GET /a 503"),
         (#"proxied "/a" 200 N"#, #"proxied "/a" 503 N"#, "http_status 503"),
         (#"{"msg":"job N exited with code 0"}"#, #"{"msg":"job N exited with code 137"}"#, "text_code 137"),
         ("request done in N ms", "request done in N0 ms", "text_ms > 9"), ("订单N支付成功", "数据库连接超时N次", " 数据库连接超时<_>次"),
         (
             #"{"msg":"failed","err":"read tcp N: reset"}"#, #"{"msg":"failed","err":"certificate expired at N"}"#,
-            " <_>certificate expired at <_>"
+            " failed: certificate expired at <_>"
         ),
     ])
     func `a change within the text is found`(usual: String, changed: String, finding: String) async throws {

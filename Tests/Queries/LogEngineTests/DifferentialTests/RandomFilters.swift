@@ -125,7 +125,9 @@ enum RandomFilters {
         case 7:
             if random.oneIn(4) { return random.oneIn(2) ? .fingerprint : .fingerprintVariant }
             return .regexp("(?P<level>[a-z]+)=(?P<code>\\w*)")
-        case 8: return .pattern("level=<level> code=<code> <_>")
+        case 8:
+            if random.oneIn(3) { return .headline(HeadlineFilter("<_>a<_>", isNegative: random.oneIn(2))) }
+            return .pattern("level=<level> code=<code> <_>")
         case 9: return .labelFilter(.string(matcher()))
         case 10: return .labelFilter(.or(.number(name: "code", comparison, 300), .string(matcher())))
         case 11: return .labelFilter(.and(.duration(name: "took", comparison, 3_000_000_000), .bytes(name: name(), comparison, 1_000)))

@@ -3,7 +3,7 @@ import { api, changes, messageOf } from "../admin/parts.js";
 import { getJSON } from "../common/api.js";
 import { el } from "../common/dom.js";
 import { pageLink } from "../common/links.js";
-import { appendLine } from "../common/text.js";
+import { appendLine, shortened } from "../common/text.js";
 import { nowNanoseconds, second } from "../common/time.js";
 import { phrase, termName } from "../logql/plain.js";
 import { quote } from "../logql/query.js";
@@ -49,7 +49,7 @@ async function success(sender) {
     const { label, value } = sender;
     const entry = sender.entry ?? (await latestLine(sender));
     const line = el("pre", {});
-    appendLine(line, entry?.text.slice(0, charactersMax) ?? "", true);
+    appendLine(line, shortened(entry?.text ?? "", charactersMax), true);
     const isRecent = entry && nowNanoseconds() - BigInt(entry.time) < hour / 2n;
     const href = linkTo("search", {
         text: `${termName(label)}=${phrase(value)}`,

@@ -16,6 +16,7 @@ const examples = [
     ["status>=500 | sort duration desc", "stages may follow: here, the slowest of the whole range first"],
     ["| stats count(), p95(duration) by path", "a table; add time() to the groups for a chart"],
     ["| stats count(is:error) / count() as error_rate by service | filter error_rate > 2%", "a percentage, and only the rows above it"],
+    ["is:error | stats count() by error_title, error_variant", "errors by group; in LogQL, | fingerprint variant sets these labels"],
     ["| stats count() by bucket(duration) | compare 1w", "a histogram, beside that of a week earlier"],
     ['extract:"took <took_ms> ms" took_ms>100', "a field from plain text; or select a value in a line"],
     ['{service_name=~".+"} |= "timeout" | json', "LogQL: a selector, a line filter, a parser"], ['sum by (service_name) (rate({service_name=~".+"}[$__auto]))', "LogQL: lines per second, as a chart"],

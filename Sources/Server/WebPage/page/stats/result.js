@@ -7,7 +7,7 @@ import { boundsOf, histogram, isHistogram } from "./buckets.js";
 import { linesOfRow, masked, parseClause } from "./clause.js";
 import { figure } from "../charts/figure.js";
 import { loadStyles } from "../common/styles.js";
-import { appendText, number, short } from "../common/text.js";
+import { appendText, number, short, shortened } from "../common/text.js";
 import { parseDuration } from "../common/timeinput.js";
 import { formats, unitInName, withUnit } from "../charts/units.js";
 
@@ -79,7 +79,7 @@ const groupTexts = ({ by }, row) =>
 /** @param {string} value */
 function valueText(value) {
     const span = el("span", { class: !value && "none" });
-    appendText(span, value.slice(0, 500) || "(none)");
+    appendText(span, shortened(value, 500) || "(none)");
     return span;
 }
 

@@ -39,10 +39,14 @@ class HeadlinesTest(SharingTest):
         return self.run_program("logq", *arguments, *server, status=status)
 
     def objects(self, *arguments):
-        return [json.loads(line) for line in self.logq(*arguments, "-o", "jsonl").stdout.splitlines()]
+        return [
+            json.loads(line) for line in self.logq(*arguments, "-o", "jsonl").stdout.splitlines()
+        ]
 
     def exported(self, query=SHOP, **parameters):
-        text = self.client.send("GET", SIGYN + "export", query=query, reading="true", **parameters).checked("the export")
+        text = self.client.send(
+            "GET", SIGYN + "export", query=query, reading="true", **parameters
+        ).checked("the export")
         return [entry for entry in map(json.loads, text.splitlines()) if "line" in entry]
 
     def test_a_reading_has_the_headline_beside_the_raw_line(self):
@@ -69,16 +73,27 @@ class HeadlinesTest(SharingTest):
             f"msg=paid request_id=undefined trace_id={'0' * 32} user_id={UUID}": [],
         }
         self.push(enumerate(cases, 1))
-        found = {entry["line"]: [one["value"] for one in entry["reading"].get("ids", [])] for entry in self.exported()}
+        found = {
+            entry["line"]: [one["value"] for one in entry["reading"].get("ids", [])]
+            for entry in self.exported()
+        }
         self.assertEqual(found, cases)
 
     def test_each_exception_has_a_pattern_that_finds_its_lines(self):
         types = ["KeyError", "ValueError", "OSError", "S3Error", "Error", "TypeError"]
-        lines = [traceback(f"{name}: order {n} is not there", 300 * n) for name in types for n in (0, 1)]
-        lines += ["2026-03-01 10:00:00 INFO order 7 stored", '{"level":"info","msg":"order 8 stored"}']
+        lines = [
+            traceback(f"{name}: order {n} is not there", 300 * n) for name in types for n in (0, 1)
+        ]
+        lines += [
+            "2026-03-01 10:00:00 INFO order 7 stored",
+            '{"level":"info","msg":"order 8 stored"}',
+        ]
         lines += [f'10.0.0.1 - - "GET /orders/{n} HTTP/1.1" 502 17' for n in (41, 42)]
         self.push(enumerate(lines, 1))
-        self.push((age, "ERROR failed", {"exception_stacktrace": traceback("EOFError: cut")}) for age in (1, 2))
+        self.push(
+            (age, "ERROR failed", {"exception_stacktrace": traceback("EOFError: cut")})
+            for age in (1, 2)
+        )
         expected = [f"{name}: order <_> is not there" for name in types]
         expected += ["order <_> stored", "GET /orders/<_> 502", "EOFError: cut"]
         self.client.flush()
@@ -94,12 +109,21 @@ class HeadlinesTest(SharingTest):
         self.push((age, f"INFO order {age} stored") for age in range(2, 5400, 4))
         self.push((age, traceback(known)) for age in range(5, 5400, 60))
         self.push((age, traceback(known, folder="billing")) for age in range(5, 305, 10))
-        self.push((age, traceback("pool.PoolTimeout: no connection", 300)) for age in range(5, 305, 5))
-        names = [first + second for first in ("an", "bo", "li", "mo", "su") for second in "klmnprst"]
+        self.push(
+            (age, traceback("pool.PoolTimeout: no connection", 300)) for age in range(5, 305, 5)
+        )
+        names = [
+            first + second for first in ("an", "bo", "li", "mo", "su") for second in "klmnprst"
+        ]
         self.push((5 * age, f"ERROR cannot greet {name}") for age, name in enumerate(names, 1))
-        changes = [found for found in self.objects("compare", SHOP, "--since", "10m") if "term" in found]
+        changes = [
+            found for found in self.objects("compare", SHOP, "--since", "10m") if "term" in found
+        ]
         self.assertCountEqual(
-            [(found["change"], found["headline"], found.get("place"), found["count"]) for found in changes],
+            [
+                (found["change"], found["headline"], found.get("place"), found["count"])
+                for found in changes
+            ],
             [
                 ("new", "PoolTimeout: no connection", "orders/views.py:9", 60),
                 ("new", known, "billing/views.py:9", 30),
@@ -108,7 +132,9 @@ class HeadlinesTest(SharingTest):
         )
         for found in changes:
             self.assertEqual(len(self.exported(f"{SHOP} {found['filter']}")), found["count"])
-            self.assertEqual(len(self.objects("query", found["term"], "--limit", "100")), found["count"])
+            self.assertEqual(
+                len(self.objects("query", found["term"], "--limit", "100")), found["count"]
+            )
 
     def test_logq_lists_open_errors_and_shows_a_trace(self):
         exceptions = ["KeyError: 'blue'", "OSError: disk full", "ValueError: no price"]
@@ -116,7 +142,9 @@ class HeadlinesTest(SharingTest):
         first, second, third = (group["term"] for group in self.objects("errors", "--sort", "last"))
         self.logq("errors", "--resolve", first, second, "--mute", third)
         self.assertIn("2 resolved and 1 muted not shown", self.logq("errors", status=1).stderr)
-        self.assertCountEqual([group["muted"] for group in self.objects("errors")], ["", "", "true"])
+        self.assertCountEqual(
+            [group["muted"] for group in self.objects("errors")], ["", "", "true"]
+        )
         self.assertRegex(self.logq("errors", "--state", "muted").stdout, r"muted +1 +ValueError")
         self.logq("errors", "--reopen", first, "--unmute", third)
         table = self.logq("errors", "service=shop", "pay").stdout
@@ -135,7 +163,10 @@ class HeadlinesTest(SharingTest):
 
     def test_truncation_keeps_the_exception(self):
         huge = traceback("KeyError: 'blue'", 4000)
-        lines = [json.dumps({"level": "error", "exception": huge}), traceback("KeyError: 'blue'", 1000)]
+        lines = [
+            json.dumps({"level": "error", "exception": huge}),
+            traceback("KeyError: 'blue'", 1000),
+        ]
         file = self.write("shop.log", "\n".join(lines) + "\n")
         shipped = self.run_program("logship", "once", "--dry-run", file, status=0).stdout
         wrapped, joined = (json.loads(row)["line"] for row in shipped.splitlines())

@@ -19,7 +19,8 @@ struct ErrorsCommand: ParsableCommand {
 
     @Argument(
         help: ArgumentHelp(
-            "Plain search or log query whose errors are listed, or terms of groups [all lines].", valueName: "query"))
+            "Plain search or log query whose errors are listed, or terms of groups [all lines].",
+            valueName: "query"))
     var words: [String] = []
 
     @Option(help: "List only these groups [open: neither resolved nor muted].")
@@ -31,13 +32,18 @@ struct ErrorsCommand: ParsableCommand {
     @Option(help: ArgumentHelp("Maximum groups.", valueName: "n"))
     var limit = 100
 
-    @Option(parsing: .upToNextOption, help: ArgumentHelp("Resolve groups instead, so that they notify if they come back.", valueName: "term"))
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp(
+            "Resolve groups instead, so that they notify if they come back.", valueName: "term"))
     var resolve: [String] = []
 
     @Option(parsing: .upToNextOption, help: ArgumentHelp("Undo --resolve.", valueName: "term"))
     var reopen: [String] = []
 
-    @Option(parsing: .upToNextOption, help: ArgumentHelp("Mute groups instead, so that they do not notify.", valueName: "term"))
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp("Mute groups instead, so that they do not notify.", valueName: "term"))
     var mute: [String] = []
 
     @Option(parsing: .upToNextOption, help: ArgumentHelp("Undo --mute.", valueName: "term"))
@@ -52,10 +58,13 @@ struct ErrorsCommand: ParsableCommand {
     func validate() throws {
         if limit < 1 { throw ValidationError("invalid --limit: expected at least 1") }
         if !changedTerms.isEmpty && !words.joined().isEmpty {
-            throw ValidationError("a query and --resolve, --reopen, --mute or --unmute cannot be combined")
+            throw ValidationError(
+                "a query and --resolve, --reopen, --mute or --unmute cannot be combined")
         }
         if let invalid = changedTerms.first(where: { ErrorTerm(parsing: $0) == nil }) {
-            throw ValidationError("invalid term \(GoQuote.quoted(invalid)): expected one such as error:73483a9ba980823f@shop")
+            throw ValidationError(
+                "invalid term \(GoQuote.quoted(invalid)): expected one such as error:73483a9ba980823f@shop"
+            )
         }
     }
 
@@ -72,7 +81,8 @@ struct ErrorsCommand: ParsableCommand {
         }
         let state = state ?? (figures.isExact || areTerms ? .all : .open)
         let groups = try queries.flatMap {
-            try list(ErrorGroups.Request(query: $0, range: range, state: state, order: sort), client)
+            try list(
+                ErrorGroups.Request(query: $0, range: range, state: state, order: sort), client)
         }
         let layout = figures.isExact ? ListedError.records : ListedError.overview
         let listed = layout(groups, figures.zone)
@@ -80,7 +90,9 @@ struct ErrorsCommand: ParsableCommand {
     }
 
     /// Prints each term's error, and returns the terms of which the server has no report.
-    private func report(in range: TimeRange, zone: TimeOutput, _ client: LokiClient) throws -> [String] {
+    private func report(in range: TimeRange, zone: TimeOutput, _ client: LokiClient) throws
+        -> [String]
+    {
         var missing: [String] = []
         for term in words {
             guard let report = try ErrorReport(term, in: range, client: client) else {
@@ -94,7 +106,8 @@ struct ErrorsCommand: ParsableCommand {
         return missing
     }
 
-    private func list(_ request: ErrorGroups.Request, _ client: LokiClient) throws -> [ListedError] {
+    private func list(_ request: ErrorGroups.Request, _ client: LokiClient) throws -> [ListedError]
+    {
         server.warn(PlainSearch.warnings(for: request.query))
         var groups: [ListedError] = []
         var page: ErrorGroups
@@ -107,7 +120,9 @@ struct ErrorsCommand: ParsableCommand {
         if groups.count < page.total {
             warnings.append("only \(groups.count) of \(page.total) groups are shown: raise --limit")
         }
-        if state == nil, let closed = page.closed { warnings.append("\(closed) not shown: add --state all") }
+        if state == nil, let closed = page.closed {
+            warnings.append("\(closed) not shown: add --state all")
+        }
         server.warn(warnings)
         return groups
     }
@@ -130,7 +145,9 @@ struct ErrorsCommand: ParsableCommand {
                 }
                 let request = ErrorGroups.Request(query: term, range: range)
                 if try ErrorGroups(request, offset: 0, limit: 1, client: client).total == 0 {
-                    server.warn(["\(term) is \(change.result), but no line in the time range has it: check the term"])
+                    server.warn([
+                        "\(term) is \(change.result), but no line in the time range has it: check the term"
+                    ])
                 }
             }
         }

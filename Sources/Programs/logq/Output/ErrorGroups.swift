@@ -55,7 +55,8 @@ struct ErrorGroups {
         closed = counts.isEmpty ? nil : counts.joined(separator: " and ")
         warnings = json["warnings"]?.array?.compactMap(\.string) ?? []
         if json["counts"] == nil && (request.state != .all || request.order != .priority) {
-            warnings.append("the state and order are ignored: they need a Sigyn server later than 0.6.0")
+            warnings.append(
+                "the state and order are ignored: they need a Sigyn server later than 0.6.0")
         }
     }
 }

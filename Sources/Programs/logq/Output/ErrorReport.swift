@@ -32,7 +32,8 @@ struct ErrorReport {
     func print(zone: TimeOutput) {
         let group = ListedError(json: details["group"] ?? .null)
         func seen(_ time: String, _ version: String) -> String {
-            group.time(time, zone) + (group.text(version).isEmpty ? "" : " in \(group.text(version))")
+            group.time(time, zone)
+                + (group.text(version).isEmpty ? "" : " in \(group.text(version))")
         }
         var facts = [
             ("place", group.text("place")), ("term", group.text("term")), ("state", group.state),
@@ -42,7 +43,8 @@ struct ErrorReport {
         ]
         facts += Self.affectedKinds.map { ($0, affected($0)) }
         for variant in (details["variants"]?.array ?? []).map(ListedError.init) {
-            facts.append(("variant", "\(variant.headline) (\(variant.count))  \(variant.text("term"))"))
+            facts.append(
+                ("variant", "\(variant.headline) (\(variant.count))  \(variant.text("term"))"))
         }
         var out = OutputBuffer()
         out.write(line: group.headline)

@@ -57,15 +57,20 @@ struct SampledGroups {
         Self.appendService(of: row, in: sample, to: &service)
         change.headline = sample.withText(row) { Self.text($0) }
         change.place = group.place.isEmpty ? nil : Self.text(group.place)
-        change.errorTerm = ErrorTerm(fingerprint: fingerprint, variant: key, service: Self.text(service)).text
+        change.errorTerm =
+            ErrorTerm(fingerprint: fingerprint, variant: key, service: Self.text(service)).text
         change.stages = Stage.selectingErrors(fingerprint: "", variant: key).map(\.description)
     }
 
-    private static func appendService(of row: LineSample.Row, in sample: LineSample, to bytes: inout [UInt8]) {
+    private static func appendService(
+        of row: LineSample.Row, in sample: LineSample, to bytes: inout [UInt8]
+    ) {
         sample.forEachLabel(of: row) { category, name, value in
             if category == .stream && name.elementsEqual(ErrorLabel.service.utf8) { bytes += value }
         }
     }
 
-    private static func text(_ bytes: some Collection<UInt8>) -> String { String(decoding: bytes, as: UTF8.self) }
+    private static func text(_ bytes: some Collection<UInt8>) -> String {
+        String(decoding: bytes, as: UTF8.self)
+    }
 }

@@ -11,7 +11,9 @@ public struct EntryDescriber {
     private typealias Members = [(name: String, value: JSONValue)]
 
     /// The metadata that logship makes of AWS's access logs; the later names are those of S3 and WAF.
-    private static let requestParts = [["method", "operation"], ["path", "uri", "url", "key"], ["status", "action"]]
+    private static let requestParts = [
+        ["method", "operation"], ["path", "uri", "url", "key"], ["status", "action"],
+    ]
     /// A shorter line has been rewritten by the query.
     private static let recordBytesMin = 100
 
@@ -33,29 +35,43 @@ public struct EntryDescriber {
         let summary = EntrySummary(reader)
         var members = Self.request(inMetadataOf: entry, stream) ?? Self.members(of: summary)
         if summary.frame != nil {
-            let parts = TracePart.outline(of: String(decoding: entry.line, as: UTF8.self), metadata: attributes)
+            let parts = TracePart.outline(
+                of: String(decoding: entry.line, as: UTF8.self), metadata: attributes)
             members.append(("trace", .array(parts.map(Self.json))))
         }
         if let term = errorTerm(of: entry, stream) { members.append(("error", .text(term.text))) }
         let ids = ids(of: entry, stream)
         if !ids.isEmpty { members.append(("ids", .array(ids))) }
         // The two objects become one.
-        return Array(described.dropLast()) + ",".utf8 + JSONValue.members(members).text.utf8.dropFirst()
+        return Array(described.dropLast()) + ",".utf8
+            + JSONValue.members(members).text.utf8.dropFirst()
     }
 
     private static func request(inMetadataOf entry: ResultEntry, _ stream: Labels) -> Members? {
-        guard stream["job"]?.hasPrefix("aws_") == true, entry.line.count >= recordBytesMin else { return nil }
+        guard stream["job"]?.hasPrefix("aws_") == true, entry.line.count >= recordBytesMin else {
+            return nil
+        }
         let parts = requestParts.compactMap { $0.compactMap { entry.structuredMetadata[$0] }.first }
         guard parts.count > 1 else { return nil }
-        return [("headline", .text(parts.joined(separator: " "))), ("fromMetadata", .boolean(true))]
+        return [
+            ("headline", .text(parts.joined(separator: " "))), ("fromMetadata", .boolean(true)),
+        ]
     }
 
     private static func members(of summary: EntrySummary) -> Members {
         var members: Members = [("headline", .text(summary.headline))]
-        if let frame = summary.frame, frame.isApplication { members.append(("place", .text(frame.place))) }
+        if let frame = summary.frame, frame.isApplication {
+            members.append(("place", .text(frame.place)))
+        }
         for (name, exception) in [("exception", summary.exception), ("outer", summary.outer)] {
             guard let exception else { continue }
-            members.append((name, .members([("type", .text(exception.type)), ("message", .text(exception.message))])))
+            members.append(
+                (
+                    name,
+                    .members([
+                        ("type", .text(exception.type)), ("message", .text(exception.message)),
+                    ])
+                ))
         }
         if summary.exception != nil, !summary.message.isEmpty, summary.message != summary.headline {
             members.append(("logged", .text(summary.message)))
@@ -74,9 +90,14 @@ public struct EntryDescriber {
     }
 
     private mutating func errorTerm(of entry: ResultEntry, _ stream: Labels) -> ErrorTerm? {
-        let level = entry.structuredMetadata[LineSampler.detectedLevel] ?? stream[LineSampler.detectedLevel]
+        let level =
+            entry.structuredMetadata[LineSampler.detectedLevel] ?? stream[LineSampler.detectedLevel]
         let severity = level.flatMap(PatternSeverity.of(level:))
-        guard entry.line.withUnsafeBytes({ PatternSeverity.isError(line: $0, reader, level: severity) }) else { return nil }
+        guard
+            entry.line.withUnsafeBytes({
+                PatternSeverity.isError(line: $0, reader, level: severity)
+            })
+        else { return nil }
         for attribute in ErrorFingerprint.Attribute.allCases {
             guard let value = entry.structuredMetadata[attribute.rawValue] else { continue }
             Array(value.utf8).withUnsafeBytes { fingerprint.add(attribute, $0) }
@@ -84,22 +105,30 @@ public struct EntryDescriber {
         entry.line.withUnsafeBytes { fingerprint.read($0) }
         return ErrorTerm(
             fingerprint: String(decoding: fingerprint.digits, as: UTF8.self),
-            variant: String(decoding: fingerprint.variant, as: UTF8.self), service: stream[ErrorLabel.service] ?? "")
+            variant: String(decoding: fingerprint.variant, as: UTF8.self),
+            service: stream[ErrorLabel.service] ?? "")
     }
 
     private func ids(of entry: ResultEntry, _ stream: Labels) -> [JSONValue] {
         var ids = RequestIDs()
         for pair in entry.structuredMetadata.pairs + stream.pairs + entry.parsed.pairs {
-            Array(pair.value.utf8).withUnsafeBytes { ids.add(name: Array(pair.name.utf8), value: $0) }
+            Array(pair.value.utf8).withUnsafeBytes {
+                ids.add(name: Array(pair.name.utf8), value: $0)
+            }
         }
         entry.line.withUnsafeBytes { line in
             fields.forEachField(of: line) { ids.add(name: $0, value: $1) }
             let structure = LineStructure(line)
-            guard let text = structure.isObject ? structure.message?.text : line.indices else { return }
+            guard let text = structure.isObject ? structure.message?.text : line.indices else {
+                return
+            }
             ids.add(text: line[text].buffer, message: reader.message)
         }
         return ids.found.map {
-            .members([("name", .text($0.name)), ("value", .text($0.value)), ("kind", .text($0.kind.rawValue))])
+            .members([
+                ("name", .text($0.name)), ("value", .text($0.value)),
+                ("kind", .text($0.kind.rawValue)),
+            ])
         }
     }
 }

@@ -17,7 +17,8 @@ struct RequestIDs {
     private static let wrappedTrace = try? Regex2(
         #"(?:^00-|/traces/|Root=)([0-9a-f]{32}|1-[0-9a-f]{8}-[0-9a-f]{24})\b"#)
     private static let bracketed = try? Regex2(#"(?i)\[((?:req-)?\#(uuid)|[0-9a-f]{8,32})\]"#)
-    private static let inProse = try? Regex2(#"(?i)\b(?:request|req|correlation)[ _-]?id: ?([\w-]{8,})"#)
+    private static let inProse = try? Regex2(
+        #"(?i)\b(?:request|req|correlation)[ _-]?id: ?([\w-]{8,})"#)
     /// The column of Lambda's runtimes.
     private static let betweenTabs = try? Regex2(#"Z\t(\#(uuid))\t"#)
 
@@ -25,7 +26,9 @@ struct RequestIDs {
     mutating func add(name: [UInt8], value: UnsafeRawBufferPointer) {
         guard Self.valueBytes.contains(value.count) else { return }
         let isTrace = name.withUnsafeBytes { Self.traceName?.matches($0) == true }
-        guard isTrace || name.withUnsafeBytes({ Self.requestName?.matches($0) == true }) else { return }
+        guard isTrace || name.withUnsafeBytes({ Self.requestName?.matches($0) == true }) else {
+            return
+        }
         let range = Self.wrappedTrace?.captures(value)?[1] ?? value.indices
         add(value[range], named: String(decoding: name, as: UTF8.self), isTrace ? .trace : .request)
     }
@@ -39,9 +42,13 @@ struct RequestIDs {
             add(line[range], named: "trace_id", .trace)
         }
         for pattern in [Self.inProse, Self.betweenTabs] {
-            if let range = pattern?.captures(line)?[1] { add(line[range], named: "request_id", .request) }
+            if let range = pattern?.captures(line)?[1] {
+                add(line[range], named: "request_id", .request)
+            }
         }
-        let messageStart = message.isEmpty ? line.count : Bytes.find(Array(message.prefix(20)), in: line) ?? line.count
+        let messageStart =
+            message.isEmpty
+            ? line.count : Bytes.find(Array(message.prefix(20)), in: line) ?? line.count
         var start = 0
         while let range = Self.bracketed?.captures(line[start...].buffer)?[1] {
             let value = line[start + range.lowerBound..<start + range.upperBound]
@@ -60,7 +67,9 @@ struct RequestIDs {
         let isWord = value.count < 12 && value.dropFirst().allSatisfy(\.isLowercase)
         guard !isZero, !isWord, !value.contains(where: { $0 <= 0x20 }) else { return }
         let text = String(decoding: value, as: UTF8.self)
-        guard found.count < Self.countMax, !found.contains(where: { $0.value == text }) else { return }
+        guard found.count < Self.countMax, !found.contains(where: { $0.value == text }) else {
+            return
+        }
         let place = kind == .trace ? found.count { $0.kind == .trace } : found.count
         found.insert((name, text, kind), at: place)
     }

@@ -9,7 +9,10 @@ struct SampleReader {
     enum Depth { case lines, headlines, errorGroups }
 
     private static let attributes = ErrorFingerprint.Attribute.allCases.map {
-        (name: Array($0.rawValue.utf8), ofGroup: $0, ofHeadline: EntryReader.Attribute(rawValue: $0.rawValue))
+        (
+            name: Array($0.rawValue.utf8), ofGroup: $0,
+            ofHeadline: EntryReader.Attribute(rawValue: $0.rawValue)
+        )
     }
 
     private let depth: Depth
@@ -28,15 +31,22 @@ struct SampleReader {
             if let attribute = Self.attributes[index].ofHeadline { reader.add(attribute, value) }
         }
         reader.read(line)
-        row.form = reader.isRequest ? .request : reader.exception.type.isEmpty ? .message : .exception
+        row.form =
+            reader.isRequest ? .request : reader.exception.type.isEmpty ? .message : .exception
         // All failed requests of a status are one group, whereas their patterns name the route.
-        if depth == .errorGroups && !reader.isRequest && PatternSeverity.isError(line: line, reader, level: level) {
-            Self.forEachAttribute(labels, names) { fingerprint.add(Self.attributes[$0].ofGroup, $1) }
+        if depth == .errorGroups && !reader.isRequest
+            && PatternSeverity.isError(line: line, reader, level: level)
+        {
+            Self.forEachAttribute(labels, names) {
+                fingerprint.add(Self.attributes[$0].ofGroup, $1)
+            }
             fingerprint.read(line)
             let start = bytes.count
             bytes += fingerprint.digits
             bytes += fingerprint.variant
-            if reader.frame.isApplication, let frame = EntrySummary(reader).frame { bytes += frame.place.utf8 }
+            if reader.frame.isApplication, let frame = EntrySummary(reader).frame {
+                bytes += frame.place.utf8
+            }
             row.groupCount = Int32(bytes.count - start)
         }
         // Most headlines are a part of the line, and need no copy.
@@ -48,7 +58,8 @@ struct SampleReader {
     }
 
     private static func forEachAttribute(
-        _ labels: RowLabels, _ names: RowNames, _ body: (_ index: Int, UnsafeRawBufferPointer) -> Void
+        _ labels: RowLabels, _ names: RowNames,
+        _ body: (_ index: Int, UnsafeRawBufferPointer) -> Void
     ) {
         // The order of the attributes is part of a fingerprint.
         for index in attributes.indices {

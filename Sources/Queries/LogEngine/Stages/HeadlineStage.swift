@@ -5,7 +5,8 @@ import LogQL
 /// `headline`: keeps the entries whose headline matches a pattern.
 struct HeadlineStage: PipelineStage {
     let effects = StageEffects(
-        reads: NameSet(EntryReader.Attribute.allCases.map(\.rawValue)), readsLine: true, filters: true)
+        reads: NameSet(EntryReader.Attribute.allCases.map(\.rawValue)), readsLine: true,
+        filters: true)
     private let attributes: [(attribute: EntryReader.Attribute, name: Int32)]
     private let pattern: LinePattern
     private let isNegative: Bool

@@ -12,7 +12,8 @@ public enum TruncatedEntry {
         if let ends = bothEnds(of: entry, bytesMax: bytesMax), exception(in: ends[...]) == wanted {
             return ends
         }
-        return Array(ShortEntry.text(of: String(decoding: entry, as: UTF8.self), bytesMax: bytesMax).utf8)
+        return Array(
+            ShortEntry.text(of: String(decoding: entry, as: UTF8.self), bytesMax: bytesMax).utf8)
     }
 
     private static func exception(in entry: ArraySlice<UInt8>) -> [UInt8]? {

@@ -2,7 +2,7 @@
 import {postJSON} from "../common/api.js";
 import {dialog, el} from "../common/dom.js";
 import {termName} from "../logql/plain.js";
-import {copyLink, states, update} from "../common/state.js";
+import {copyLink, linkTo, rangeState, states, update} from "../common/state.js";
 import {parse, quote, selectorOf, withField, withParsers, withStage} from "../logql/query.js";
 import {appendPattern, appendText, number, percent, plural} from "../common/text.js";
 import {lasting, rangeLabel, second, spoken} from "../common/time.js";
@@ -10,7 +10,8 @@ import {lasting, rangeLabel, second, spoken} from "../common/time.js";
 /**
  * @typedef {{kind: string, change: string, name: string, value: string, parsers?: string[], stages?: string[], share: number, baseShare: number, count: number,
  *     expected: number, p50?: number, p99?: number, baseP50?: number, baseP99?: number, service?: string, serviceLabel?: string,
- *     otherServices?: string[], relatedPatterns?: number, start?: string, earlierCount?: number}} Change
+ *     otherServices?: string[], relatedPatterns?: number, start?: string, earlierCount?: number,
+ *     headline?: string, place?: string, term?: string}} Change
  * @typedef {{kind: string, start: string, end: string, count: number, expected: number, lasting?: boolean}} Spike
  * @typedef {{lines: number, baseLines: number, sampled: boolean, changes: Change[], baseStart?: string, baseEnd?: string, spikes?: Spike[]}} Comparison
  * @typedef {{from: bigint, to: bigint}} Range
@@ -72,7 +73,7 @@ function nearestSpike(spikes, start) {
  * @param {string} query
  * @param {Change} change
  */
-function filtered(query, {kind, name, value, parsers = [], stages = [`|> ${quote(value)}`]}) {
+function filtered(query, {kind, name, value, parsers = [], stages = [`| headline ${quote(value)}`]}) {
     if (kind === "volume") return query;
     if (kind === "number") return withStage(withParsers(query, parsers), `| ${name} ${value}`);
     if (kind !== "pattern") return withField(query, name, value, kind === "field" ? parsers : kind);
@@ -97,16 +98,17 @@ function linkedChoice(choice) {
  * @param {(time: string) => string} timeText
  */
 function detail(found, timeText) {
-    const {kind, count, expected, service, otherServices = [], relatedPatterns, start, earlierCount} = found;
+    const {kind, count, expected, service, otherServices = [], relatedPatterns, start, earlierCount, place, term} = found;
     const size = kind === "number"
         ? `p50 ${number(found.baseP50)} → ${number(found.p50)}, p99 ${number(found.baseP99)} → ${number(found.p99)}`
         : `${plural(count, "line")}, expected ${number(expected)}`;
     const parts = [
-        service && [service, ...otherServices].join(", "), size, start && `since ${timeText(start)}`,
+        service && [service, ...otherServices].join(", "), place, size, start && `since ${timeText(start)}`,
         earlierCount && `happened before: ${plural(earlierCount, "line")} in the baseline`, relatedPatterns && `with ${plural(relatedPatterns, "related pattern")}`,
     ];
     const text = el("small", {});
     appendText(text, parts.filter(Boolean).join(" · "));
+    if (term) text.append(" · ", el("a", {href: linkTo("error", {term, ...rangeState()})}, "Open error"));
     return text;
 }
 
@@ -118,7 +120,8 @@ function detail(found, timeText) {
 function row(found, timeText, onclick) {
     const {kind, change, name, value, share, baseShare} = found;
     const what = el("code", {});
-    if (kind === "pattern") appendPattern(what, value);
+    if (found.headline) appendText(what, found.headline);
+    else if (kind === "pattern") appendPattern(what, value);
     else appendText(what, kind === "volume" ? "all lines" : kind === "number" ? `${name} ${value}` : `${termName(name)} = ${value}`);
     return el("tr", {}, el("td", {class: "kind"}, el("span", {class: `badge ${change}`}, titles[change])),
         el("th", {scope: "row"}, el("button", {type: "button", class: "quiet", title: kind === "pattern" && !found.stages ? "Show these and similar lines" : "Show these lines", onclick}, what), detail(found, timeText)),

@@ -6,7 +6,7 @@ import {isLevelKey, numericLevel} from "../lines/message.js";
 import {termName} from "../logql/plain.js";
 import {escapeRegex, quote, withField, withStage} from "../logql/query.js";
 import {kept, states} from "../common/state.js";
-import {appendText, levelClass, number, plural, short} from "../common/text.js";
+import {appendText, levelClass, number, plural, short, shortened} from "../common/text.js";
 
 const linesMax = 1000, parsedMax = 500, valuesMax = 20, fieldsMax = 200, exactValuesMax = 5;
 /// What most people look for first.
@@ -193,7 +193,7 @@ export class Fields {
 
     #value({name, sources}, [value, count, spellings = [value]], share) {
         const text = el("span", {class: "value"}), bar = el("i", {}), level = isLevelKey(name) && numericLevel(value);
-        appendText(text, level ? `${level} (${value})` : value.slice(0, 200));
+        appendText(text, level ? `${level} (${value})` : shortened(value, 200));
         bar.style.width = `${share * 100}%`;
         const run = (isNot) => {
             const {query} = this.hooks.question();

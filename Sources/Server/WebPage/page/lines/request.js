@@ -2,10 +2,17 @@
 import { number } from "../common/text.js";
 
 /** Fields with the duration, and their unit in milliseconds. */
-const durationUnits = { target_s: 1000, time_taken: 1000, request_time: 1000, total_ms: 1, duration_ms: 1 };
+const durationUnits = {
+    target_s: 1000,
+    time_taken: 1000,
+    request_time: 1000,
+    total_ms: 1,
+    duration_ms: 1,
+};
 
 /** @param {number} milliseconds */
-const durationText = (milliseconds) => (milliseconds < 1000 ? `${number(milliseconds)} ms` : `${number(milliseconds / 1000)} s`);
+const durationText = (milliseconds) =>
+    milliseconds < 1000 ? `${number(milliseconds)} ms` : `${number(milliseconds / 1000)} s`;
 
 /**
  * @param {import("../logql/search.js").Entry} entry
@@ -16,10 +23,14 @@ export function requestDetails({ metadata, text, reading }, fields) {
     const values = { ...(fromMetadata ? metadata : Object.fromEntries(fields)) };
     if (seconds && !fromMetadata) values.time_taken = seconds;
     // A load balancer logs -1 if no target has responded.
-    const [key = "", unit = 0] = Object.entries(durationUnits).find(([name]) => Number(values[name] || -1) >= 0) ?? [];
+    const [key = "", unit = 0] =
+        Object.entries(durationUnits).find(([name]) => Number(values[name] || -1) >= 0) ?? [];
     const duration = key && ` in ${durationText(values[key] * unit)}`;
     if (format === "text" && !fromMetadata) return { duration, details: [[text]] };
     const words = headline.split(" ");
-    const details = Object.entries(values).filter(([name, value]) => ![key, "route", "detected_level"].includes(name) && !words.includes(value));
+    const details = Object.entries(values).filter(
+        ([name, value]) =>
+            ![key, "route", "detected_level"].includes(name) && !words.includes(value),
+    );
     return { duration, details };
 }

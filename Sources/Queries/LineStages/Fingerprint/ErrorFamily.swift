@@ -20,8 +20,11 @@ public struct ErrorFamily: Hashable, Comparable, Sendable, CustomStringConvertib
     private struct Shape {
         let mask: UInt64
         let varying: UInt64
+        /// Messages that share only their beginning are more often different bugs.
+        let membersMin: Int
 
         init(_ shared: Part..., varying: Part) {
+            membersMin = shared.count > 2 ? ErrorFamily.membersMin : 24
             mask = shared.reduce(0) { $0 | $1.rawValue }
             self.varying = varying.rawValue
         }
@@ -100,7 +103,7 @@ public struct ErrorFamily: Hashable, Comparable, Sendable, CustomStringConvertib
         for member in members {
             counts[ErrorFamily(member.value, mask: shape.mask), default: 0] += 1
         }
-        return Set(counts.filter { $0.value >= membersMin }.keys)
+        return Set(counts.filter { $0.value >= shape.membersMin }.keys)
     }
 
     private var families: [ErrorFamily] { Self.shapes.compactMap { widened(to: $0.mask) } }

@@ -23,7 +23,7 @@ public struct ErrorFingerprint: Sendable {
     /// Sixteen hexadecimal digits that tell the bugs of one fingerprint apart, if asked for.
     public private(set) var variant: [UInt8] = []
 
-    private let findsVariant: Bool
+    private var variants: ErrorVariant?
     private var group = ErrorGroup()
     private var fields = ErrorFields()
     private var wrappedFields = ErrorFields()
@@ -32,10 +32,11 @@ public struct ErrorFingerprint: Sendable {
 
     private static let titleBytesMax = 200
 
-    public init(findsVariant: Bool = false) { self.findsVariant = findsVariant }
+    public init(findsVariant: Bool = false) { variants = findsVariant ? ErrorVariant() : nil }
 
     /// Notes an attribute for the next line that is read.
     public mutating func add(_ attribute: Attribute, _ value: UnsafeRawBufferPointer) {
+        variants?.add(attribute, value)
         switch attribute {
         case .type, .message:
             attributes.heading += value[...].before("\n")
@@ -58,15 +59,21 @@ public struct ErrorFingerprint: Sendable {
         applyAttributes()
 
         let hash = group.key.withUnsafeBytes { KeyedHash.stable($0) }
-        digits.removeAll(keepingCapacity: true)
-        for shift in stride(from: 60, through: 0, by: -4) {
-            digits.append(Hex.lower[Int(hash >> UInt64(shift) & 15)])
+        Self.write(hash, to: &digits)
+        if let refined = variants?.read(line, group: group, fingerprint: hash) {
+            Self.write(refined, to: &variant)
         }
-        if findsVariant { variant = digits }
         var end = min(group.title.count, Self.titleBytesMax)
         while end > 0 && end < group.title.count && group.title[end] & 0xC0 == 0x80 { end -= 1 }
         title.removeAll(keepingCapacity: true)
         group.title.withUnsafeBytes { UTF8Text.appendRepaired($0[..<end].buffer, to: &title) }
+    }
+
+    private static func write(_ hash: UInt64, to digits: inout [UInt8]) {
+        digits.removeAll(keepingCapacity: true)
+        for shift in stride(from: 60, through: 0, by: -4) {
+            digits.append(Hex.lower[Int(hash >> UInt64(shift) & 15)])
+        }
     }
 
     private mutating func identify(_ line: LineText) {

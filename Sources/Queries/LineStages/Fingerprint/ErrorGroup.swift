@@ -11,12 +11,19 @@ struct ErrorGroup {
     private var pattern = MessagePattern()
     private var unescaped: [UInt8] = []
     private var isNamed = false
+    private var lacksMessage = false
 
     /// A longer message with an exception begins with what a framework says of all exceptions.
     private static let briefBytesMax = 120
 
     /// Whether frames or a name identify the error.
     var hasFrames: Bool { isNamed || trace.hasFrames }
+
+    /// Whether the key has the message's pattern.
+    var coversMessage: Bool { needsPattern || !trace.message.isEmpty }
+
+    /// A status has none: an access log repeats the application's errors, and an outage fails all routes.
+    var hasVariants: Bool { !isNamed && !lacksMessage && !pattern.isStatus }
 
     mutating func set(name: LineText) {
         set("")
@@ -33,7 +40,9 @@ struct ErrorGroup {
         let isOneLine = !text.trimmed.contains(0x0A)
         // A trace that was shipped line by line would otherwise make a group of every frame.
         if isOneLine && text.trimmed.begins("at ") && !trace.isEmpty {
-            return set("a stack frame without its exception")
+            set("a stack frame without its exception")
+            lacksMessage = true
+            return
         }
         if isOneLine && text.cut(at: "\\n") != nil {
             unescaped.removeAll(keepingCapacity: true)
@@ -95,6 +104,7 @@ struct ErrorGroup {
         guard pattern.bytes.isEmpty else { return combine() }
         fields.names.withUnsafeBytes { pattern.append(message: $0[...], hasHeader: true) }
         combine()
+        lacksMessage = true
         title.replaceSubrange(title.indices, with: "an error without a message".utf8)
     }
 
@@ -129,6 +139,7 @@ struct ErrorGroup {
 
     private mutating func set(_ text: StaticString) {
         isNamed = false
+        lacksMessage = false
         key.removeAll(keepingCapacity: true)
         title.removeAll(keepingCapacity: true)
         text.withUTF8Buffer {

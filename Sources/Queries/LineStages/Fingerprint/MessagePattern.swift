@@ -6,6 +6,8 @@ import LogModel
 ///     12:00:01 ERROR [exec-3] order 17 of 'ann' failed: timeout user=ann   →   order <_> of <_> failed: timeout
 struct MessagePattern {
     private(set) var bytes: [UInt8] = []
+    /// Whether it is only a request's status.
+    var isStatus: Bool { wordCount == 0 && bytes.starts(with: "HTTP ".utf8) }
     private var endsWithVariable = false
     /// Words after the header.
     private var wordCount = 0
@@ -21,12 +23,12 @@ struct MessagePattern {
     private static let calendar = Vocabulary(
         "mon tue wed thu fri sat sun jan feb mar apr may jun jul aug sep oct nov dec monday tuesday wednesday thursday friday saturday "
             + "sunday january february march april june july august september october november december")
-    private static let units = Vocabulary(
+    static let units = Vocabulary(
         "b kb mb gb tb kib mib gib byte bytes ns us ms s sec second seconds min minute minutes hour hours day days time times "
             + "am pm utc gmt cet cest est edt pst pdt")
     /// The word after `for user` is a name.
-    private static let userPrefixes = Vocabulary("for by invalid unknown illegal")
-    private static let userWords = Vocabulary("user username")
+    static let userPrefixes = Vocabulary("for by invalid unknown illegal")
+    static let userWords = Vocabulary("user username")
 
     mutating func reset() {
         bytes.removeAll(keepingCapacity: true)
@@ -221,7 +223,7 @@ struct MessagePattern {
 
 extension MessagePattern {
     /// The word at the start of the text; empty at a separator. A URL is one word, and so is a run of Chinese or Japanese.
-    private static func word(at text: LineText) -> LineText {
+    static func word(at text: LineText) -> LineText {
         func isIdeograph(_ byte: UInt8) -> Bool { (0xE3...0xEF).contains(byte) }
         guard let first = text.first, first != UInt8(ascii: "'") else { return text.prefix(0) }
         if isIdeograph(first) { return text.prefix { $0 >= 0x80 } }
@@ -238,7 +240,7 @@ extension MessagePattern {
     }
 
     /// Removes the quoted text at the start and returns its content; nil if there is none. The quotes may be escaped.
-    private static func popValue(_ text: inout LineText) -> LineText? {
+    static func popValue(_ text: inout LineText) -> LineText? {
         if text.begins("\\\"") {
             guard let (content, rest) = text.dropFirst(2).cut(at: "\\\"") else { return nil }
             text = rest
@@ -271,16 +273,16 @@ extension MessagePattern {
     }
 
     /// A host before its port, or a group of an IPv6 address.
-    private static func isAddress(_ word: LineText, in line: LineText) -> Bool {
+    static func isAddress(_ word: LineText, in line: LineText) -> Bool {
         let after = line[word.endIndex...]
         if after.begins(":") && after.dropFirst().first.map(Bytes.isDigit) == true { return true }
         return word.count <= 4 && word.allSatisfy { Hex.value($0) != nil } && (after.begins("::") || line[..<word.startIndex].ends(":"))
     }
 
-    private static func hasLetters(_ word: LineText) -> Bool { word.contains { $0.isLowercase || $0.isUppercase || $0 >= 0x80 } }
+    static func hasLetters(_ word: LineText) -> Bool { word.contains { $0.isLowercase || $0.isUppercase || $0 >= 0x80 } }
 
     /// Numbers, IDs, dates, paths, URLs, and names of hosts, files and mailboxes, and masks.
-    private static func isVariable(_ word: LineText) -> Bool {
+    static func isVariable(_ word: LineText) -> Bool {
         if word.hasExceptionSuffix { return false }
         if word.contains(where: { Bytes.isDigit($0) || $0.isOne(of: "@\\[") }) { return true }
         if word.first?.isUppercase == true && calendar.contains(word) { return true }

@@ -97,10 +97,10 @@ let folders: KeyValuePairs<String, [Target]> = [
             "SigynServer", .warm,
             uses: [
                 "APIParameters", "BuildInfo", "CJOSE", "CShims", "Delivery", "Documents", "HTTPServer", "HTTPTransport", "HTTPTypes",
-                "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan",
-                "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient", "PlainSearch",
-                "Ruler", "Rules", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData", "WebPage",
-                "WorkScheduling",
+                "IngestRules", "LineReading", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogRetention",
+                "LogScan", "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient",
+                "PlainSearch", "Ruler", "Rules", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData",
+                "WebPage", "WorkScheduling",
             ]),
         module(
             "TenantData", .warm,
@@ -112,8 +112,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         module(
             "Ruler", .cold,
             uses: [
-                "AWS", "BuildInfo", "Delivery", "Documents", "HTTPTransport", "LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI",
-                "ObjectStores", "Rules", "ServerConfig", "ServerSupport", "WorkScheduling",
+                "AWS", "BuildInfo", "Delivery", "Documents", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "Logging",
+                "LokiAPI", "ObjectStores", "Rules", "ServerConfig", "ServerSupport", "WorkScheduling",
             ]),
         module("Documents", .cold, uses: ["LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI", "ServerSupport"]),
         module(

@@ -10,12 +10,12 @@ extension Silence: Document {}
 /// The silences of all tenants. Changes must run in ``DocumentStore/change(_:)``.
 public struct SilenceTable: Sendable {
     private static let countMax = 1000
-    private static let bytesMax = 16 << 10
+    static let bytesMax = 16 << 10
     /// How long an expired one is listed.
     private static let retention: Int64 = 5 * 86_400 * .nanosecondsPerSecond
 
     private let table: DocumentTable<Silence>
-    private let clock: WallClock
+    let clock: WallClock
 
     init(store: DocumentStore, clock: WallClock, log: Logger) {
         table = DocumentTable(kind: .silence, store: store, log: log)
@@ -40,22 +40,25 @@ public struct SilenceTable: Sendable {
         let now = clock.now()
         let request: Silence.Request
         do throws(Silence.Invalid) {
-            request = try Silence.Request(
-                json: json, newID: String(UInt64.random(in: 1 << 44..<1 << 48), radix: 16), now: now
-            )
+            request = try Silence.Request(json: json, newID: Self.newID(), now: now)
         } catch { throw APIError(400, "\(error)\n") }
         guard view.shows(request.silence) else { throw RuleView.silenceOutside }
         var changed = [request.silence]
         if let id = request.editedID { changed = request.editing(try find(id, in: view), at: now) }
-        let others = all(of: tenant).count {
-            $0.id != request.editedID && $0.state(at: now) != .expired
-        }
-        guard others < Self.countMax else {
+        try checkRoom(for: 1, replacing: request.editedID, tenant: tenant)
+        try put(changed, tenant: tenant)
+        return changed[changed.count - 1]
+    }
+
+    static func newID() -> String { String(UInt64.random(in: 1 << 44..<1 << 48), radix: 16) }
+
+    func checkRoom(for count: Int, replacing id: String? = nil, tenant: String) throws(APIError) {
+        let now = clock.now()
+        let others = all(of: tenant).count { $0.id != id && $0.state(at: now) != .expired }
+        guard others + count <= Self.countMax else {
             throw APIError(
                 400, "a tenant may have at most \(Self.countMax) silences: expire some\n")
         }
-        try put(changed, tenant: tenant)
-        return changed[changed.count - 1]
     }
 
     /// Blocks until that is durable.
@@ -71,7 +74,7 @@ public struct SilenceTable: Sendable {
         return silence
     }
 
-    private func put(_ silences: [Silence], tenant: String) throws(APIError) {
+    func put(_ silences: [Silence], tenant: String) throws(APIError) {
         let kept = Set(all(of: tenant).prefix(2 * Self.countMax).map(\.id))
         let old = table.values(of: tenant).filter { !kept.contains($0.id) }.map {
             DocumentKey(tenant, $0.id)

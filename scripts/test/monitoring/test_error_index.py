@@ -17,6 +17,7 @@ LINES = [
     '{{"level":"error","msg":"no stock","release":"{v}","sku":{n}}}',
     "WARN failed to send mail {n}",
     'Traceback (most recent call last):\n  File "/app/shop.py", line {n}, in price\nKeyError: {n}',
+    'Traceback (most recent call last):\n  File "/app/cart/shop.py", line {n}, in price\nKeyError: no such color',
     "INFO retrying after TimeoutException: {n}",
     "INFO paid {n}",
     "GET /orders/{n} 200",
@@ -25,6 +26,7 @@ COUNTS = [
     'sum by (service_name, error_title) (count_over_time({service_name=~".+"} | errors | fingerprint [30h]))',
     'sum by (pod) (count_over_time({service_name="shop"} | errors [100m] offset 7m))',
     'sum by (zone) (count_over_time({pod=~".+"} | errors | fingerprint | error_title=~".*o.*" | zone!="a" [4d]))',
+    'sum by (error_variant) (count_over_time({pod=~".+"} | errors | fingerprint variant | error_variant!~".*[0-3]" [4d]))',
     'new_errors({service_name=~".+"} [3h])',
     'sum by (service_name) (count_over_time({service_name=~".+"} | errors |~ `(?i)` [4d]))',
 ]
@@ -69,6 +71,9 @@ class ErrorIndexTest(SharingTest):
         ]
         # A lookback moves the start of the long range, and with it the parts of the trend.
         found[1] = [group | {"trend": sum(group["trend"])} for group in found[1]]
+        for group in found[0][:1]:
+            recent = {"start": self.now - 40 * MINUTE, "end": self.now}
+            found.append(user.get(SIGYN + "errors/group", headers, group=group["term"], **recent))
         for query in COUNTS:
             found.append(
                 user.get(LOKI + "query", headers, query=query, time=self.now)["data"]["result"]
@@ -85,7 +90,7 @@ class ErrorIndexTest(SharingTest):
         for name in "admin", "shop", "recent":
             user = User(self.random.choice(nodes), name)
             expected = self.results(user, PLAIN)
-            self.assertTrue(all(expected[:3]), f"seed {SEED}")
+            self.assertTrue(all(expected[:4]), f"seed {SEED}")
             # The second results come from the cache.
             for _ in range(2):
                 self.assertEqual(self.results(user), expected, f"seed {SEED}, {name}")

@@ -54,6 +54,8 @@ TAILS = [LOKI + "tail", "/api/prom/tail"]
 # They show what others have set up, or nothing of a tenant. No name of a hidden stream may appear in them.
 SEARCHED = [
     LOKI + "delete",
+    SIGYN + "errors/group",
+    SIGYN + "errors/occurrence",
     SIGYN + "redact/preview",
     SIGYN + "ingest_rules/by_age",
     LOKI + "rules",
@@ -115,6 +117,7 @@ FORBIDDEN = [
 # They return no data: test_access and test_activity check their effects.
 CHANGING = [
     SIGYN + "errors/resolution",
+    SIGYN + "errors/mute",
     LOKI + "push",
     "/api/prom/push",
     "/otlp/v1/logs",

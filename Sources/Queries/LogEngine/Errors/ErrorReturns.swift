@@ -40,7 +40,17 @@ struct ErrorReturns {
     private mutating func isOutdated(
         _ version: ErrorSpan.Version, of key: ErrorKey, resolved: Timestamp
     ) async throws(QueryError) -> Bool {
-        let failed = try await firstFailure(of: key, in: version.name, before: resolved)
+        let before = try await sample(of: key.service, before: resolved).keys
+        let after = try await sample(of: key.service, before: version.last).keys
+        let isOnlyVersion = [before, after].joined().allSatisfy { $0.version == version.name }
+        if isOnlyVersion && !before.isEmpty { return false }
+        let failures = try await failingVersions(of: key, before: resolved)
+        let failed = failures.first { $0.name == version.name }?.first
+        // Some applications state their version only with an error.
+        if before.isEmpty, let latest = failures.first(where: { !$0.name.isEmpty }) {
+            let isOlder = VersionNumber.isOlder(version.name, than: latest.name)
+            if isOlder ?? (failed ?? .max < latest.first) { return true }
+        }
         if try await isReplaced(version.name, of: key, at: resolved, failed: failed) { return true }
         // The fix may be deployed after the resolution. That excuses only the versions that were
         // known to fail.
@@ -48,14 +58,13 @@ struct ErrorReturns {
         return try await isReplaced(version.name, of: key, at: version.last, failed: failed)
     }
 
-    private func firstFailure(
-        of key: ErrorKey, in version: String, before end: Timestamp
-    ) async throws(QueryError) -> Timestamp? {
+    private func failingVersions(
+        of key: ErrorKey, before end: Timestamp
+    ) async throws(QueryError) -> [ErrorSpan.Version] {
         let group = key.inEnvironment(nil)
         let time = TimeRange(start: end.saturatingSubtract(Self.lookback), end: end)
         let history = ErrorHistory(matchers: key.query.matchers, context: context, name: "\(end)")
-        let span = try await history.spans(of: [group], in: time)[group]
-        return span?.versions.first { $0.name == version }?.first
+        return try await history.spans(of: [group], in: time)[group]?.versions ?? []
     }
 
     /// Returns whether the service ran a newer version at some time.
@@ -67,10 +76,9 @@ struct ErrorReturns {
         let running = try await sample(of: key.service, before: time)
         let ownTimes = running.filter { $0.key.version == version }.values
         let known = min(failed ?? .max, ownTimes.min() ?? .max)
-        let number = VersionNumber(version)
         for (other, began) in running where other.version != version {
             let isLocal = key.environment == nil || key.environment == other.environment
-            if let isOlder = VersionNumber(other.version).flatMap({ number?.isOlder(than: $0) }) {
+            if let isOlder = VersionNumber.isOlder(version, than: other.version) {
                 // Staging is usually ahead, which does not excuse a failed fix in production.
                 if isOlder && (isLocal || failed != nil) { return true }
             } else if isLocal && known < began {

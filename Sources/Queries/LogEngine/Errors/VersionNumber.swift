@@ -7,7 +7,7 @@ struct VersionNumber {
     private let numbers: [Int]
     private let isPrerelease: Bool
 
-    init?(_ text: String) {
+    private init?(_ text: String) {
         if text.count >= Self.hashLengthMin && text.allSatisfy(\.isHexDigit) { return nil }
         let name = text.prefix { !$0.isNumber }
         let digits = text[name.endIndex...].prefix { $0.isNumber || $0 == "." }
@@ -24,7 +24,11 @@ struct VersionNumber {
     }
 
     /// Returns nil if the texts do not tell.
-    func isOlder(than other: VersionNumber) -> Bool? {
+    static func isOlder(_ version: String, than other: String) -> Bool? {
+        VersionNumber(other).flatMap { VersionNumber(version)?.isOlder(than: $0) }
+    }
+
+    private func isOlder(than other: VersionNumber) -> Bool? {
         guard prefix == other.prefix, (numbers.count > 1) == (other.numbers.count > 1) else {
             return nil
         }

@@ -33,6 +33,15 @@ public struct Silence: Sendable {
         grouping = try Self.parse(Array(text.utf8))["grouping"]?.integer.map { Int($0) } ?? 1
     }
 
+    init(id: String, matching: LabelMatching, time: TimeRange, comment: String, createdBy: String) {
+        self.id = id
+        self.matching = matching
+        startsAt = time.start
+        endsAt = time.end
+        self.comment = comment
+        self.createdBy = createdBy
+    }
+
     public func state(at time: Timestamp) -> State { time >= endsAt ? .expired : time < startsAt ? .pending : .active }
 
     public var selector: String { LogQuery(matchers: matching.matchers).description }

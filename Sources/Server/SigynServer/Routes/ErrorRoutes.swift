@@ -7,29 +7,58 @@ import LogModel
 import LogQL
 import LokiAPI
 import PlainSearch
+import Ruler
 import ServerConfig
 import TenantData
 import WorkScheduling
 
-/// Lists the groups of errors, and resolves them.
+/// Lists and describes the groups of errors, and resolves and mutes them.
 enum ErrorRoutes {
+    private typealias Writer = @Sendable (inout JSONObject) -> Void
+
     static let all =
-        [Route("/sigyn/api/v1/errors", [.get, .post], .query) { try await list($0) }]
-        + [
-            Route("/sigyn/api/v1/errors/resolution", [.post, .delete], .admin, toChange: .rules) {
-                try await resolve($0)
-            }
-        ]
-        .auditingChanges(as: .resolution)
+        reading + [resolution].auditingChanges(as: .resolution)
+        + [mute].auditingChanges(as: .silence)
+
+    private static let reading = [
+        Route("/sigyn/api/v1/errors", [.get, .post], .query) { try await list($0) },
+        Route("/sigyn/api/v1/errors/group", [.get], .query) { try await details($0) },
+        Route("/sigyn/api/v1/errors/occurrence", [.get], .query) { try await occurrence($0) },
+    ]
+
+    private static let resolution = Route(
+        "/sigyn/api/v1/errors/resolution", [.post, .delete], .admin, toChange: .rules
+    ) { call in
+        let services = try call.ready()
+        return try await change(call) { (keys, isSet, view) throws(APIError) in
+            try services.resolutions.set(
+                keys, isResolved: isSet, at: services.clock.now(), tenant: view.tenant)
+        }
+    }
+
+    private static let mute = Route(
+        "/sigyn/api/v1/errors/mute", [.post, .delete], .admin, toChange: .rules
+    ) { call in
+        guard call.server.loaded.config.ruler.enableAPI else { throw APIError.pageNotFound }
+        let silences = try call.ready().ruler.silences
+        let author = call.scope.identity.name
+        return try await change(call) { (keys, isSet, view) throws(APIError) in
+            guard isSet else { return try silences.unmute(keys, in: view) }
+            try silences.mute(keys, by: author, in: view)
+        }
+    }
 
     private static let serviceBytesMax = 2048
+    private static let groupsMax = 1000
 
     private static func list(_ call: Call) async throws -> Reply {
         let form = try call.form()
         let services = try call.ready()
         let range = try DetectedLabelsParameters(form, now: services.clock.now()).range
         let offset = try number("offset", in: form, within: 0...1 << 30, standard: 0)
-        let limit = try number("limit", in: form, within: 1...1000, standard: 50)
+        let limit = try number("limit", in: form, within: 1...groupsMax, standard: 50)
+        let filter = try choice("state", in: form, standard: ErrorListing.Filter.all)
+        let order = try choice("sort", in: form, standard: ErrorListing.Order.priority)
         var logQL = form["query"] ?? ""
         let hasServiceNames = !call.scope.limits.push.discoverServiceName.isEmpty
         do throws(SyntaxError) {
@@ -37,19 +66,74 @@ enum ErrorRoutes {
                 logQL = try PlainSearch(parsing: logQL, hasServiceNames: hasServiceNames).logQL()
             }
         } catch { throw APIError(400, "parse error: \(error.message)") }
+        let query = try QueryService.logQuery(logQL)
+        let lines = try call.queries().checkScan(
+            query, text: logQL, in: range, plain: call.isPlain, origin: .request)
+        return try await respond(to: call, among: lines, isIndexed: query.stages.isEmpty) {
+            (triage) async throws(QueryError) in
+            let listing = try await ErrorListing(
+                of: lines.request, filter: filter, order: order, page: offset..<offset + limit,
+                triage)
+            return { listing.write(filter: filter, to: &$0) }
+        }
+    }
+
+    private static func details(_ call: Call) async throws -> Reply {
+        let form = try call.form()
+        let hasRange = ["start", "end", "since"].contains { form[$0] != nil }
+        let (key, lines) = try group(in: form, of: call, origin: hasRange ? .request : .openEnded)
+        let range = hasRange ? lines.request.time : nil
+        let limit = call.scope.limits.maxQueryLength
+        return try await respond(to: call, among: lines) { (triage) async throws(QueryError) in
+            try await ErrorDetails.read(key, in: range, lengthLimit: limit, triage)?.write
+        }
+    }
+
+    private static func occurrence(_ call: Call) async throws -> Reply {
+        let form = try call.form()
+        let (key, lines) = try group(in: form, of: call, origin: .openEnded)
+        guard let cursor = ErrorOccurrence.Cursor(parsing: form["at"] ?? "newest") else {
+            throw APIError(400, "invalid at: expected newest, oldest, a cursor or nanoseconds\n")
+        }
+        return try await respond(to: call, among: lines) { (triage) async throws(QueryError) in
+            try await ErrorOccurrence.read(key, at: cursor, triage)?.write
+        }
+    }
+
+    private static func group(
+        in form: FormValues, of call: Call, origin: QueryOrigin
+    ) throws -> (ErrorKey, CheckedQuery<LogQueryRequest>) {
+        let key = try key(of: form["group"] ?? "")
+        let range = try DetectedLabelsParameters(form, now: call.ready().clock.now()).range
+        call.trace.update { $0.query = key.query.description }
+        let lines = try call.queries().checkScan(
+            key.query, in: range, plain: call.isPlain, origin: origin)
+        return (key, lines)
+    }
+
+    /// - Parameter read: returns what writes the response, or nil if there is no such error.
+    private static func respond(
+        to call: Call, among lines: CheckedQuery<LogQueryRequest>, isIndexed: Bool = true,
+        _ read: @escaping @Sendable (ErrorTriage) async throws(QueryError) -> Writer?
+    ) async throws -> Reply {
+        let services = try call.ready()
         let isCurrent = await services.documents.follow()
-        let (listing, statistics) = try await call.queries().errors(
-            of: logQL, in: range, page: offset..<offset + limit, plain: call.isPlain,
-            over: call.source(), in: call.work)
+        let tests = call.tenants.map { services.ruler.silences.muteTest(in: call.ruleView($0)) }
+        let (write, statistics) = try await call.queries().errors(
+            among: lines, isIndexed: isIndexed, isMuted: { key in tests.allSatisfy { $0(key) } },
+            over: call.source(), in: call.work, read)
         var warnings = Set(statistics.warnings).sorted()
+        guard let write else {
+            let reasons = ["no stored line has this error"] + warnings
+            throw APIError(404, reasons.joined(separator: "; ") + "\n")
+        }
         if !isCurrent {
             warnings.append("the catalog is unavailable, so resolutions may be missing")
         }
-        let body = JSONValue.members([
-            ("groups", .array(listing.groups.map(json))), ("total", .number("\(listing.total)")),
-            ("warnings", .array(warnings.map { .text($0) })),
-        ])
-        return .json(Array(body.text.utf8))
+        var object = JSONObject()
+        write(&object)
+        object.strings("warnings", warnings)
+        return .json(object.closed)
     }
 
     private static func number(
@@ -65,48 +149,54 @@ enum ErrorRoutes {
         return number
     }
 
-    private static func json(_ group: ErrorListing.Group) -> JSONValue {
-        let key = group.key
-        return .members([
-            ("service", .text(key.service)), ("fingerprint", .text(key.fingerprint)),
-            ("title", .text(group.title)),
-            ("state", .text(group.state.rawValue)), ("count", .number("\(group.count)")),
-            ("trend", .array(group.trend.map { .number("\($0)") })),
-            ("firstSeen", .text("\(group.span.first)")), ("lastSeen", .text("\(group.last)")),
-            ("firstVersion", .text(group.span.version)),
-            ("resolved", group.resolved.map { .text("\($0)") } ?? .null),
-            ("term", .text(ErrorTerm(fingerprint: key.fingerprint, service: key.service).text)),
-            ("example", .text(group.example)),
-        ])
+    private static func choice<Choice: RawRepresentable<String> & CaseIterable>(
+        _ name: String, in form: FormValues, standard: Choice
+    ) throws(APIError) -> Choice {
+        guard let text = form[name] else { return standard }
+        if let choice = Choice(rawValue: text) { return choice }
+        let choices = Choice.allCases.map(\.rawValue).joined(separator: ", ")
+        throw APIError(400, "invalid \(name) \(GoQuote.quoted(text)): expected one of \(choices)\n")
     }
 
-    private static func resolve(_ call: Call) async throws -> Reply {
-        let form = try call.form()
-        let tenant = try call.tenant()
-        guard let term = ErrorTerm(parsing: form["group"] ?? ""),
-            term.service.utf8.count <= serviceBytesMax
-        else {
-            throw APIError(
-                400, "invalid group: expected its term, such as error:73483a9ba980823f@shop\n")
+    private static func key(of text: String) throws(APIError) -> ErrorKey {
+        if let term = ErrorTerm(parsing: text), term.service.utf8.count <= serviceBytesMax {
+            let key = ErrorKey(
+                service: term.service, fingerprint: term.fingerprint, variant: term.variant)
+            if !key.fingerprint.isEmpty || key.family != nil { return key }
         }
-        let service = Matcher(ErrorLabel.service, .equal, term.service)
-        guard call.scope.streams(of: tenant).covers([service]) else {
+        throw APIError(
+            400, "invalid group: expected its term, such as error:73483a9ba980823f@shop\n")
+    }
+
+    private static func change(
+        _ call: Call,
+        _ apply: @escaping @Sendable ([ErrorKey], _ isSet: Bool, RuleView) throws(APIError) -> Void
+    ) async throws -> Reply {
+        let form = try call.form()
+        let view = call.ruleView(try call.tenant())
+        let terms = form.all("group")
+        guard (1...groupsMax).contains(terms.count) else {
+            throw APIError(400, "invalid group: expected 1 to \(groupsMax) terms\n")
+        }
+        guard [nil, "true", "false"].contains(form["undo"]) else {
+            throw APIError(400, "invalid undo: expected true or false\n")
+        }
+        let keys = try terms.map(key)
+        let streams = call.scope.streams(of: view.tenant)
+        guard keys.allSatisfy({ streams.covers($0.query.matchers) }) else {
             throw APIError(
                 403,
                 "cannot change an error: the credential needs a selector that has only its service_name\n"
             )
         }
-        call.trace.update { $0.object = term.text }
-        let services = try call.ready()
-        guard await services.documents.follow() else {
+        let isUndo = form["undo"] == "true"
+        call.trace.update { $0.object = (isUndo ? "undo " : "") + terms.joined(separator: " ") }
+        let documents = try call.ready().documents
+        guard await documents.follow() else {
             throw APIError(503, "cannot change an error: the catalog is unavailable\n")
         }
-        let key = ErrorKey(service: term.service, fingerprint: term.fingerprint)
-        let time = call.request.method == .post ? services.clock.now() : nil
-        try await services.documents.change { () throws(APIError) in
-            try services.resolutions.set(
-                [key], isResolved: time != nil, at: services.clock.now(), tenant: tenant)
-        }
+        let isSet = call.request.method == .post && !isUndo
+        try await documents.change { () throws(APIError) in try apply(keys, isSet, view) }
         return Reply(.noContent)
     }
 }

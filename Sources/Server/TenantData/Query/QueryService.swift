@@ -304,19 +304,21 @@ public struct QueryService: Sendable {
         }
     }
 
-    /// `/errors`: a page of the groups of errors among the lines of a log query.
-    public func errors(
-        of logQL: String, in range: TimeRange, page: Range<Int>, plain: Bool, over source: Source, in work: Work
-    ) async throws(APIError) -> (ErrorListing, QueryStatistics) {
-        let lines = try checkScan(try Self.logQuery(logQL), text: logQL, in: range, plain: plain, origin: .request)
-        var request = ErrorListing.Request(lines.request, page: page)
-        request.oldest = checks.oldest(now: clock.now()) ?? .min
-        // Most of it comes from indexes, so the estimate is that for one line.
-        let sample = try check(
-            LogQueryRequest(query: LogQuery(matchers: lines.request.query.matchers), time: range, limit: 1), origin: .derived)
-        let estimated = lines.request.query.stages.isEmpty ? sample : lines
-        return try await measured([estimated], .everything, source, work) { [request] (engine, input) async throws(QueryError) in
-            try await engine.listErrors(request, over: input.snapshot)
+    /// `/errors`: reads groups of errors among some lines, and their history.
+    ///
+    /// - Parameter isIndexed: most of it comes from indexes, so the estimate is that for one line.
+    public func errors<Result: Sendable>(
+        among lines: CheckedQuery<LogQueryRequest>, isIndexed: Bool, isMuted: @escaping @Sendable (ErrorKey) -> Bool,
+        over source: Source, in work: Work, _ read: @escaping @Sendable (ErrorTriage) async throws(QueryError) -> Result
+    ) async throws(APIError) -> (Result, QueryStatistics) {
+        var scope = ErrorScope(now: clock.now())
+        scope.oldest = checks.oldest(now: scope.now) ?? .min
+        scope.isPlain = lines.request.plain
+        scope.isMuted = isMuted
+        let oneLine = LogQueryRequest(query: LogQuery(matchers: lines.request.query.matchers), time: lines.request.time, limit: 1)
+        let estimated = isIndexed ? try check(oneLine, origin: .derived) : lines
+        return try await measured([estimated], .everything, source, work) { [scope] (engine, input) async throws(QueryError) in
+            try await engine.triage(scope, over: input.snapshot, read)
         }
     }
 

@@ -63,6 +63,7 @@ import Testing
         "/sigyn/api/v1/admin/receivers/*": .management, "/sigyn/api/v1/admin/receivers/*/test": .management,
         "/sigyn/api/v1/translate": .read, "/sigyn/api/v1/searches": .read, "/sigyn/api/v1/searches/*": .read,
         "/sigyn/api/v1/ingest_rules/preview": .read, "/sigyn/api/v1/errors": .read, "/sigyn/api/v1/errors/resolution": .read,
+        "/sigyn/api/v1/errors/group": .read, "/sigyn/api/v1/errors/occurrence": .read, "/sigyn/api/v1/errors/mute": .read,
         "/sigyn/api/v1/rules/blindness": .read, "/prometheus/api/v1/query": .read, "/sigyn/api/v1/alerts": .read,
         "/sigyn/api/v1/alerts/count": .read, "/sigyn/api/v1/alerts/rule": .read, "/sigyn/api/v1/recommended_rules": .read,
         "/sigyn/api/v1/export": .read, "/sigyn/api/v1/patterns": .read, "/sigyn/api/v1/backtest": .read,
@@ -104,7 +105,7 @@ import Testing
                 for (token, may) in allowed {
                     let refused = await status(harness, method, path, token, tenant: "a") == 403
                     let changed = [
-                        "/rules/", "/recommended", "/alerts/rule", "/silences", "v1/receivers", "/searches", "/dashboards", "/resolution",
+                        "/rules/", "/recommended", "/alerts/rule", "/silences", "v1/receivers", "/searches", "/dashboards", "/errors/",
                     ]
                     let isChange = method != .get && changed.contains { path.contains($0) } && !path.hasSuffix("/blindness")
                     let needed = isChange ? .rules : requirement

@@ -170,6 +170,8 @@ import Testing
             .union(Self.ofRules).union(["/sigyn/api/v1/export"])
             // test_error_tracking.py shows that each tenant has its own errors.
             .union(["/sigyn/api/v1/errors", "/sigyn/api/v1/errors/resolution"])
+            // test_error_groups.py shows the same for these.
+            .union(["/sigyn/api/v1/errors/group", "/sigyn/api/v1/errors/occurrence", "/sigyn/api/v1/errors/mute"])
             // test_rewrites.py shows that previews and redactions reach only the tenant's own entries.
             .union(["/sigyn/api/v1/redact", "/sigyn/api/v1/redact/preview", "/sigyn/api/v1/ingest_rules/by_age"])
             // DeleteRoutesTests shows that tenants delete only their own entries.

@@ -1,0 +1,78 @@
+import LogModel
+
+/// A group of errors as a list or its own page shows it.
+public struct ErrorRow: Sendable {
+    /// In the order of their priority.
+    public enum State: String, CaseIterable, Sendable { case returned, new, known, resolved }
+
+    static let bytes = 1024
+    private static let trendParts = 40
+    private static let membersMax = 1000
+
+    public let key: ErrorKey
+    /// The variant that occurred last, and its title.
+    public var newest: ErrorKey
+    public var title = ""
+    /// In the range: all occurrences, and those in each of equal parts of it.
+    public var count = 0
+    public var trend = [Int](repeating: 0, count: trendParts)
+    public var inRange = ErrorSpan()
+    public var environments = Set<String>()
+    /// The hashes of a family's variants.
+    private var members = Set<Int>()
+    private var hasOneFingerprint = true
+
+    /// Over all stored lines.
+    public var span = ErrorSpan()
+    public var state = State.known
+    /// The environments in which it is new.
+    public var newIn: [String] = []
+    public var resolved: Timestamp?
+    public var isMuted = false
+    public var example: TailLine?
+
+    init(_ key: ErrorKey) {
+        self.key = key
+        newest = key
+    }
+
+    /// Some occurrences of a variant, as an ``ErrorScan`` of the range finds them.
+    init(
+        _ key: ErrorKey, title: String, version: String, times: ArraySlice<Timestamp>,
+        in range: TimeRange
+    ) {
+        self.init(key.inEnvironment(nil))
+        self.title = title
+        count = times.count
+        inRange = ErrorSpan(times, version: version)
+        environments = [key.environment ?? ""]
+        let partLength = range.end.saturatingSubtract(range.start) / Int64(Self.trendParts) + 1
+        for time in times { trend[Int(time.saturatingSubtract(range.start) / partLength)] += 1 }
+    }
+
+    /// The number of a family's variants, up to a limit.
+    public var foldedCount: Int { min(members.count, Self.membersMax) }
+
+    /// The key for resolutions and mutes. Those of a fingerprint also cover a family within it.
+    var narrowestKey: ErrorKey {
+        var narrowest = key
+        if hasOneFingerprint { narrowest.fingerprint = newest.fingerprint }
+        return narrowest
+    }
+
+    mutating func add(_ other: ErrorRow) {
+        let isOther = count > 0 && other.newest.fingerprint != newest.fingerprint
+        if isOther || !other.hasOneFingerprint { hasOneFingerprint = false }
+        if (other.inRange.last, other.newest) > (inRange.last, newest) {
+            newest = other.newest
+            title = other.title
+        }
+        count += other.count
+        for part in trend.indices { trend[part] += other.trend[part] }
+        inRange.merge(other.inRange)
+        environments.formUnion(other.environments)
+        guard key.fingerprint.isEmpty, members.count < Self.membersMax else { return }
+        members.formUnion(other.members)
+        members.insert(other.newest.variant.hashValue)
+    }
+}

@@ -1,0 +1,106 @@
+import LogModel
+import LogQL
+import LogScan
+
+/// What the state of a group depends on, besides lines and resolutions.
+public struct ErrorScope: Sendable {
+    public var now: Timestamp
+    /// Earlier lines are not read.
+    public var oldest = Timestamp.min
+    public var isPlain = false
+    public var isMuted: @Sendable (ErrorKey) -> Bool = { _ in false }
+
+    public init(now: Timestamp) { self.now = now }
+}
+
+/// Completes counted groups with their history, state and example.
+public struct ErrorTriage {
+    let scope: ErrorScope
+    let context: QueryContext
+    let resolutions: ErrorResolutions
+
+    /// A group is new if it has begun in this time, however long the selected range is.
+    func recentTime(before end: Timestamp) -> TimeRange {
+        let start = min(end, scope.now).saturatingSubtract(UTCDay.nanoseconds)
+        return TimeRange(start: max(start, scope.oldest), end: end)
+    }
+
+    /// Over all stored lines. All requests use one selector, and so share the cached history.
+    func spans(of keys: [ErrorKey]) async throws(QueryError) -> ErrorTable.Spans {
+        try await ErrorHistory(matchers: [], context: context)
+            .spans(of: Set(keys), in: TimeRange(start: scope.oldest, end: .max))
+    }
+
+    /// Returns the rows with their states, as of a time and in their own environments.
+    func assessed(_ rows: [ErrorRow], at end: Timestamp) async throws(QueryError) -> [ErrorRow] {
+        let keys = rows.flatMap { row in
+            [row.key] + row.environments.map { row.key.inEnvironment($0) }
+        }
+        let spans = try await spans(of: keys)
+        let recent = recentTime(before: end)
+        var returns = ErrorReturns(context)
+        var assessed: [ErrorRow] = []
+        for var row in rows {
+            try context.check()
+            row.span = spans[row.key] ?? row.inRange
+            row.isMuted = scope.isMuted(row.narrowestKey)
+            row.resolved = resolutions[row.narrowestKey]
+            row.state = row.resolved == nil ? .known : .resolved
+            for environment in row.environments.sorted() where row.state != .returned {
+                let key = row.key.inEnvironment(environment)
+                let span = spans[key] ?? row.inRange
+                if let resolved = row.resolved {
+                    let hasReturned = try await returns.hasReturned(key, span, resolved: resolved)
+                    if hasReturned { row.state = .returned }
+                } else if span.first >= recent.start {
+                    row.state = .new
+                    row.newIn.append(environment)
+                }
+            }
+            assessed.append(row)
+        }
+        return assessed
+    }
+
+    /// Returns the rows with their last lines in the range.
+    func withExamples(
+        _ rows: some Sequence<ErrorRow>, matching matchers: [Matcher] = []
+    ) async throws(QueryError) -> [ErrorRow] {
+        var rows = Array(rows)
+        for index in rows.indices {
+            var query = rows[index].newest.query
+            query.matchers += matchers
+            rows[index].example = try await line(of: query, at: rows[index].inRange.last)
+        }
+        return rows
+    }
+
+    /// Returns one of the entries of a timestamp.
+    func line(
+        of query: LogQuery, at time: Timestamp, skipping skipped: Int = 0,
+        direction: LogDirection = .backward
+    ) async throws(QueryError) -> TailLine? {
+        let request = LogQueryRequest(
+            query: query, time: TimeRange(first: time, last: time), limit: skipped + 1,
+            direction: direction)
+        var found: TailLine?
+        try await context.forEachLine(of: request) { found = $0 }
+        try context.reserve(found?.byteCount ?? 0)
+        return found
+    }
+}
+
+extension QueryEngine {
+    /// Runs a request for groups of errors.
+    public func triage<Result: Sendable>(
+        _ scope: ErrorScope, over snapshot: any LogSnapshot,
+        _ body: @escaping @Sendable (ErrorTriage) async throws(QueryError) -> Result
+    ) async throws(QueryError) -> (Result, QueryStatistics) {
+        try await run(over: snapshot, plain: scope.isPlain) { (context) async throws(QueryError) in
+            context.beginPipeline()
+            let resolutions = context.resolutions()
+            return try await body(
+                ErrorTriage(scope: scope, context: context, resolutions: resolutions))
+        }
+    }
+}

@@ -153,7 +153,10 @@ let folders: KeyValuePairs<String, [Target]> = [
         module("IngestRules", .warm, uses: ["LineReading", "LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI"]),
         module(
             "Rules", .warm,
-            uses: ["GoTemplate", "LineReading", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "YAMLInput", "Yams"]),
+            uses: [
+                "GoTemplate", "LineReading", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "PlainSearch",
+                "YAMLInput", "Yams",
+            ]),
         module(
             "LogAnalysis", .hot,
             uses: ["ChangeStatistics", "LineReading", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan", "PlainSearch"]),
@@ -264,7 +267,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             ],
             exclude: ["Scripts"]),
         tests("LogQLTests", uses: ["LogModel", "LogQL", "TestSupport"]),
-        tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LokiAPI", "Rules", "TestSupport"]),
+        tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "Rules", "TestSupport"]),
     ],
     "Tests/Storage": [
         tests("LogCatalogTests", uses: ["LogCatalog", "LogModel", "ObjectStores", "TestSupport"], exclude: ["Fixtures"]),

@@ -19,9 +19,12 @@ final class GroupLoop: Sendable {
         var startedAt: Timestamp
         var catchUpMax: Int64
         var catchUpDelay: Int64
+        /// Nil for a group without event rules.
+        var errorStart: ErrorRuleStart?
     }
 
     private static let evaluationTimeMax: Int64 = 180 * .nanosecondsPerSecond
+    private static let settlingTimeMax: Int64 = 15 * .nanosecondsPerSecond
 
     let state: GroupState
     var interval: Int64 { slots.interval }
@@ -43,6 +46,15 @@ final class GroupLoop: Sendable {
             evaluation.late = LateSource(data, interval: slots.interval) {
                 _ = await dependencies.follow()
                 return imports.all(of: key.tenant)
+            }
+        }
+        if let read = data?.errors, let start = dependencies.errorStart {
+            evaluation.errors = ErrorSource(start: start, interval: slots.interval) { reading in
+                // Another node may have accepted a resolution or a mute a moment ago.
+                _ = await dependencies.follow()
+                return try await read(reading)
+            } planner: { [state] in
+                state.planner(at: dependencies.clock.now(), interval: interval)
             }
         }
         evaluation.testedLabels = { [state, clock = dependencies.clock] in
@@ -113,6 +125,8 @@ final class GroupLoop: Sendable {
 
     /// At its times, for as long as it is ours.
     private func evaluate(isRestart: Bool) async {
+        // Until the known errors are stored, a restart would add those that have arrived to them.
+        if state.run.awaitsKnownErrors { await evaluate(at: dependencies.clock.now(), isCatchUp: false) }
         var last = state.run.lastTime
         if let known = last {
             var missed = slots.missed(after: known, until: dependencies.clock.now(), age: dependencies.catchUpMax)
@@ -168,7 +182,21 @@ final class GroupLoop: Sendable {
         if let draft = await draft(at: time) { await finish(draft, at: time, isCatchUp: isCatchUp) }
     }
 
+    /// The lines of one fault arrive seconds apart. So that they share a message, an evaluation with events is repeated while it finds more.
     private func draft(at time: Timestamp) async -> GroupState.Draft? {
+        let deadline = dependencies.clock.monotonic() + Self.settlingTimeMax
+        let pause = min(max(interval, 2 * .nanosecondsPerSecond), 5 * .nanosecondsPerSecond)
+        var draft = await attempt(at: time)
+        var eventCount = 0
+        while let found = draft?.run.eventCount, found > eventCount, dependencies.clock.monotonic() < deadline {
+            guard (try? await Task.sleep(for: .nanoseconds(pause))) != nil else { return nil }
+            eventCount = found
+            draft = await attempt(at: time)
+        }
+        return draft
+    }
+
+    private func attempt(at time: Timestamp) async -> GroupState.Draft? {
         if Task.isCancelled { return nil }
         let before = state.begin()
         let evaluated = try? await dependencies.work().run { [self] in
@@ -190,6 +218,7 @@ final class GroupLoop: Sendable {
         // Another node may have accepted a silence, or fired an alert with the same labels, a moment ago.
         if state.planner(at: time, interval: interval, isCatchUp: isCatchUp).hasNews(in: draft.run) { _ = await dependencies.follow() }
         draft.notifications = state.planner(at: time, interval: interval, isCatchUp: isCatchUp).plan(&draft.run)
+        for events in draft.run.takeEvents() { draft.notifications += state.planner(at: time, interval: interval).plan(events: events) }
         await state.quotes?.addQuotes(to: &draft.notifications, interval: interval)
         if Task.isCancelled { return }
         state.commit(draft, isCatchUp: isCatchUp)

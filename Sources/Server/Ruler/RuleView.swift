@@ -42,7 +42,7 @@ public struct RuleView: Sendable {
 
     func shows(_ silence: Silence) -> Bool { restriction?.coversSelector(silence.matching.matchers) ?? true }
 
-    func shows(_ group: RuleGroup) -> Bool {
+    public func shows(_ group: RuleGroup) -> Bool {
         guard let restriction else { return true }
         var readsLines = false
         for rule in group.rules {

@@ -182,7 +182,7 @@ public final class Ruler: Sendable {
             guard held?.file == nil, held?.body != record.body, invalid.withLock({ $0[record.key] }) != record.body else { continue }
             do throws(RuleMistake) {
                 let run = try GroupRun(try RuleGroupReader().group(Array(record.body.utf8)).group)
-                install(run, record.key, body: record.body, memory: known.memories[record.key])
+                install(run, record.key, body: record.body, memory: known.memories[record.key], setAt: record.changed)
             } catch {
                 invalid.withLock { $0[record.key] = record.body }
                 log.error("a rule group of the catalog is not evaluated", metadata: Self.place(record.key, "\(error)"))
@@ -226,8 +226,10 @@ public final class Ruler: Sendable {
     /// - Parameters:
     ///   - run: nil: the group is removed.
     ///   - memory: the catalog's, for a group that is not held yet.
+    ///   - setAt: when another node has accepted the group.
     private func install(
-        _ run: GroupRun?, _ key: Key, file: String? = nil, body: String? = nil, memory: String? = nil, endsSeries: Bool = true
+        _ run: GroupRun?, _ key: Key, file: String? = nil, body: String? = nil, memory: String? = nil, endsSeries: Bool = true,
+        setAt: Timestamp? = nil
     ) {
         if isStopped.load(ordering: .relaxed) { return }
         let run = run?.withoutPausedRules
@@ -239,7 +241,7 @@ public final class Ruler: Sendable {
                 refreshOwner: refreshWork, isOurs: { [work] in work()?.isOurs("\(key.tenant)/\(key.namespace)/\(key.name)") == true })
         if old != nil || run == nil { state.replace(with: run, endsSeries: endsSeries) }
         if old == nil, let memory { restore(memory, to: state) }
-        let dependencies = GroupLoop.Dependencies(
+        var dependencies = GroupLoop.Dependencies(
             evaluation: RuleEvaluation(
                 clock: clock, externalLabels: config.ruler.externalLabelSet, externalURL: config.ruler.externalBase,
                 stateMemory: scheduler.pools.state
@@ -249,6 +251,10 @@ public final class Ruler: Sendable {
             metrics: metrics, clock: clock, log: log, startedAt: startedAt, catchUpMax: config.ruler.catchUpMax,
             catchUpDelay: config.ruler.catchUpDelay)
         let data = data.withLock { $0 }?(key.tenant)
+        if run?.rules.contains(where: { $0.compiled.newErrors != nil }) == true {
+            // In a cluster, the entries of peers count as arrived when they are first fetched, however old they are.
+            dependencies.errorStart = ErrorRuleStart(time: setAt ?? clock.now(), mark: documents.isShared ? nil : data?.arrivalMark())
+        }
         let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, dependencies, data: data, imports: imports)
         groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }
         loop.start(after: old)

@@ -42,6 +42,13 @@ extension RuleQueries {
                 }
             }, probe: probe)
         data.gaps = { await gaps.gaps(of: tenant, since: $0) }
+        data.errors = { reading in
+            try await run(.log(reading.query), for: tenant) { queries, source, work in
+                try await queries.withErrors(matching: reading.query.matchers, over: source, in: work) {
+                    (errors) async throws(QueryError) in try await reading.completed(from: errors)
+                }
+            }
+        }
         return data
     }
 }

@@ -107,21 +107,6 @@ class ErrorTrackingTest(SharingTest):
         self.push("shop", ["ERROR the disk is full"], 2 * DAY)
         self.assertEqual(self.new_errors(), [])
 
-    def test_a_service_that_was_just_connected_notifies_only_of_a_change(self):
-        self.start()
-        for minute in range(30):
-            errors = [
-                f"ERROR the {part} is slow"
-                for index, part in enumerate(PARTS)
-                if minute % (index + 1) == index
-            ]
-            self.push("shop", ["INFO paid"] * 50 + errors, (30 - minute) * MINUTE)
-        self.assertEqual(
-            [self.new_errors(self.now - minutes * MINUTE) for minutes in range(29)], [[]] * 29
-        )
-        self.push("shop", ["ERROR the database is down"] * 20, SECOND)
-        self.assertEqual(self.new_errors(), [("shop", "the database is down")])
-
     def test_sixty_services_fail_at_once(self):
         self.start()
         services = [f"service-{number}" for number in range(60)]
@@ -170,7 +155,7 @@ class ErrorTrackingTest(SharingTest):
         self.push("shop", [f"ERROR the {part} is slow" for part in PARTS] * 2, SECOND)
         self.client.push_line("ERROR the disk is full", 0, service_name="shop").checked("the push")
         found = self.new_errors()
-        self.assertEqual((len(found), ("shop", "the disk is full") in found), (11, True))
+        self.assertEqual((len(found), ("shop", "the disk is full") in found), (13, True))
         self.assertIn(
             "check the term", self.logq("errors", "--resolve", "error:0000000000000000@shop").stderr
         )

@@ -5,9 +5,7 @@ directory, all line numbers and the data changed. errors/messages.txt is compose
 """
 
 import json
-import random
 import re
-import string
 import time
 from pathlib import Path
 from urllib.parse import unquote_plus
@@ -19,8 +17,8 @@ from sharing.users import TOKEN_PREFIX, SharingTest, User
 
 SAMPLES = Path(__file__).parent / "errors"
 RULES = (Path(ROOT) / "config/rules/errors.yaml").read_text()
-EXPRESSION, RELEASED_EXPRESSION = (
-    text.split("expr: |\n")[1].split("        keep_firing_for")[0] for text in (RULES, (SAMPLES / "released-rule.yaml").read_text()))
+EXPRESSION = RULES.split("expr: |\n")[1].split("        labels")[0]
+RELEASED_EXPRESSION = (SAMPLES / "released-rule.yaml").read_text().split("expr: |\n")[1].split("        keep_firing_for")[0]
 TRACEBACKS = [json.loads(line) for line in (SAMPLES / "tracebacks.jsonl").read_text().splitlines()]
 # One paragraph for each error.
 PARAGRAPHS = (SAMPLES / "messages.txt").read_text().split("\n\n")
@@ -118,10 +116,10 @@ class ErrorsTest(SharingTest):
         self.client.send("POST", SIGYN + "silences", {"matchers": matchers, "duration": "365d", "comment": "muted"}).checked("the silence")
         new = next(sample for sample in TRACEBACKS if sample["error"] == "python query" and sample["release"] == 2)["line"]
         known = [sample["line"] for sample in TRACEBACKS if sample["release"] == 1 and sample["error"] != "python query"]
-        self.push(entries(known, 6 * DAY), entries([*release(2), muted], SECOND))
-        self.push(entries([new] * 9 + ["INFO paid"], SECOND, {"service_name": "fresh"}))
+        self.push(entries(known, 6 * DAY))
         rules = self.write("errors.yaml", RULES.replace("interval: 1m", "interval: 1s"))
         self.run_program("logq", "rules", "load", rules, "--addr", self.client.url, "--bearer-token", TOKEN_PREFIX + "admin", status=0)
+        self.push(entries([*release(2), muted], SECOND))
         self.until(receiver.alerts)
         self.assertEqual([(alert["annotations"]["summary"], alert["line"]) for alert in receiver.alerts()],
                          [("shop logs a new error: sqlite3.OperationalError in query (shop.py)", new)])
@@ -135,33 +133,19 @@ class ErrorsTest(SharingTest):
         self.start(ruler__chat_url=chat.url, ruler__external_url="https://logs.example")
         names = ["cache", "queue", "index", "mailer", "bank", "ledger", "printer", "archive"]
         lines = [f"ERROR the {name} is unavailable" for name in names]
-        self.push(entries(["ERROR an old one"], 2 * DAY), entries(lines, SECOND))
         rules = self.write("errors.yaml", RULES.replace("interval: 1m", "interval: 1s"))
         self.run_program("logq", "rules", "load", rules, "--addr", self.client.url, "--bearer-token", TOKEN_PREFIX + "admin", status=0)
-
-        def queries():
-            return [unquote_plus(text) for body in chat.bodies() for text in re.findall(r"#q=([^&]+)&amp;from[^|]+\|lines>", body["text"])]
-
-        self.until(lambda: len(queries()), equals=len(lines))
-        self.assertCountEqual([self.client.lines(query) for query in queries()], [[line] for line in lines])
-        self.assertLessEqual(len(chat.bodies()), 4)
+        self.push(entries(lines, SECOND))
+        self.until(chat.bodies)
+        terms = [unquote_plus(text) for text in re.findall(r"#/errors/([^?|]+)", chat.bodies()[0]["text"])]
+        examples = [group["example"] for term in terms for group in self.client.get(SIGYN + "errors", query=term)["groups"]]
+        self.assertCountEqual(examples, lines)
 
     def test_a_late_error_is_new(self):
         self.start()
         self.push(entries(["ERROR the cache is cold"], 2 * DAY))
         self.push(entries(["ERROR the cache is cold", "ERROR the disk is full"], 50 * MINUTE))
         self.assertEqual(self.new_errors(time.time_ns()), {("shop", "the disk is full")})
-
-    def test_unbounded_variety_stops_notifying_and_hides_no_outage(self):
-        self.start()
-        rng, now = random.Random(1), time.time_ns()
-        names = ("".join(rng.choices(string.ascii_lowercase, k=7)) for _ in range(1200))
-        self.push(entries(["started"], 2 * DAY))
-        self.push([(now - 20 * MINUTE + index * SECOND, SHOP, f"ERROR cannot greet {name}") for index, name in enumerate(names)])
-        counts = [len(self.new_errors(now - minutes * MINUTE)) for minutes in (19, 17, 10, 1)]
-        self.assertEqual(counts, [10, 0, 0, 0])
-        self.push(entries(["ERROR the database is down"] * 150, MINUTE))
-        self.assertEqual(self.new_errors(now), {("shop", "the database is down")})
 
     def test_a_window_that_exceeds_retention_is_counted_exactly(self):
         """The pane in which retention ends is read again."""

@@ -87,6 +87,7 @@ SEARCHED = [
     LOKI + "format_query",
     LOKI + "drilldown-limits",
     SIGYN + "recommended_rules",
+    SIGYN + "errors/notifications",
     LOKI + "status/buildinfo",
     LOKI + "cache/generation_numbers",
     "/config/tenant/v1/limits",

@@ -75,29 +75,6 @@ struct ErrorHistory {
         return table
     }
 
-    /// Returns those of the services that have any line before a time.
-    func services(
-        among names: Set<String>, before end: Timestamp
-    ) async throws(QueryError) -> Set<String> {
-        let keys = Set(names.map { ErrorKey(service: $0, fingerprint: "") })
-        let time = TimeRange(start: .min, end: end)
-        let found = try await search(for: keys, in: time, kind: "services", stopsEarly: true) {
-            (period, _) async throws(QueryError) in
-            var values = DistinctLabels(.values(of: ErrorLabel.service))
-            let matching = try PipelinePlan(LogQuery(matchers: matchers), passes: []).matching
-            do throws(StorageError) {
-                try context.snapshot.collectLabels(into: &values, matching: matching, in: period)
-            } catch {
-                throw context.failure(error)
-            }
-            let keys = (0..<values.texts.count).map {
-                ErrorKey(service: values.texts.string($0), fingerprint: "")
-            }
-            return ErrorTable(spans: Dictionary(keys.map { ($0, ErrorSpan()) }) { $1 })
-        }
-        return Set(found.keys.map(\.service))
-    }
-
     /// Returns the first of each of the occurrences that pass the plan's stages. The result cache
     /// keeps the period that it ends.
     func firstTimes(
@@ -247,7 +224,7 @@ extension ErrorHistory {
 }
 
 extension Matcher {
-    init(services: some Sequence<String>) {
+    package init(services: some Sequence<String>) {
         let names = Set(services).sorted().map {
             #"\Q\#($0.replacing(#"\E"#, with: #"\E\\E\Q"#))\E"#
         }

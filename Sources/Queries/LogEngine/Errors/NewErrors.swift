@@ -71,39 +71,72 @@ struct NewErrors {
                 fingerprint: series.labels[ErrorLabel.fingerprint] ?? "")
             return (key: key, counts: series)
         }
+        let wholes = Set(groups.map(\.key))
+        let resolved = try await resolvedVariants(of: wholes, in: time)
         let history = ErrorHistory(matchers: aggregation.log.matchers, context: context)
         let earlier = try await history.spans(
-            of: Set(groups.map(\.key)), in: TimeRange(start: .min, end: time.start),
+            of: wholes.union(resolved.map(\.key)), in: TimeRange(start: .min, end: time.start),
             needsOnlyLast: true)
-        let resolutions = context.resolutions()
-        let candidates = groups.filter { key, _ in
-            earlier[key].map { $0.last <= resolutions[key] ?? .min } ?? true
+        let begun = wholes.filter { earlier[$0] == nil }.map {
+            ErrorsSince(key: $0, start: time.start)
         }
-        if candidates.isEmpty { return [] }
+        var returns = ErrorReturns(context)
+        var comebacks: [ErrorsSince: Timestamp] = [:]
+        for (key, span, resolution) in resolved {
+            guard try await returns.hasReturned(key, span, resolved: resolution) else { continue }
+            let before = earlier[key] ?? ErrorSpan()
+            if try await returns.hasReturned(key, before, resolved: resolution) { continue }
+            let start = max(time.start, resolution.saturatingAdd(1))
+            comebacks[ErrorsSince(key: key, start: start)] = resolution
+        }
+        let wanted = Set(begun + comebacks.keys)
+        if wanted.isEmpty { return [] }
 
-        func beginning(_ key: ErrorKey) -> ErrorsSince? {
-            earlier[key] == nil ? ErrorsSince(key: key, start: time.start) : nil
-        }
-        func comeback(_ key: ErrorKey) -> ErrorsSince? {
-            resolutions[key].map {
-                ErrorsSince(key: key, start: max(time.start, $0.saturatingAdd(1)))
-            }
-        }
-        let wanted = Set(
-            candidates.flatMap { [beginning($0.key), comeback($0.key)].compactMap(\.self) })
         let times = try await history.firstTimes(of: wanted, passing: plan, before: time.end)
-        return candidates.flatMap { key, counts in
-            let began = beginning(key).flatMap { times[$0] }
-            let returned = comeback(key).flatMap { times[$0] }
-            // A group whose earlier lines have expired has returned, and is not new as well.
-            return [(began == returned ? nil : began, false), (returned, true)].compactMap {
-                time, isReturn in
-                time.map {
-                    Event(
-                        key: key, counts: counts, time: $0, resolved: resolutions[key],
-                        isReturn: isReturn)
-                }
-            }
+        let returned = comebacks.compactMap { errors, resolution in
+            times[errors].map { (errors.key.whole, (time: $0, resolved: resolution)) }
         }
+        let firstReturns = Dictionary(returned) { $0 < $1 ? $0 : $1 }
+        let resolutions = Dictionary(
+            resolved.map { ($0.key.whole, $0.time) }, uniquingKeysWith: max)
+        var events: [Event] = []
+        for (key, counts) in groups {
+            let comeback = firstReturns[key]
+            // A group whose earlier lines have expired has returned, and is not new as well.
+            let began = earlier[key] == nil ? times[ErrorsSince(key: key, start: time.start)] : nil
+            if let began, began != comeback?.time {
+                events.append(
+                    Event(
+                        key: key, counts: counts, time: began, resolved: resolutions[key],
+                        isReturn: false))
+            }
+            guard let comeback else { continue }
+            events.append(
+                Event(
+                    key: key, counts: counts, time: comeback.time, resolved: comeback.resolved,
+                    isReturn: true))
+        }
+        return events
+    }
+
+    /// Returns the resolved parts of these fingerprints that occur in the range. A fingerprint that
+    /// was resolved as a whole is one part.
+    private func resolvedVariants(
+        of wholes: Set<ErrorKey>, in time: TimeRange
+    ) async throws(QueryError) -> [(key: ErrorKey, span: ErrorSpan, time: Timestamp)] {
+        let resolutions = context.resolutions()
+        let marked = resolutions.marks.keys.filter { $0.family != nil || wholes.contains($0.whole) }
+        if marked.isEmpty { return [] }
+        var query = aggregation.log
+        query.matchers.append(Matcher(services: marked.map(\.service)))
+        var spans: [ErrorKey: ErrorSpan] = [:]
+        try await ErrorScan(query, context: context).forEach(in: time) {
+            (key, _, version, times) throws(QueryError) in
+            guard let resolved = resolutions[key] else { return }
+            let part = resolutions[key.whole] == resolved ? key.whole : key.inEnvironment(nil)
+            if spans[part] == nil { try context.reserve(ErrorTable.groupBytes) }
+            spans[part, default: ErrorSpan()].merge(ErrorSpan(times, version: version))
+        }
+        return spans.compactMap { key, span in resolutions[key].map { (key, span, $0) } }
     }
 }

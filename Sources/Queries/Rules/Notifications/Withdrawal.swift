@@ -65,6 +65,10 @@ public struct Withdrawal: Sendable {
 extension GroupRun {
     /// Whether a rule that is still evaluated may have caused the notice.
     fileprivate func hasRule(for notice: AlertNotice) -> Bool {
+        // An edited rule would not send it again.
+        if notice.event != nil && rules.contains(where: { $0.compiled.newErrors != nil }) {
+            return true
+        }
         // The notice of a shared incident has only the labels that all its alerts have.
         func fits(_ label: Label) -> Bool {
             label.value.contains("{{") || notice.labels[label.name] ?? label.value == label.value

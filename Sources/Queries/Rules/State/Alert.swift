@@ -8,7 +8,9 @@ public struct AlertReceiver: RawRepresentable, Hashable, Sendable {
     private static let directPrefix = "chat:"
 
     public init?(rawValue: String) {
-        guard rawValue == "alertmanager" || rawValue.hasPrefix(Self.directPrefix) else { return nil }
+        guard rawValue == "alertmanager" || rawValue.hasPrefix(Self.directPrefix) else {
+            return nil
+        }
         self.rawValue = rawValue
     }
 
@@ -16,7 +18,9 @@ public struct AlertReceiver: RawRepresentable, Hashable, Sendable {
     public static let alertmanager = AlertReceiver(rawValue: "alertmanager")!
 
     /// See ``DirectReceiver``.
-    public static func direct(_ name: String) -> AlertReceiver { AlertReceiver(rawValue: directPrefix + name)! }
+    public static func direct(_ name: String) -> AlertReceiver {
+        AlertReceiver(rawValue: directPrefix + name)!
+    }
 
     var isDirect: Bool { self != .alertmanager }
 }
@@ -49,6 +53,8 @@ public struct Alert: Equatable, Sendable {
     var incidents: [AlertReceiver: String] = [:]
     /// It has resolved, but its incident stays open for another alert. It is kept until that ends too.
     var isResolutionDeferred = false
+    /// It only lists an ``ErrorEvent`` for a while, so its end is no resolution.
+    var isEvent = false
 
     public init(labels: Labels, annotations: [Label], value: Double, activeAt: Timestamp) {
         self.labels = labels
@@ -65,7 +71,9 @@ public struct Alert: Equatable, Sendable {
 
     var name: String { labels["alertname"] ?? "" }
 
-    public func annotation(_ name: String) -> String? { annotations.first { $0.name == name }?.value }
+    public func annotation(_ name: String) -> String? {
+        annotations.first { $0.name == name }?.value
+    }
 
     /// - Parameter value: nil removes it.
     mutating func annotate(_ name: String, _ value: String?) {
@@ -74,7 +82,9 @@ public struct Alert: Equatable, Sendable {
     }
 
     /// Whether its current state has been sent to the receiver.
-    func isKnown(to receiver: AlertReceiver) -> Bool { lastSentAt[receiver].map { $0 >= resolvedAt ?? firedAt ?? .min } ?? false }
+    func isKnown(to receiver: AlertReceiver) -> Bool {
+        lastSentAt[receiver].map { $0 >= resolvedAt ?? firedAt ?? .min } ?? false
+    }
 
     /// Returns it as resolved, if a direct receiver awaits that. An Alertmanager lets it expire instead, as with Loki.
     func abandoned(at time: Timestamp, reason: String) -> Alert? {
@@ -90,7 +100,9 @@ public struct Alert: Equatable, Sendable {
 
     func isDue(for receiver: AlertReceiver, at time: Timestamp, resendDelay: Int64) -> Bool {
         if state == .pending { return false }
-        guard let last = lastSentAt[receiver] else { return receiver == .alertmanager || state == .firing }
+        guard let last = lastSentAt[receiver] else {
+            return receiver == .alertmanager || state == .firing
+        }
         if let changedAt = resolvedAt ?? firedAt, changedAt > last { return true }
         if receiver.isDirect, state == .resolved { return false }
         return time.saturatingSubtract(last) > resendDelay

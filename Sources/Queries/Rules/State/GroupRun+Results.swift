@@ -19,7 +19,7 @@ public struct AlertTransition: Sendable {
         let keepsSummary = !namespace.isEmpty || alert.isOfServer
         let summary = keepsSummary ? alert.annotation("summary") : nil
         return JSONValue.members([
-            ("state", .text(isFiring ? "firing" : "resolved")),
+            ("state", .text(isFiring ? "firing" : alert.isEvent ? "expired" : "resolved")),
             ("namespace", .text(namespace)),
             ("group", .text(group)),
             ("value", alert.value.isFinite ? .number(GoNumber.general(alert.value, limit: 21)) : .null),

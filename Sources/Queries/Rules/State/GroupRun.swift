@@ -94,6 +94,7 @@ public struct GroupRun: Sendable {
             (run.rules.map(\.book) + [run.failures, run.announced]).map { $0.alerts.mapValues(\.state) }
         }
         return rules.map(\.health) != other.rules.map(\.health) || states(self) != states(other)
+            || rules.map(\.errors.ledger?.position.reviewedAt) != other.rules.map(\.errors.ledger?.position.reviewedAt)
             || rules.map(\.blindness) != other.rules.map(\.blindness)
             || rules.map(\.late.state.definition) != other.rules.map(\.late.state.definition)
     }
@@ -120,6 +121,7 @@ public struct GroupRun: Sendable {
             rules[index].inherit(left.remove(at: known), at: time)
             abandoned += exchange(&rules[index].book.abandoned, with: [])
         }
+        adopt(left.compactMap(\.errors.ledger))
         abandon(left.flatMap(\.book.all), at: time)
         orphans = left.reduce(into: old.orphans) { $0.formUnion($1.series) }
         // Series that were never stored must not end stored ones, which may be those of other streams.

@@ -58,15 +58,15 @@ extension GroupRun {
         guard try json.required("v", \.integer) == 1 else {
             throw FormatError(.invalid("unsupported format version: use a newer sigyn"), at: 0)
         }
+        lastTime = try json.optional("time", \.integer)
         var known: [RuleSnapshot] = []
         for rule in try json.elements("rules") {
-            known.append(try RuleSnapshot(rule, number: known.count))
+            known.append(try RuleSnapshot(rule, number: known.count, time: lastTime ?? 0))
         }
         let timings = json["timings"] ?? .null
         func timing(_ number: Int) -> (Timestamp?, Double) {
             (timings[number]?[0]?.integer, timings[number]?[1].flatMap { Double($0.text) } ?? 0)
         }
-        lastTime = try json.optional("time", \.integer)
         abandoned = try json.alerts("abandoned")
         failures = ActiveAlerts(try json.alerts("self"))
         announced = ActiveAlerts(try json.alerts("announced"))
@@ -80,6 +80,14 @@ extension GroupRun {
             guard let found else { continue }
             let stored = known.remove(at: found)
             rules[index].book = ActiveAlerts(stored.alerts)
+            if rules[index].compiled.newErrors != nil {
+                rules[index].errors = ErrorRuleState(ledger: stored.ledger, upgradedAt: lastTime)
+                for alert in stored.alerts {
+                    rules[index].book.update(alert.labels) { $0.isEvent = true }
+                }
+            } else if stored.ledger != nil {
+                rules[index].book = ActiveAlerts()
+            }
             rules[index].series = stored.series
             rules[index].late.state = stored.late
             rules[index].blindness = stored.blindness
@@ -89,6 +97,7 @@ extension GroupRun {
             )
             rules[index].health = start == nil ? .unknown : stored.error == nil ? .ok : .err
         }
+        adopt(known.compactMap(\.ledger))
         abandon(known.flatMap(\.alerts), at: lastTime ?? 0)
         orphans = try json.labelSets("orphans").union(known.flatMap(\.series))
         guard let outbox = json["outbox"] else { return NotificationOutbox() }
@@ -107,6 +116,7 @@ extension RuleRun {
         if let late = late.state.json { object.raw("late", late) }
         if !blindness.isEmpty { object.array("blind", blindness.map(\.json)) }
         if !series.isEmpty { object.array("series", series.sorted().map(GroupRun.object)) }
+        if let ledger = errors.ledger { object.raw("errors", ledger.json) }
         return object.closed
     }
 }
@@ -173,8 +183,9 @@ private struct RuleSnapshot {
     let series: Set<Labels>
     let blindness: [Blindness]
     var late = LateRule.State()
+    var ledger: ErrorLedger?
 
-    init(_ json: JSONValue, number: Int) throws(FormatError) {
+    init(_ json: JSONValue, number: Int, time: Timestamp) throws(FormatError) {
         self.number = number
         error = try json.optional("error", \.string)
         kind = try json.required("kind", \.string)
@@ -184,6 +195,7 @@ private struct RuleSnapshot {
         series = try json.labelSets("series")
         blindness = try json.elements("blind").map(Blindness.init)
         if let state = json["late"] { late = try LateRule.State(state) }
+        if let errors = json["errors"] { ledger = try ErrorLedger(errors, readAt: time) }
     }
 }
 

@@ -12,6 +12,7 @@ public struct RuleData: Sendable {
     public var probe: LineProbe
     /// See ``RuleEvaluation/gaps``.
     public var gaps: @Sendable (_ since: Timestamp) async -> [IngestGap] = { _ in [] }
+    public var errors: ErrorSource.Reader?
 
     public init(
         arrivalMark: @escaping @Sendable () -> UInt64, history: @escaping @Sendable (RowDemand) async -> SnapshotHistory?,

@@ -30,6 +30,8 @@ public struct RuleEvaluation: Sendable {
     public var stateMemory: MemoryPool
     /// Nil: `max_lateness` has no effect.
     public var late: LateSource?
+    /// Nil in backtests and rule tests, where `new_errors` is a query like any other.
+    public var errors: ErrorSource?
     /// Returns the gaps that have lasted until this time or later. Nil in backtests and rule tests, which notify nobody.
     public var gaps: (@Sendable (_ since: Timestamp) async -> [IngestGap])?
     /// Returns the names of the labels that the tenant's routes test, and then those that its silences do.

@@ -27,6 +27,7 @@ public struct RuleRun: Sendable {
     /// What the last evaluation without an error has written.
     var series: Set<Labels> = []
     var late = LateRule()
+    var errors = ErrorRuleState()
     public internal(set) var blindness: [Blindness] = []
     /// For `book`, `series` and `late`, from the first evaluation on.
     private var stateMemory: Reservation?
@@ -69,6 +70,7 @@ public struct RuleRun: Sendable {
         wasFiring = book.alerts.values.contains { $0.state == .firing }
         if tick == nil { late = LateRule() }
         let lateBefore = late.state
+        let errorsBefore = errors
         let outcome: Result<[RecordedSample], Failure>
         do throws(Failure) {
             let before = book
@@ -93,6 +95,7 @@ public struct RuleRun: Sendable {
         case .failure(let failure):
             (health, lastError, isUnavailable) = (.err, failure.reason, failure.isUnavailable)
             late.state = lateBefore
+            errors = errorsBefore
             if rule.kind == .alert && evaluation.isLive { await note(failure, at: time.saturatingSubtract(offset), evaluation) }
             return nil
         }
@@ -103,7 +106,7 @@ public struct RuleRun: Sendable {
 
     /// Whether its alerts are sent. Those of a rule with an error of its own expire in an Alertmanager, as with Loki.
     var isNotifying: Bool {
-        rule.kind == .alert && (health == .ok || health == .err && (isUnavailable || isOverLimit))
+        rule.kind == .alert && compiled.newErrors == nil && (health == .ok || health == .err && (isUnavailable || isOverLimit))
     }
 
     private mutating func note(_ error: Failure, at time: Timestamp, _ evaluation: RuleEvaluation) async {
@@ -116,7 +119,7 @@ public struct RuleRun: Sendable {
     /// Returns false if the state has grown and does not fit. The factor covers its copies as JSON, in the catalog and in notifications.
     private mutating func reserveState(_ samples: [RecordedSample], in pool: MemoryPool) -> Bool {
         let alerts = book.alerts.values.reduce(0) { $1.annotations.reduce($0 + $1.labels.memoryBytes + 128) { $0 + $1.value.utf8.count } }
-        let bytes = 8 * samples.reduce(alerts) { $0 + $1.labels.memoryBytes } + late.byteCount
+        let bytes = 8 * samples.reduce(alerts) { $0 + $1.labels.memoryBytes } + late.byteCount + errors.byteCount
         let memory = stateMemory ?? Reservation(in: pool)
         stateMemory = memory
         guard bytes <= memory.bytes || memory.reserveIfPossible(bytes - memory.bytes) else { return false }
@@ -128,6 +131,10 @@ public struct RuleRun: Sendable {
         at time: Timestamp, offset: Int64, limit: Int, _ evaluation: RuleEvaluation, _ tick: LateTick?
     ) async throws(Failure) -> [RecordedSample] {
         guard case .metric(let metric) = compiled.query else { throw Failure("rule result is not a vector or scalar") }
+        if let range = compiled.newErrors, let source = evaluation.errors {
+            try await findEvents(range, from: source, at: time, evaluation)
+            return book.active.flatMap { stateSamples(of: $0, at: time.saturatingSubtract(offset)) }
+        }
         if let tick, rule.kind == .alert {
             let (compiled, firing) = (compiled, alerts.filter { $0.state == .firing }.map(\.series))
             let findings = try await late.evaluate(compiled, metric, tick, firing: firing)
@@ -170,34 +177,14 @@ public struct RuleRun: Sendable {
         var answers: [String: AlertTemplate.Answer] = [:]
         for (place, sample) in found.enumerated() {
             let finding = findings?[place]
-            let data = AlertData(
-                labels: sample.labels, value: sample.value, time: (finding?.step ?? time).saturatingSubtract(offset),
-                externalLabels: evaluation.externalLabels,
-                externalURL: evaluation.externalURL)
-            var labels = sample.labels
-            labels["__name__"] = nil
-            for label in compiled.labels {
-                let text = await evaluation.expanded(label.template, data, &answers)
-                labels[label.name] = text.isEmpty ? nil : text
-            }
-            labels["alertname"] = rule.name
-            guard seen.insert(labels).inserted else {
+            var alert = try await alert(for: sample, at: (finding?.step ?? time).saturatingSubtract(offset), evaluation, &answers)
+            guard seen.insert(alert.labels).inserted else {
                 throw Failure("vector contains metrics with the same labelset after applying alert labels")
             }
-            var annotations: [Label] = []
-            for annotation in compiled.annotations {
-                annotations.append(Label(annotation.name, await evaluation.expanded(annotation.template, data, &answers)))
-            }
-            if let own = finding?.annotations {
-                annotations = (annotations.filter { label in !own.contains { $0.name == label.name } } + own).sorted()
-            }
-            do throws(BudgetError) {
-                try Budget.current?.memory.reserve(annotations.reduce(labels.memoryBytes + 256) { $0 + $1.value.utf8.count + 64 })
-                try Budget.check()
-            } catch { throw Failure("rule evaluation failed: \(error)") }
-            alerts.append(Alert(labels: labels, annotations: annotations, value: sample.value, activeAt: finding?.activeAt ?? time))
-            alerts[alerts.count - 1].series = sample.labels
-            alerts[alerts.count - 1].valueAt = finding?.step
+            for annotation in finding?.annotations ?? [] { alert.annotate(annotation.name, annotation.value) }
+            alert.activeAt = finding?.activeAt ?? time
+            alert.valueAt = finding?.step
+            alerts.append(alert)
         }
         let (pendingTime, keepFiringTime) = findings == nil ? (rule.pendingTime, rule.keepFiringTime) : (0, 0)
         let ending = book.ending(without: seen, at: time, keepFiringTime: keepFiringTime)
@@ -209,6 +196,33 @@ public struct RuleRun: Sendable {
             throw Failure("exceeded limit of \(limit) with \(active) alerts", isOverLimit: true)
         }
         return book.active.flatMap { stateSamples(of: $0, at: time.saturatingSubtract(offset)) }
+    }
+
+    /// Applies the rule's labels and annotations.
+    func alert(
+        for sample: RuleSample, at time: Timestamp, _ evaluation: RuleEvaluation, _ answers: inout [String: AlertTemplate.Answer]
+    ) async throws(Failure) -> Alert {
+        let data = AlertData(
+            labels: sample.labels, value: sample.value, time: time, externalLabels: evaluation.externalLabels,
+            externalURL: evaluation.externalURL)
+        var labels = sample.labels
+        labels["__name__"] = nil
+        for label in compiled.labels {
+            let text = await evaluation.expanded(label.template, data, &answers)
+            labels[label.name] = text.isEmpty ? nil : text
+        }
+        labels["alertname"] = rule.name
+        var annotations: [Label] = []
+        for annotation in compiled.annotations {
+            annotations.append(Label(annotation.name, await evaluation.expanded(annotation.template, data, &answers)))
+        }
+        do throws(BudgetError) {
+            try Budget.current?.memory.reserve(annotations.reduce(labels.memoryBytes + 256) { $0 + $1.value.utf8.count + 64 })
+            try Budget.check()
+        } catch { throw Failure("rule evaluation failed: \(error)") }
+        var alert = Alert(labels: labels, annotations: annotations, value: sample.value, activeAt: time)
+        alert.series = sample.labels
+        return alert
     }
 
     /// `ALERTS` and `ALERTS_FOR_STATE`. A label that the rule's template has removed has the template's text here, as Loki writes it.
@@ -235,7 +249,13 @@ public struct RuleRun: Sendable {
         failure = old.failure
         evaluatedAt = old.evaluatedAt
         seconds = old.seconds
-        book.waitAgain(at: time, pendingTime: rule.pendingTime)
+        if compiled.newErrors != nil {
+            errors = old.errors
+        } else if old.errors.ledger != nil {
+            book = ActiveAlerts()
+        } else {
+            book.waitAgain(at: time, pendingTime: rule.pendingTime)
+        }
     }
 
     func isSuccessor(of old: RuleRun) -> Bool {

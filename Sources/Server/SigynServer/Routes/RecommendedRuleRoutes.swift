@@ -42,10 +42,14 @@ enum RecommendedRuleRoutes {
     /// The namespaces are those of `logq rules load`, which therefore makes no second copy.
     private static func groups() throws -> [(namespace: String, group: RuleGroup)] {
         try ["services", "errors"].flatMap { namespace in
-            guard let file = PageFiles.embedded["rules/\(namespace).yaml"] else {
-                preconditionFailure("page.c lacks the rule file \(namespace)")
-            }
-            return try RuleGroupReader().file(file).groups.map { (namespace, $0) }
+            try groups(in: namespace).map { (namespace, $0) }
         }
+    }
+
+    static func groups(in namespace: String) throws -> [RuleGroup] {
+        guard let file = PageFiles.embedded["rules/\(namespace).yaml"] else {
+            preconditionFailure("page.c lacks the rule file \(namespace)")
+        }
+        return try RuleGroupReader().file(file).groups
     }
 }

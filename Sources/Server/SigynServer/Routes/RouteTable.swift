@@ -18,7 +18,7 @@ struct RouteTable: Sendable {
     /// Every route there is.
     static let all =
         (StatusRoutes.all + RingRoutes.all).needing(.admin) + PushRoutes.all.needing(.push)
-        + (BlindnessRoutes.all + RecommendedRuleRoutes.all).needing(.read) + ReceiverRoutes.all
+        + (BlindnessRoutes.all + RecommendedRuleRoutes.all + ErrorNotificationRoutes.all).needing(.read) + ReceiverRoutes.all
         + (QueryRoutes.all + TailRoutes.all + LabelRoutes.all + VolumeRoutes.all + DrilldownRoutes.all + LegacyRoutes.all).needing(.read)
         + (RuleRoutes.all + AlertingRoutes.all + ExploreRoutes.all + UsageRoutes.all + RunningQueryRoutes.all).needing(.read)
         + (PlainSearchRoutes.all + StatsRoutes.all + ErrorRoutes.all + SavedSearchRoutes.all).needing(.read)

@@ -22,6 +22,10 @@ public struct QueryData: Sendable {
         public var warnings: [String] = []
         /// The internal streams that the request names, unless `stored` has them.
         var internalStreams: [InternalStream: any LogSnapshot] = [:]
+        /// The delete and redaction requests that have shaped it, including processed ones.
+        var requests: [DeleteRequests.Known] = []
+        /// Rules with `after` mask lines before this time.
+        var maskedBefore = Timestamp.min
 
         var snapshot: any LogSnapshot {
             let visible = restriction.apply(to: stored)
@@ -109,10 +113,12 @@ public struct QueryDataSource: Sendable {
             demand = names.reduce(demand, widening)
             let demands = restrictions.map { $0.narrowing(demand) }
             let fetched = await fetch(names, demands)
+            let requests = names.map(deletes.all)
             let tombstones = names.map(deletes.tombstones)
             let masks = names.map(deletes.masks)
             // The catalog may have brought a new request.
             if names.reduce(demand, widening) != demand { continue }
+            if names.map({ deletes.all($0).count }) != requests.map(\.count) { continue }
             var data = QueryData(tenants: [])
             for (place, name) in names.enumerated() {
                 let peers = fetched[place]
@@ -124,7 +130,8 @@ public struct QueryDataSource: Sendable {
                 data.tenants.append(
                     QueryData.Tenant(
                         name: owners[place], stored: stored, restriction: restrictions[place], tombstones: tombstones[place],
-                        masks: masks[place], warnings: warnings))
+                        masks: masks[place], warnings: warnings, requests: requests[place]))
+                data.tenants[place].maskedBefore = deletes.ageRules?.reached(name).filter(\.masks).map(\.time.end).max() ?? .min
             }
             return data
         }

@@ -406,7 +406,7 @@ public struct QueryService: Sendable {
     }
 
     /// Estimates what the queries would read, waits among the heavy queries if it has to, runs it and counts it.
-    private func measured<T>(
+    func measured<T>(
         _ queries: [CheckedQuery<some Sendable>], _ demand: RowDemand, _ source: Source, _ work: Work,
         _ body: (QueryEngine, Input) async throws(QueryError) -> (T, QueryStatistics)
     ) async throws(APIError) -> (T, QueryStatistics) {

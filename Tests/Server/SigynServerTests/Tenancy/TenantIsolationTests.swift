@@ -133,7 +133,7 @@ import Testing
         "/sigyn/api/v1/alerts", "/sigyn/api/v1/alerts/count", "/sigyn/api/v1/alerts/rule",
         "/sigyn/api/v1/dashboards", "/sigyn/api/v1/dashboards/*",
         "/loki/api/v1/rules", "/loki/api/v1/rules/*", "/loki/api/v1/rules/*/*", "/api/prom/rules", "/api/prom/rules/*",
-        "/api/prom/rules/*/*", "/sigyn/api/v1/recommended_rules",
+        "/api/prom/rules/*/*", "/sigyn/api/v1/recommended_rules", "/sigyn/api/v1/errors/notifications",
         "/prometheus/api/v1/rules", "/prometheus/api/v1/alerts", "/sigyn/api/v1/silences", "/sigyn/api/v1/silences/*",
         "/sigyn/api/v1/receivers/route",
         "/sigyn/api/v1/receivers", "/sigyn/api/v1/receivers/*/test", "/sigyn/api/v1/searches", "/sigyn/api/v1/searches/*",

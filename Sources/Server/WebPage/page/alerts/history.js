@@ -41,16 +41,17 @@ export async function loadHistory(from, to, signal) {
     for (const {state, labels, time, namespace, group, active_at: activeAt} of changes) {
         const key = JSON.stringify([labels, namespace, group]), known = open.get(key);
         const episode = {labels, name: labels.__alert__, namespace, group, start: time, end: null};
+        const isEnd = state === "resolved" || state === "expired";
         if (state === "firing" && !known) {
             episodes.push(episode);
             open.set(key, episode);
-        } else if (state === "resolved" && known) {
+        } else if (isEnd && known) {
             known.end = time;
             open.delete(key);
-        } else if (state === "resolved" && Date.parse(activeAt) && !resolutions.has(key + activeAt)) {
+        } else if (isEnd && Date.parse(activeAt) && !resolutions.has(key + activeAt)) {
             episodes.push({...episode, start: instant(activeAt), end: time});
         }
-        if (state === "resolved") resolutions.add(key + activeAt);
+        if (isEnd) resolutions.add(key + activeAt);
     }
     const overlapping = episodes.filter(({end}) => end === null || BigInt(end) >= from).sort(byStart);
     return {episodes: overlapping, isTruncated: changes.length === changesMax && changes[0].time > from};

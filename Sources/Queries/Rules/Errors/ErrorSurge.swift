@@ -90,6 +90,8 @@ struct SurgeSearch {
                 surges[id]?.removeAll { !$0.exceedsPeaks(of: counts.byMinute[...]) }
             }
         }
+        // The counts may be partial. A slow search must not keep new errors from being sent.
+        guard store.hasTime else { return [] }
         return suspects.compactMap { suspect in
             surges[suspect.id]?.first.map {
                 ErrorNews(kind: .surging, sighting: suspect, surge: $0)
@@ -118,7 +120,7 @@ struct SurgeSearch {
         var found = periods.mapValues { _ in Counts(byMinute: Array(repeating: 0, count: minutes)) }
         var narrowed = query
         narrowed.matchers.append(Matcher(services: groups.map(\.latest.key.service)))
-        for slice in store.outline.slices(of: Array(periods.values)) {
+        for slice in store.outline.slices(of: Array(periods.values)) where store.hasTime {
             try await store.forEach(narrowed, in: slice) { errors in
                 let id = ledger.id(of: errors)
                 guard let period = periods[id], var counts = found.removeValue(forKey: id) else {

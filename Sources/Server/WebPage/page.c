@@ -16,6 +16,9 @@ static const struct {
     {"page.css", (const unsigned char[]){
 #embed "page/page.css" suffix(, 0)
     }},
+    {"later.css", (const unsigned char[]){
+#embed "page/later.css" suffix(, 0)
+    }},
     {"icon.svg", (const unsigned char[]){
 #embed "page/icon.svg" suffix(, 0)
     }},
@@ -265,9 +268,6 @@ static const struct {
     {"fields/changes.js", (const unsigned char[]){
 #embed "page/fields/changes.js" suffix(, 0)
     }},
-    {"fields/drill.js", (const unsigned char[]){
-#embed "page/fields/drill.js" suffix(, 0)
-    }},
     {"fields/distribution.js", (const unsigned char[]){
 #embed "page/fields/distribution.js" suffix(, 0)
     }},
@@ -285,6 +285,9 @@ static const struct {
     }},
     {"lines/around.js", (const unsigned char[]){
 #embed "page/lines/around.js" suffix(, 0)
+    }},
+    {"lines/details.js", (const unsigned char[]){
+#embed "page/lines/details.js" suffix(, 0)
     }},
     {"lines/export.js", (const unsigned char[]){
 #embed "page/lines/export.js" suffix(, 0)
@@ -307,6 +310,9 @@ static const struct {
     {"lines/pager.js", (const unsigned char[]){
 #embed "page/lines/pager.js" suffix(, 0)
     }},
+    {"lines/related.js", (const unsigned char[]){
+#embed "page/lines/related.js" suffix(, 0)
+    }},
     {"lines/request.js", (const unsigned char[]){
 #embed "page/lines/request.js" suffix(, 0)
     }},
@@ -324,6 +330,9 @@ static const struct {
     }},
     {"logql/counts.js", (const unsigned char[]){
 #embed "page/logql/counts.js" suffix(, 0)
+    }},
+    {"logql/metric.js", (const unsigned char[]){
+#embed "page/logql/metric.js" suffix(, 0)
     }},
     {"logql/plain.js", (const unsigned char[]){
 #embed "page/logql/plain.js" suffix(, 0)

@@ -11,7 +11,7 @@ from node import BINARIES, work_directory
 # A program, which runs in an environment of its own.
 collect_ignore = ["provider.py"]
 
-CORE_MODULES = {"access", "accounts", "errors", "inbox", "plain", "reading", "strangers"}
+CORE_MODULES = {"access", "accounts", "errors", "inbox", "plain", "reading", "routes", "strangers"}
 # They need WebKit or nginx.
 MODULES_WITH_PACKAGES = {"proxies", "sending", "signing_on", "webkit"}
 

@@ -40,7 +40,7 @@ function parseLabels(text) {
 
 /**
  * @param {{condition: Partial<Condition> & {search: string, query: string}, rule?: import("./api.js").Rule, zone: string,
- *     fields: import("../fields/drill.js").Field[], done: () => unknown}} options `fields` are those of the loaded lines
+ *     fields: {name: string, values: Map<string, number>}[], done: () => unknown}} options `fields` are those of the loaded lines
  */
 export async function openAlertDialog({condition: given, rule, zone, fields, done}) {
     await styles;

@@ -5,11 +5,12 @@ import {dialog, el} from "../common/dom.js";
 import {stepFor} from "../charts/histogram.js";
 import {episodeTable} from "./history.js";
 import {openAlertDialog} from "./newalert.js";
-import {linesOf, quote} from "../logql/query.js";
+import {quote} from "../logql/query.js";
 import {conditionOf, guard, isCount, isFixed, valueExpression} from "./rule.js";
 import {openSilence} from "./silences.js";
 import {plural} from "../common/text.js";
 import {withUnit} from "../charts/units.js";
+import {linesOf} from "../logql/metric.js";
 
 /**
  * @typedef {import("./api.js").Rule} Rule

@@ -5,12 +5,13 @@ import { cell, save } from "../lines/export.js";
 import { chartTools, drawnMax, figure, showChart, stepMenu } from "./figure.js";
 import { stepFor } from "./histogram.js";
 import { gridOf, instantOf, loadSeries, topSeries } from "./plot.js";
-import { linesOf, withIntervals } from "../logql/query.js";
+import { withIntervals } from "../logql/query.js";
 import { iso, scope, states } from "../common/state.js";
 import { number } from "../common/text.js";
 import { lasting } from "../common/time.js";
 import { parseDuration } from "../common/timeinput.js";
 import { unitOfQuery } from "./units.js";
+import { linesOf } from "../logql/metric.js";
 
 const colors = 10;
 const pointsMax = 10_500;

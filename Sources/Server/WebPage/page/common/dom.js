@@ -19,10 +19,6 @@ export function svg(name, attributes, ...children) {
     return element;
 }
 
-const icons = {column: "M3 3.5h10v9H3zM8 3.5v9", copy: "M6 6h7v7H6zM3 10V3h7"};
-/// A small picture for a button that has its name elsewhere.
-export const icon = (name) => svg("svg", {viewBox: "0 0 16 16", width: 14, height: 14, class: "icon", "aria-hidden": "true"}, svg("path", {d: icons[name]}));
-
 export const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
 /**
@@ -36,8 +32,13 @@ export const notice = (text, action, label, isCalm = false) => {
     box.replaceChildren(...(text ? [el("span", {}, text)] : []), ...(action ? [el("button", {type: "button", class: "small", onclick: action}, label)] : []));
 };
 
+let laterStyles;
 /** @type {(name: string) => Promise<any>} a module that loads on demand; undefined when the server is gone */
-export const later = (name) => import(`../${name}.js`).catch(() => notice("The server does not respond."));
+export async function later(name) {
+    laterStyles ??= new Promise((onload, onerror) => document.head.append(el("link", {rel: "stylesheet", href: "ui/later.css", onload, onerror})))
+        .catch(() => { laterStyles = null; });
+    try { return (await Promise.all([import(`../${name}.js`), laterStyles]))[0]; } catch { notice("The server does not respond."); }
+}
 
 /** @param {string} view "lines", or the element that takes their place */
 export function showView(view) {

@@ -5,13 +5,14 @@ import {noDataAdvice} from "../common/links.js";
 import {stepFor} from "../charts/histogram.js";
 import {makeRow} from "../lines/line.js";
 import {gridOf, instantOf, loadSeries, plot, topSeries} from "../charts/plot.js";
-import {linesOf, wholeRangeStages, withIntervals} from "../logql/query.js";
+import {wholeRangeStages, withIntervals} from "../logql/query.js";
 import {cursorOf, read} from "../logql/search.js";
 import {loadStyles} from "../common/styles.js";
 import {appendText, short} from "../common/text.js";
 import {parseDuration} from "../common/timeinput.js";
 import {formats} from "../charts/units.js";
 import {copyLink, moved} from "../common/state.js";
+import {linesOf} from "../logql/metric.js";
 
 await loadStyles("dashboards/dashboard.css");
 

@@ -58,6 +58,7 @@ export class Pager {
      * @param {AbortSignal} signal
      * @param {(share: number) => void} progress
      * @param {() => void} replacing called before the previous lines are replaced
+     * @returns {Promise<Entry[]>}
      */
     async start(question, signal, progress, replacing) {
         const key = sortKey(), {query, sample} = key ? await sorted(question, key, signal) : {query: question.query, sample: null};

@@ -1,6 +1,6 @@
 // The lines as they are shown: columns, wrapping, open lines, what one can do with them.
 import {byId, el, later, toast} from "../common/dom.js";
-import {fillDetails, makeRow, valueOf} from "./line.js";
+import {makeRow, valueOf} from "./line.js";
 import {List} from "./list.js";
 import {levelOf} from "./message.js";
 import {wholeRangeStages, withField} from "../logql/query.js";
@@ -22,7 +22,7 @@ export class Results {
         this.hooks = hooks;
         this.list = new List(byId("scroller"), byId("lines"), {
             row: (entry) => makeRow(entry, this.shown),
-            details: (entry, row) => fillDetails(entry, row, this.shown, this.acts),
+            details: (entry, row) => this.#fillDetails(entry, row),
             charactersPerLine: () => this.#charactersPerLine(),
             onscroll: (first, last) => {
                 if (last > this.list.count - 200) hooks.nearEnd();
@@ -35,13 +35,19 @@ export class Results {
             column: (name) => this.toggleColumn(name),
             hasColumn: (name) => this.columns.includes(name),
             link: (entry) => copyLink({at: cursorOf(entry)}),
-            trace: (entry, id) => hooks.trace({time: BigInt(entry.time), id}),
+            trace: hooks.trace,
             around: async (entry, row) => (await later("lines/around"))?.around(entry, row, this.shown, (change) => this.list.stay(entry, change)),
         };
         this.setWrapped(kept.get("wrap", false));
         byId("lines").addEventListener("click", (event) => this.#click(event));
         document.addEventListener("selectionchange", () => this.#selected());
         byId("scroller").addEventListener("scroll", () => byId("offer")?.remove(), {passive: true});
+    }
+
+    #details;
+    async #fillDetails(entry, row) {
+        this.#details ??= await later("lines/details");
+        this.#details?.fillDetails(entry, row, this.shown, this.acts);
     }
 
     get shown() { return {zone: scope.zone, hasDates: this.hasDates, columns: this.columns, isRaw: kept.get("raw", false), isForward: states.search.live || states.search.order === "oldest"}; }

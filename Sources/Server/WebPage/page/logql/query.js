@@ -226,24 +226,6 @@ export function withIntervals(text, step, range) {
     return text.replace(/\[\s*\$__(auto|interval|rate_interval|range)\s*\]/g, (_, name) => `[${duration(name === "range" ? range : step)}]`);
 }
 
-/// The lines that a metric query (or a series of it) is about: `{query, range, offset}`, or null. Filters that pass every line are left out.
-export function linesOf(text, labels = {}) {
-    const list = tokens(text).filter(({kind}) => kind !== "space"), first = list.findIndex(({text}) => text === "{");
-    if (first < 0) return null;
-    const bracket = list.findIndex(({text}, at) => at > first && text === "[");
-    let depth = 0;
-    const last = list.findIndex(({text}, at) => at > first && (text === "[" || (text === "|" && list[at + 1]?.text === "unwrap") || (depth += (text === "(") - (text === ")")) < 0));
-    let query = text.slice(list[first].start, list[(last < 0 ? list.length : last) - 1].end);
-    for (const stage of parse(query).stages.reverse()) {
-        if (/^(\|\s*\w+\s*=~\s*"\.\*"|\|~\s*["`]\(\?i\)["`])$/.test(query.slice(stage.start, stage.end))) query = without(query, stage);
-    }
-    // What label_replace and label_join write is not in the lines.
-    const written = /label_(replace|join)/.test(text) ? list.filter(({kind}, at) => kind === "string" && list[at - 1].text === ",").map(({text}) => unquote(text)) : [];
-    for (const [name, value] of Object.entries(labels)) if (!written.includes(name)) query = withField(query, name, value, "parsed");
-    const [, range = "", offset = ""] = bracket < 0 ? [] : /^\[\s*([^\]\s]*)\s*\](?:\s*offset\s+(\w+))?/.exec(text.slice(list[bracket].start)) ?? [];
-    return {query, range, offset};
-}
-
 export const selectorOf = (text) => { const {selector} = parse(text); return selector ? text.slice(selector.start, selector.end) : ""; };
 
 /// Counts of a log query's lines. Its lines that a parser cannot read count too; the line feed ends a comment.

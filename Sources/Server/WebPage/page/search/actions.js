@@ -47,36 +47,53 @@ export async function openColumns({ results }) {
     (await later("shell/menu"))?.openColumns(byId("columns"), results);
 }
 
-/** @type {(page: Page, line: {time: bigint, id: string}) => Promise<void>} */
-export async function followTrace({ app }, { time, id }) {
-    const reach = 900_000_000_000n;
-    await app.show(id, {
-        trace: id,
-        from: time - reach,
-        to: time + reach,
-        order: "oldest",
-        columns: null,
-        split: "service_name",
-    });
+/**
+ * Resolves to undefined if the user has cancelled, or has run something else meanwhile.
+ * @template T
+ * @param {Page} page
+ * @param {(module: typeof import("../lines/related.js"), signal: AbortSignal) => Promise<T>} find
+ */
+async function findRelated(page, find) {
+    page.finding?.abort();
+    const finding = new AbortController();
+    page.finding = finding;
+    const { signal } = finding;
+    const cancel = () => {
+        finding.abort();
+        notice("");
+    };
+    notice("Following the IDs…", cancel, "Cancel", true);
+    try {
+        const module = await later("lines/related");
+        const found = module ? await find(module, signal) : undefined;
+        return signal.aborted ? undefined : found;
+    } catch (error) {
+        if (!signal.aborted) throw error;
+    }
 }
 
-/** @type {(page: Page, field?: any) => Promise<void>} */
-export async function showRequests(
-    { app, shown, fields },
-    field = fields.all.find(({ name }) => traceKey.test(name)),
-) {
-    const before = address();
-    const found = await (await later("fields/drill"))?.sameRequests(
-        { query: shown.query, ...shownRange() },
-        field,
+/** @type {(page: Page, entry: import("../logql/search.js").Entry) => Promise<void>} */
+export async function followTrace(page, entry) {
+    const found = await findRelated(page, (module, signal) => module.requestLines(entry, signal));
+    if (!found) return;
+    await page.app.navigate(found.href);
+    if (!found.isPartial || address() !== found.href || !byId("notice").hidden) return;
+    notice("This request has too many lines or IDs to follow all of its IDs.", null, "", true);
+}
+
+/** @type {(page: Page, field?: import("../logql/counts.js").Field) => Promise<void>} */
+export async function showRequests(page, field) {
+    const question = { query: page.shown.query, ...shownRange() };
+    const fields = page.fields.all.filter(({ name }) => traceKey.test(name));
+    fields.sort((a, b) => b.lines - a.lines);
+    const found = await findRelated(page, ({ sameValues, sameRequests }, signal) =>
+        field ? sameValues(question, field, signal) : sameRequests(question, fields, signal),
     );
-    if (!found || address() !== before) return;
+    if (found === null) notice("These lines have no request or trace ID.", null, "", true);
+    if (!found) return;
     const { text, note } = found;
-    await app.show(text, {
-        columns: [...new Set(["service_name", field.name])],
-        order: "newest",
-        tab: "lines",
-    });
+    const columns = ["service_name", (field ?? fields[0])?.name].filter(Boolean);
+    await page.app.show(text, { columns, order: "newest", tab: "lines" });
     if (note && state.text === text && byId("notice").hidden) notice(note);
 }
 

@@ -73,6 +73,8 @@ export class SearchPage {
     /** False while the page may still show another search's result. */
     isCurrent = false;
     readAt = 0n;
+    /** @type {AbortController | undefined} */
+    finding;
 
     /** @param {import("../app.js").App} app */
     constructor(app) {
@@ -182,6 +184,7 @@ export class SearchPage {
     stop() {
         this.live?.stop();
         this.live = null;
+        this.finding?.abort();
         this.pager.stop();
     }
 
@@ -328,8 +331,11 @@ export class SearchPage {
         });
         const summary = summarise(sample);
         this.fields.show(summary);
-        const isOneRequest = search.terms.some(({ kind }) => kind === "id");
-        const hasIDs = summary.some(({ name }) => traceKey.test(name));
+        const ids = new Set(
+            sample.flatMap(({ reading }) => reading?.ids?.map(({ value }) => value) ?? []),
+        );
+        const isOneRequest = ids.size < 2 && search.terms.some(({ kind }) => kind === "id");
+        const hasIDs = ids.size || summary.some(({ name }) => traceKey.test(name));
         byId("requests").hidden =
             !hasIDs || isOneRequest || Boolean(wholeRangeStages(state.query).subquery);
         // The histogram never delays the lines, and costs nothing when it is hidden.

@@ -1,7 +1,8 @@
 // The dashboards and rules that read the lines which an ingest rule would drop.
 import { incidental, send } from "../common/api.js";
 import { splitStats } from "../stats/clause.js";
-import { joined, linesOf, selectorOf, tokens, withoutSort } from "../logql/query.js";
+import { joined, selectorOf, tokens, withoutSort } from "../logql/query.js";
+import { linesOf } from "../logql/metric.js";
 
 /** @param {string} expr the log query of each of its selectors */
 const logQueries = (expr) =>

@@ -62,9 +62,12 @@ struct RequestIDs {
     }
 
     private mutating func add(_ value: LineText, named name: String, _ kind: Kind) {
-        // Outside a request, libraries write zeros or a word such as `undefined`.
+        // Outside a request, libraries write zeros or words such as `undefined` and `NOT-SET`.
         let isZero = value.allSatisfy { $0.isOne(of: "0-") }
-        let isWord = value.count < 12 && value.dropFirst().allSatisfy(\.isLowercase)
+        let rest = value.dropFirst()
+        let hasMixedCase =
+            rest.contains(where: \.isLowercase) && rest.contains(where: \.isUppercase)
+        let isWord = !hasMixedCase && !value.contains(where: Bytes.isDigit)
         guard !isZero, !isWord, !value.contains(where: { $0 <= 0x20 }) else { return }
         let text = String(decoding: value, as: UTF8.self)
         guard found.count < Self.countMax, !found.contains(where: { $0.value == text }) else {

@@ -211,6 +211,9 @@ async function runPage(context) {
     if (!signal.aborted) byId("result").classList.remove("stale");
 }
 
+const busy = `dialog, [popover], [data-view=lines] .row.open, #dashboard input:focus,
+    :is(#errors, #page):not([hidden]) :is([data-busy], :is(tbody, li) input:checked)`;
+
 /** A refresh waits while the user reads, types or selects. */
 function scheduleRefresh() {
     const { state } = current;
@@ -221,10 +224,8 @@ function scheduleRefresh() {
         );
         const isEdited = "text" in state && editor.text.trim() !== state.text;
         const isBusy =
-            document.querySelector(`dialog, [popover], [data-view=lines] .row.open, #dashboard input:focus,
-            :is(#errors, #page):not([hidden]) :is([data-busy], :is(tbody, li) input:checked)`);
-        if (!document.hidden && !isScrolled && !isEdited && !isBusy && getSelection()?.isCollapsed)
-            return refresh();
+            search.finding || document.querySelector(busy) || !getSelection()?.isCollapsed;
+        if (!document.hidden && !isScrolled && !isEdited && !isBusy) return refresh();
         byId("zone").textContent = `${zoneName(scope.zone)} · ↻ paused`;
         scheduleRefresh();
     };

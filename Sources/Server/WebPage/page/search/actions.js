@@ -69,6 +69,8 @@ async function findRelated(page, find) {
         return signal.aborted ? undefined : found;
     } catch (error) {
         if (!signal.aborted) throw error;
+    } finally {
+        if (page.finding === finding) page.finding = undefined;
     }
 }
 

@@ -18,9 +18,9 @@ public struct LinePrefix: Sendable {
     public init?(_ line: UnsafeRawBufferPointer) {
         let head = line.prefix(Self.bytesMax)
         take(Self.compose(head))
-        take(Self.timestamp(head[end...]) ?? Self.syslog(head[end...]))
-        take(Self.rubyLogger(head[end...]) ?? Self.celeryOutput(head[end...]))
-        take(Self.tags(head[end...]))
+        take(Self.timestamp(head.dropFirst(end)) ?? Self.syslog(head.dropFirst(end)))
+        take(Self.rubyLogger(head.dropFirst(end)) ?? Self.celeryOutput(head.dropFirst(end)))
+        take(Self.tags(head.dropFirst(end)))
         guard end > 0 else { return nil }
         // rsyslog's spelling of a tab.
         while line.has("#011", at: end) { end += 4 }

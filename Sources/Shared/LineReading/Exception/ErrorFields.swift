@@ -39,7 +39,8 @@ public struct ErrorFields: Sendable {
         "action operation op type kind code status result outcome task job step logger component")
     private static let groupKeys = Vocabulary("errorgroup")
     private static let absentValues = Vocabulary("null nil <nil> none true false")
-    private static let typeKeys = Vocabulary("errortype errorkind errorclass exceptiontype exceptionclass")
+    private static let typeKeys = Vocabulary(
+        "errortype errorkind errorclass exceptiontype exceptionclass")
     private static let typeMemberKeys = Vocabulary("type kind class name classname exctype")
     private static let secondaryKeys = Vocabulary("code errorcode grpccode reason cause")
     private static let messageDepthMax = 2
@@ -111,7 +112,9 @@ public struct ErrorFields: Sendable {
                 }
                 depth -= 1
             case .literal:
-                if errorDepth != nil { structured.add(number: bytes[token.value], key: bytes[token.key]) }
+                if errorDepth != nil {
+                    structured.add(number: bytes[token.value], key: bytes[token.key])
+                }
             }
         }
     }
@@ -171,7 +174,8 @@ public struct ErrorFields: Sendable {
             if errorType.isEmpty { errorType.append(contentsOf: value) }
             return
         }
-        let rank = Self.secondaryKeys.contains(key) ? 1 : 0
+        var rank = Self.secondaryKeys.contains(key) ? 2 : 1
+        if key.begins("exception") { rank = 0 }
         guard rank < errorTextRank else { return }
         errorTextRank = rank
         swap(&errorText, &value)

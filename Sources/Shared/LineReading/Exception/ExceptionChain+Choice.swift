@@ -17,22 +17,41 @@ extension ExceptionChain {
         if isEmpty { return nil }
         let first = exceptions.firstIndex { !$0.type.isEmpty } ?? 0
         let last = exceptions.lastIndex { !$0.type.isEmpty } ?? 0
-        if exceptions[last].isPython { return Choice(outer: last, shown: last, root: first) }
-        if exceptions[last].link == .wrapper { return Choice(outer: last, shown: first, root: first) }
+        if exceptions[last].isPython {
+            // A group precedes its members.
+            let group = exceptions.firstIndex { trace[$0.type].ends("ExceptionGroup") }
+            if let group { return Choice(outer: group, shown: last, root: last) }
+            var root = last
+            while root > first && exceptions[root].link == .directWrapper { root -= 1 }
+            // An error page may have failed while it reported the application's error.
+            if root == last {
+                root =
+                    (first..<last).last { innermost(of: $0, atLeast: .presumed) != nil }
+                    ?? max(first, last - 1)
+            }
+            return Choice(outer: last, shown: last, root: root)
+        }
+        if exceptions[last].link == .wrapper {
+            return Choice(outer: last, shown: first, root: first)
+        }
         let rootType = trace[exceptions[last].type]
         let telling = (first...last).last { index in
             let message = firstLine(of: index, in: trace)
             if message.isEmpty { return hasFurtherLines(index, in: trace) }
             return index == last || !message.suffix(rootType.count).elementsEqual(rootType)
         }
-        return Choice(outer: first, shown: rootType.ends("NullPointerException") ? last : telling ?? last, root: last)
+        return Choice(
+            outer: first, shown: rootType.ends("NullPointerException") ? last : telling ?? last,
+            root: last)
     }
 
     func describe(_ index: Int, in trace: UnsafeRawBufferPointer, into text: inout ExceptionText) {
         let exception = exceptions[index]
         OneLine.append(trace[exception.type], to: &text.type, isEscaped: isEscaped)
         var further = furtherLines(of: index, in: trace)
-        MessageLines.append(firstLine(of: index, in: trace), to: &text.message, isEscaped: isEscaped) {
+        MessageLines.append(
+            firstLine(of: index, in: trace), to: &text.message, isEscaped: isEscaped
+        ) {
             further.popFirst().map { trace[$0.content] }
         }
     }
@@ -40,8 +59,10 @@ extension ExceptionChain {
     /// Without what Laravel appends, Symfony's quotes, and Logback's `null`.
     private func firstLine(of index: Int, in trace: UnsafeRawBufferPointer) -> LineText {
         let whole = trace[exceptions[index].message]
-        let text = whole.before(" (View: ").before(" (Connection: ").before(" (SQL: ").before("; SQL statement:")
-        let isQuoted = trace[..<exceptions[index].type.lowerBound].ends("PHP Exception ") && text.begins("\"")
+        let text = whole.before(" (View: ").before(" (Connection: ").before(" (SQL: ").before(
+            "; SQL statement:")
+        let isQuoted =
+            trace[..<exceptions[index].type.lowerBound].ends("PHP Exception ") && text.begins("\"")
         if isQuoted { return text.dropFirst().without(suffix: "\"") }
         return text.equals("null") ? text.prefix(0) : text
     }
@@ -53,9 +74,13 @@ extension ExceptionChain {
     private func furtherLines(of index: Int, in trace: UnsafeRawBufferPointer) -> ArraySlice<Line> {
         let exception = exceptions[index]
         // A type without a colon has no message.
-        guard let line = exception.line, exception.rank > .mentioned, exception.type.upperBound < lines[line].content.upperBound else { return [] }
+        guard let line = exception.line, exception.rank > .mentioned,
+            exception.type.upperBound < lines[line].content.upperBound
+        else { return [] }
         let end = exceptions.dropFirst(index + 1).first?.line ?? lines.count
-        return lines[line..<end].dropFirst().prefix { $0.role == .text && !trace[$0.content].begins("... ") }
+        return lines[line..<end].dropFirst().prefix {
+            $0.role == .text && !trace[$0.content].begins("... ")
+        }
     }
 
     /// The innermost frame of the application, in this exception or else in the others; without any, that of a library.
@@ -71,7 +96,8 @@ extension ExceptionChain {
 
     func innermost(of index: Int, atLeast owner: LocatedFrame.Owner) -> LocatedFrame? {
         let own = frames[exceptions[index].frames]
-        return exceptions[index].isPython ? own.last { $0.owner >= owner } : own.first { $0.owner >= owner }
+        return exceptions[index].isPython
+            ? own.last { $0.owner >= owner } : own.first { $0.owner >= owner }
     }
 
     /// Corrects the owners by what the other frames show.
@@ -82,7 +108,9 @@ extension ExceptionChain {
                 let called = exception.isPython ? index + 1 : index - 1
                 if let vendor, frames[index].owner == .presumed, frames[index].vendor != vendor {
                     frames[index].owner = .library
-                } else if exception.frames.contains(called), frames[index].passesOn(to: frames[called], in: trace) {
+                } else if exception.frames.contains(called),
+                    frames[index].passesOn(to: frames[called], in: trace)
+                {
                     frames[index].owner = .passage
                 }
             }
@@ -92,11 +120,15 @@ extension ExceptionChain {
 
     private mutating func demoteUnknownLibrary(in range: Range<Int>) {
         guard let first = frames[range].first(where: { $0.owner == .presumed }),
-            let caller = frames[range].firstIndex(where: { $0.owner == .presumed && $0.vendor != first.vendor })
+            let caller = frames[range].firstIndex(where: {
+                $0.owner == .presumed && $0.vendor != first.vendor
+            })
         else { return }
         let inner = range.lowerBound..<caller
         // A framework calls the application by reflection, and the application calls a library directly.
-        guard frames[caller - 1].owner == .presumed, frames[inner].count(where: { $0.owner == .presumed }) >= Self.libraryFramesMin else { return }
+        guard frames[caller - 1].owner == .presumed,
+            frames[inner].count(where: { $0.owner == .presumed }) >= Self.libraryFramesMin
+        else { return }
         for index in inner { frames[index].owner = min(frames[index].owner, .library) }
     }
 }

@@ -4,7 +4,7 @@ import LogModel
 struct LocatedFrame: Sendable {
     enum Owner: Comparable {
         case runtime, library
-        /// The application's middleware or entry point, which only calls the framework.
+        /// The application's middleware, logger or entry point, which only calls a library.
         case passage
         /// No list names it as a library.
         case presumed
@@ -26,7 +26,8 @@ struct LocatedFrame: Sendable {
         function = frame.function.range
         path = frame.path.range
         switch frame.language {
-        case .python: number = Self.digits(line[frame.path.endIndex...].dropFirst("\", line ".utf8.count))
+        case .python:
+            number = Self.digits(line[frame.path.endIndex...].dropFirst("\", line ".utf8.count))
         case .php, .rust: number = Self.digits(line[frame.path.endIndex...].dropFirst())
         case .node, .ruby: locate(at: frame.path.after(prefix: "file://") ?? frame.path)
         case .go: locate(at: line.before(" "))
@@ -34,7 +35,9 @@ struct LocatedFrame: Sendable {
             if let (file, rest) = frame.location?.after(prefix: " in ")?.cut(at: ":line ") {
                 path = file.range
                 number = Self.digits(rest)
-            } else if let place = line.cut(at: "(")?.after.before(")"), place.contains(UInt8(ascii: ":")) || place.ends(".java") {
+            } else if let place = line.cut(at: "(")?.after.before(")"),
+                place.contains(UInt8(ascii: ":")) || place.ends(".java")
+            {
                 locate(at: place)
             }
         }
@@ -59,7 +62,9 @@ struct LocatedFrame: Sendable {
         let none = line.prefix(0)
         // Loguru marks the frame that has caught the exception.
         let text = line.begins("> File ") ? line.dropFirst(2) : line
-        if let frame = StackFrame.parse(text, isIndented: isIndented, after: previous) { return frame }
+        if let frame = StackFrame.parse(text, isIndented: isIndented, after: previous) {
+            return frame
+        }
         if line.begins("#"), let (_, call) = line.cut(at: " [internal function]: ") {
             return StackFrame(language: .php, function: call.before("("), path: none)
         }
@@ -67,7 +72,9 @@ struct LocatedFrame: Sendable {
         if line.ends(")"), line.cut(at: " (0x")?.before.includes(".go:") == true {
             return StackFrame(language: .go, function: none, path: none, location: line)
         }
-        guard line.begins("app/views/"), line.cut(at: ":")?.after.isNumber == true else { return nil }
+        guard line.begins("app/views/"), line.cut(at: ":")?.after.isNumber == true else {
+            return nil
+        }
         return StackFrame(language: .ruby, function: none, path: line)
     }
 
@@ -76,19 +83,26 @@ struct LocatedFrame: Sendable {
         var rest = message
         var found: (file: LineText, number: LineText)?
         for _ in 0..<phpPlacesMax {
-            guard let (_, after) = rest.cut(at: ".php") else { break }
-            let number = after.after(prefix: ":") ?? after.after(prefix: " on line ") ?? after.after(prefix: " line ")
-            if let number, !digits(number).isEmpty { found = (message[..<after.startIndex], number) }
+            guard let (_, after) = rest.cut(at: ".php") ?? rest.cut(at: ".twig") else { break }
+            let number =
+                after.after(prefix: ":") ?? after.after(prefix: " on line ")
+                ?? after.after(prefix: " line ")
+            if let number, !digits(number).isEmpty {
+                found = (message[..<after.startIndex], number)
+            }
             rest = after
         }
         guard let (text, number) = found,
-            let start = text.range.last(where: { text[..<$0].ends(" in ") || text[..<$0].ends(" at ") || text[..<$0].equals("at ") })
+            let start = text.range.last(where: {
+                text[..<$0].ends(" in ") || text[..<$0].ends(" at ") || text[..<$0].equals("at ")
+            })
         else { return nil }
         var frame = LocatedFrame(phpFile: text[start...])
         frame.number = digits(number)
         message = text[..<start].dropLast(" in ".utf8.count)
         // A compiled template's name and lines mean nothing to its author.
-        guard frame.owner < .presumed, let view = message.cut(at: "(View: ")?.after.before(")") else { return frame }
+        guard frame.owner < .presumed, let view = message.cut(at: "(View: ")?.after.before(")")
+        else { return frame }
         return LocatedFrame(phpFile: view)
     }
 
@@ -96,5 +110,7 @@ struct LocatedFrame: Sendable {
         self.init(StackFrame(language: .php, function: file.prefix(0), path: file), in: file)
     }
 
-    private static func digits(_ text: LineText) -> Range<Int> { text.prefix(9).prefix(while: Bytes.isDigit).range }
+    private static func digits(_ text: LineText) -> Range<Int> {
+        text.prefix(9).prefix(while: Bytes.isDigit).range
+    }
 }

@@ -35,7 +35,9 @@ public struct StructuredTrace: Sendable {
 
     /// Notes a string in an error object, or in an object within it.
     mutating func add(_ value: LineText, key: LineText, isErrorMember: Bool) {
-        if isForDisplay && isErrorMember && Self.messageKeys.contains(key) { typeMessage = value.indices }
+        if isForDisplay && isErrorMember && Self.messageKeys.contains(key) {
+            typeMessage = value.indices
+        }
         if isErrorMember && Self.typeKeys.contains(key) {
             type = value.indices
         } else if Self.functionKeys.contains(key) {
@@ -66,7 +68,11 @@ public struct StructuredTrace: Sendable {
             append([(")\n", none)], line)
         case (nil, let function?) where line[file].ends(".py"):
             isPython = true
-            append([("  File \"", file), ("\", line ", members.line ?? none), (", in ", function), ("\n", none)], line)
+            append(
+                [
+                    ("  File \"", file), ("\", line ", members.line ?? none), (", in ", function),
+                    ("\n", none),
+                ], line)
         case (let className?, nil):
             let message = members.message ?? none
             append(
@@ -94,7 +100,9 @@ public struct StructuredTrace: Sendable {
     }
 
     private mutating func appendCause(in line: UnsafeRawBufferPointer) {
-        guard isForDisplay, let name = members.function, let message = members.message else { return }
+        guard isForDisplay, let name = members.function, let message = members.message else {
+            return
+        }
         appendHeading(in: line)
         append([("Caused by: ", name), (": ", message)], line)
         text.append(0x0A)

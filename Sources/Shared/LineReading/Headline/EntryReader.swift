@@ -44,7 +44,9 @@ public struct EntryReader: Sendable {
 
     public mutating func read(_ line: UnsafeRawBufferPointer) {
         content.reset()
-        layers.withUnsafeMutableBufferPointer { EntryLayer.read(line, layers: $0[...], into: &content) }
+        layers.withUnsafeMutableBufferPointer {
+            EntryLayer.read(line, layers: $0[...], into: &content)
+        }
         content.add(trace: attributes.trace)
         content.add(type: attributes.type, message: attributes.message)
         attributes.type.removeAll(keepingCapacity: true)

@@ -27,8 +27,11 @@ public struct EntrySummary: Sendable, Equatable {
 
         /// `orders/views.py:12`, or the function if the trace names no file.
         public var place: String {
-            if path.isEmpty { return function }
-            let file = path.split { $0 == "/" || $0 == "\\" }.suffix(2).joined(separator: "/")
+            if path.isEmpty {
+                return function.split(separator: ".").suffix(2).joined(separator: ".")
+            }
+            let file = path.split { $0 == "/" || $0 == "\\" }.filter { $0 != "." }.suffix(2).joined(
+                separator: "/")
             return line.map { "\(file):\($0)" } ?? file
         }
 

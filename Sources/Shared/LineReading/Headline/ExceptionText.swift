@@ -20,7 +20,9 @@ public struct ExceptionText: Sendable, Equatable {
             var name = type[...].afterLast { $0.isOne(of: ".\\") }
             if Self.dependentNames.contains(name) {
                 let owner = type[..<name.startIndex].dropLast().afterLast { $0.isOne(of: ".\\") }
-                name = type[owner.startIndex...]
+                if !owner.equals("lang") && !owner.equals("System") {
+                    name = type[owner.startIndex...]
+                }
             }
             OneLine.append(name, to: &line, after: separator)
         }

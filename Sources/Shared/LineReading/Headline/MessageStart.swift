@@ -15,8 +15,11 @@ struct MessageStart {
     /// Of a host, a program or a logger before the level.
     private static let wordsMax = 2
     /// Java translates its levels.
-    private static let otherLevels = Vocabulary("log grave infos avertissement schwerwiegend warnung advertencia")
-    private static let fileTypes = Vocabulary("json yaml yml xml txt csv conf html env log pdf service com org net io")
+    private static let otherLevels = Vocabulary(
+        "log grave infos avertissement schwerwiegend warnung advertencia")
+    private static let djangoModules = Vocabulary("log basehttp autoreload views")
+    private static let fileTypes = Vocabulary(
+        "json yaml yml xml txt csv conf html env log pdf service com org net io")
 
     /// The message, which is empty if the line is only a header.
     static func message(of line: LineText) -> LineText {
@@ -33,7 +36,12 @@ struct MessageStart {
         // `2026-08-20T10:00:00Z payment failed: …` has the shape of syslog's header.
         let words = line.prefix(prefix.end).trimmed.cut(at: "Z ")?.after.dropLast()
         let isProse = words?.allSatisfy { $0.isLetter || $0 == 0x20 } == true
-        return isProse ? line : line.dropFirst(prefix.end)
+        if isProse {
+            return line.prefix(prefix.end).cut(at: "| ").map { line[$0.after.startIndex...] }
+                ?? line
+        }
+        let text = line.dropFirst(prefix.end)
+        return text.after(prefix: "stdout F ") ?? text.after(prefix: "stderr F ") ?? text
     }
 
     private static func afterKnownHeader(_ text: LineText) -> LineText? {
@@ -52,15 +60,19 @@ struct MessageStart {
         var words = 0
         let end = rest.startIndex + Self.bytesMax
         while !ahead.isEmpty && ahead.startIndex < end && !(hasTime && hasLevel) {
+            if hasTime && ahead.begins(":") { ahead = ahead.dropFirst().trimmed }
             var token = Self.token(at: ahead)
             if !hasTime, words == 0, let time = Self.time(at: ahead) {
                 token = time
                 hasTime = true
                 expectsModule = hasLevel && !time.begins("[")
                 // Celery's `[10:00:00: ERROR/MainProcess]`
-                hasLevel = hasLevel || Self.isLevel(time.afterLast { $0 == 0x20 }.prefix(while: \.isLetter))
+                hasLevel =
+                    hasLevel
+                    || Self.isLevel(time.afterLast { $0 == 0x20 }.prefix(while: \.isLetter))
                 rest = ahead[token.endIndex...]
-            } else if !hasLevel, let level = level(at: ahead, token: token, followsWord: words > 0) {
+            } else if !hasLevel, let level = level(at: ahead, token: token, followsWord: words > 0)
+            {
                 token = level
                 hasLevel = true
                 rest = ahead[token.endIndex...]
@@ -68,18 +80,27 @@ struct MessageStart {
                 return
             } else if token.first?.isLetter == true {
                 if token.without(suffix: ":").isWord { words += 1 }
-                let isSentence = token.ends(":") || token.isWord && Self.token(at: ahead[token.endIndex...].dropFirst()).allSatisfy(\.isLowercase)
+                let isSentence =
+                    token.ends(":")
+                    || token.isWord && Self.continuesSentence(ahead[token.endIndex...].dropFirst())
                 if !hasTime || isSentence || words > Self.wordsMax { return }
             }
             ahead = ahead[token.endIndex...].drop(while: Bytes.isSpace)
         }
     }
 
-    private mutating func level(at text: LineText, token: LineText, followsWord: Bool) -> LineText? {
+    private static func continuesSentence(_ text: LineText) -> Bool {
+        let word = token(at: text)
+        return word.isNumber || word.allSatisfy(\.isLowercase)
+    }
+
+    private mutating func level(at text: LineText, token: LineText, followsWord: Bool) -> LineText?
+    {
         if token.first?.isOne(of: "[<") == true {
             // Also Apache's `[core:error]`, and Tornado's `[E 260820 10:00:00 web:7]`.
             let content = token.dropFirst().dropLast().trimmed
-            let isLetter = content.first?.isOne(of: "DIWEC") == true && content.dropFirst().begins(" 2")
+            let isLetter =
+                content.first?.isOne(of: "DIWEC") == true && content.dropFirst().begins(" 2")
             return isLetter || Self.isLevel(content.afterLast { $0.isOne(of: ":/") }) ? token : nil
         }
         // Monolog's `shop.ERROR:`
@@ -88,12 +109,16 @@ struct MessageStart {
         guard Self.isLevel(word) else { return nil }
         let after = text[word.endIndex...]
         if !word.allSatisfy(\.isUppercase) {
-            let isDelimited = after.begins(":") && word.first?.isLowercase == true || after.begins("\t") || after.trimmed.begins("|")
+            let isDelimited =
+                after.begins(":") && word.first?.isLowercase == true || after.begins("\t")
+                || after.trimmed.begins("|")
             guard isDelimited, !followsWord, word.count == name.count else { return nil }
         }
         hasLogger = word.count < name.count
         // Python's `ERROR:root:cannot pay`
-        if let (logger, _) = token[word.endIndex...].dropFirst().cut(at: ":"), logger.first.map(Bytes.isDigit) == false {
+        if let (logger, _) = token[word.endIndex...].dropFirst().cut(at: ":"),
+            logger.first.map(Bytes.isDigit) == false
+        {
             hasLogger = true
             return text[...logger.endIndex]
         }
@@ -114,6 +139,11 @@ struct MessageStart {
             } else if isContext(token, before: next) {
                 rest = ahead
             } else if hasLogger {
+                // Log4j's line and method: `40 report -`.
+                let after = ahead[next.endIndex...]
+                if token.isNumber, after.begins(" - ") || after.equals(" -") {
+                    rest = after.dropFirst(2)
+                }
                 return
             } else if isLogger(token, before: next) {
                 hasLogger = true
@@ -121,7 +151,14 @@ struct MessageStart {
             } else if let after = afterModule(token, ahead) {
                 rest = after
                 return
-            } else if hasLevel && !token.hasExceptionSuffix && !token.ends(":") && Self.isSeparator(next) {
+            } else if hasLevel && !token.hasExceptionSuffix && !token.ends(":")
+                && Self.isSeparator(next)
+            {
+                // `ERROR Timeout - retrying` has no logger.
+                let isSentence =
+                    token.isWord && token.first?.isUppercase == true
+                    && !token.dropFirst().contains(where: \.isUppercase)
+                if isSentence || token.isNumber && token.count == 3 && next.equals("-") { return }
                 hasLogger = token.first?.isLetter == true
             } else {
                 return
@@ -133,14 +170,29 @@ struct MessageStart {
     private func isContext(_ token: LineText, before next: LineText) -> Bool {
         if next.isEmpty { return false }
         if token.first?.isOne(of: "[(") == true, token.last?.isOne(of: "])") == true {
-            if token.begins("[Errno") || token.begins("[WinError") || token.contains(where: { $0.isOne(of: "\"'") }) { return false }
+            if token.begins("[Errno") || token.begins("[WinError")
+                || token.contains(where: { $0.isOne(of: "\"'") })
+            {
+                return false
+            }
+            if token.count == 5 && LogLevel.status(token.dropFirst().dropLast().buffer) != nil
+                && Request.isMethod(next)
+            {
+                return false
+            }
             let isPhrase = token.dropFirst().dropLast().trimmed.count { $0 == 0x20 } > 1
             return !isPhrase || Self.isSeparator(next) || isLogger(next, before: next.prefix(0))
         }
         // nginx's `7#7: *12`
-        if token.contains(where: { $0.isOne(of: "#*") }) { return token.allSatisfy { Bytes.isDigit($0) || $0.isOne(of: "#*:") } }
-        if token.isNumber { return next.begins("[") || token.count > 3 && next.isNumber && next.count > 3 }
-        let isUUID = token.count == 36 && token.allSatisfy { Hex.value($0) != nil || $0 == UInt8(ascii: "-") }
+        if token.contains(where: { $0.isOne(of: "#*") }) {
+            return token.allSatisfy { Bytes.isDigit($0) || $0.isOne(of: "#*:") }
+        }
+        if token.isNumber {
+            return next.begins("[") || token.count > 3 && next.isNumber && next.count > 3
+        }
+        let isUUID =
+            token.count == 36
+            && token.allSatisfy { Hex.value($0) != nil || $0 == UInt8(ascii: "-") }
         let place = token.cut(at: ".go:") ?? token.cut(at: ".py:")
         return isUUID || place?.after.without(suffix: ":").isNumber == true
     }
@@ -148,8 +200,11 @@ struct MessageStart {
     private func isLogger(_ token: LineText, before next: LineText) -> Bool {
         let name = token.without(suffix: ":").before("[")
         let last = name.afterLast { $0.isOne(of: ".:") }
-        guard hasLevel, last.count < name.count, name.first?.isLetter == true, name.allSatisfy({ Bytes.isNameByte($0) || $0.isOne(of: ".:$<>") }) else { return false }
-        if name.hasExceptionSuffix && last.first?.isUppercase == true || Self.fileTypes.contains(last) { return false }
+        guard hasLevel, last.count < name.count, name.first?.isLetter == true,
+            name.allSatisfy({ Bytes.isNameByte($0) || $0.isOne(of: ".:$<>") })
+        else { return false }
+        if name.before("$").hasExceptionSuffix && last.first?.isUppercase == true { return false }
+        if Self.fileTypes.contains(last) && !name.contains(where: \.isUppercase) { return false }
         // Rust's modules have no capitals, unlike Ruby's exceptions.
         if name.includes("::") { return !name.contains(where: \.isUppercase) }
         if last.isEmpty { return token.ends("]") }
@@ -164,9 +219,11 @@ struct MessageStart {
         if hasTime && token.equals("in") && next.ends(":") { return following }
         guard token.allSatisfy({ Bytes.isNameByte($0) && !$0.isUppercase }) else { return nil }
         let thread = Self.token(at: following)
-        if next.isNumber && thread.isNumber && thread.count > 2 { return following[thread.endIndex...] }
+        if next.isNumber && thread.isNumber && thread.count > 2 {
+            return following[thread.endIndex...]
+        }
         let beginsSentence = next.first?.isUppercase == true || next.begins("\"")
-        return expectsModule && beginsSentence ? ahead : nil
+        return (expectsModule || Self.djangoModules.contains(token)) && beginsSentence ? ahead : nil
     }
 
     /// A word, or text in brackets.
@@ -189,7 +246,9 @@ struct MessageStart {
         var end = isBracketed ? 1 : 0
         if WrittenTime(text.prefix(bytesMax).buffer, at: &end) == nil {
             // An ambiguous date, such as 01/06/2026, is no instant, but is a header.
-            let date = text.dropFirst(isBracketed ? 1 : 0).prefix(10).prefix { Bytes.isDigit($0) || $0.isOne(of: "/.-") }
+            let date = text.dropFirst(isBracketed ? 1 : 0).prefix(10).prefix {
+                Bytes.isDigit($0) || $0.isOne(of: "/.-")
+            }
             end = text[date.endIndex...].drop { $0.isOne(of: ", ") }.startIndex - text.startIndex
             guard date.count >= 6, WrittenTime(text.buffer, at: &end) != nil else { return nil }
         }

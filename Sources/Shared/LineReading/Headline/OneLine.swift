@@ -8,16 +8,23 @@ enum OneLine {
     /// - Parameters:
     ///   - separator: precedes the text, unless either side is empty.
     ///   - isEscaped: whether quotes and backslashes are escaped, as in Monolog's context.
-    static func append(_ text: LineText, to line: inout [UInt8], after separator: StaticString = "", isEscaped: Bool = false) {
+    static func append(
+        _ text: LineText, to line: inout [UInt8], after separator: StaticString = "",
+        isEscaped: Bool = false
+    ) {
         let bytes = text.trimmed.buffer
         if bytes.isEmpty { return }
         if !line.isEmpty { separator.withUTF8Buffer { line.append(contentsOf: $0) } }
         var at = 0
         while at < bytes.count && line.count <= bytesMax {
-            let plain = bytes[at...].prefix(bytesMax + 1).prefix { $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "\\") }
+            let plain = bytes[at...].prefix(bytesMax + 1).prefix {
+                $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "\\")
+            }
             line.append(contentsOf: plain.buffer)
             at = plain.endIndex
-            if at < bytes.count { at += appendCharacter(bytes[at...], to: &line, isEscaped: isEscaped) }
+            if at < bytes.count {
+                at += appendCharacter(bytes[at...], to: &line, isEscaped: isEscaped)
+            }
         }
         guard line.count > bytesMax else { return }
         var end = bytesMax - ellipsis.utf8.count
@@ -25,14 +32,23 @@ enum OneLine {
         line.replaceSubrange(end..., with: ellipsis.utf8)
     }
 
-    static func append(_ text: [UInt8], to line: inout [UInt8], after separator: StaticString = "") {
+    static func append(_ text: [UInt8], to line: inout [UInt8], after separator: StaticString = "")
+    {
         text.withUnsafeBytes { append($0[...], to: &line, after: separator) }
     }
 
     /// Returns the number of bytes that it has read.
-    private static func appendCharacter(_ text: LineText, to line: inout [UInt8], isEscaped: Bool) -> Int {
-        if isEscaped, text.begins("\\"), let next = text.dropFirst().first, next.isOne(of: "\\\"/") {
+    private static func appendCharacter(_ text: LineText, to line: inout [UInt8], isEscaped: Bool)
+        -> Int
+    {
+        if isEscaped, text.begins("\\"), let next = text.dropFirst().first, next.isOne(of: "\\\"/")
+        {
             line.append(next)
+            return 2
+        }
+        // Monolog takes the `\r` of `C:\\routes` for a carriage return.
+        if isEscaped && text.begins("\\\r") {
+            line.append(contentsOf: "\\r".utf8)
             return 2
         }
         let rune = GoRune.decode(text.buffer, at: 0)

@@ -20,8 +20,14 @@ public enum ShortEntry {
         if summary.exception == nil {
             let short = ends(of: line, bytesMax: bytesMax)
             let start = Array(reader.headline.prefix(min(bytesMax, partBytesMin) / 4))
-            let showsMessage = start.isEmpty || Array(short.utf8).withUnsafeBytes { Bytes.find(start, in: $0) != nil }
-            if showsMessage || reader.isRequest || !reader.content.fallback.isEmpty && reader.headline == reader.content.fallback { return short }
+            let showsMessage =
+                start.isEmpty
+                || Array(short.utf8).withUnsafeBytes { Bytes.find(start, in: $0) != nil }
+            if showsMessage || reader.isRequest
+                || !reader.content.fallback.isEmpty && reader.headline == reader.content.fallback
+            {
+                return short
+            }
         }
         let place = summary.placeSuffix.utf8.count <= bytesMax / 3 ? summary.placeSuffix : ""
         let heading = start(of: summary.headline, bytesMax: bytesMax - place.utf8.count) + place
@@ -31,20 +37,28 @@ public enum ShortEntry {
             parts.insert(TracePart(kind: .text, text: String(line.prefix { !$0.isNewline })), at: 0)
         }
         let isInnermostLast = reader.content.chain.exceptions.last?.isPython == true
-        return heading + excerpt(of: parts, bytesMax: bytesMax - heading.utf8.count, isInnermostLast: isInnermostLast)
+        return heading
+            + excerpt(
+                of: parts, bytesMax: bytesMax - heading.utf8.count, isInnermostLast: isInnermostLast
+            )
     }
 
     /// Each line of the result begins with a line break.
-    private static func excerpt(of parts: [TracePart], bytesMax: Int, isInnermostLast: Bool) -> String {
+    private static func excerpt(of parts: [TracePart], bytesMax: Int, isInnermostLast: Bool)
+        -> String
+    {
         var room = bytesMax - partOverheadBytes
         if room < 0 { return "" }
         let partBytesMax = max(partBytesMin, room / min(parts.count, 4) - partOverheadBytes)
-        let inward = isInnermostLast ? Array(parts.indices.dropFirst().reversed()) : Array(parts.indices.dropFirst())
+        let inward =
+            isInnermostLast
+            ? Array(parts.indices.dropFirst().reversed()) : Array(parts.indices.dropFirst())
         let kinds: [TracePart.Kind] = [.exception, .application, .text, .library]
         var kept = [String?](repeating: nil, count: parts.count)
         for indices in [[0]] + kinds.map({ kind in inward.filter { parts[$0].kind == kind } }) {
             for index in indices {
-                let text = ends(of: parts[index].text, bytesMax: partBytesMax)
+                let shorten = parts[index].kind == .text ? ends : start
+                let text = shorten(parts[index].text, partBytesMax)
                 guard text.utf8.count + partOverheadBytes <= room else { break }
                 room -= text.utf8.count + partOverheadBytes
                 kept[index] = text
@@ -66,7 +80,9 @@ public enum ShortEntry {
 
     private static func ends(of text: String, bytesMax: Int) -> String {
         if text.utf8.count <= bytesMax { return text }
-        let tail = text.utf8.suffix((bytesMax - gap.utf8.count) / 3).drop(while: UTF8.isContinuation)
-        return start(of: text, bytesMax: bytesMax - tail.count) + String(decoding: tail, as: UTF8.self)
+        let tail = text.utf8.suffix((bytesMax - gap.utf8.count) / 3).drop(
+            while: UTF8.isContinuation)
+        return start(of: text, bytesMax: bytesMax - tail.count)
+            + String(decoding: tail, as: UTF8.self)
     }
 }

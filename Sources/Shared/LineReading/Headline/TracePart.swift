@@ -29,7 +29,9 @@ public struct TracePart: Sendable, Equatable {
             var part = TracePart(kind: .text, text: text)
             if case .frame(let number) = line.role {
                 var place = FramePlace()
-                content.trace.withUnsafeBytes { place.set(chain.frames[number], in: $0, isEscaped: chain.isEscaped) }
+                content.trace.withUnsafeBytes {
+                    place.set(chain.frames[number], in: $0, isEscaped: chain.isEscaped)
+                }
                 part.kind = place.isApplication ? .application : .library
                 part.frame = EntrySummary.Frame(place)
             }

@@ -81,7 +81,9 @@ struct ExceptionHeading {
 
     /// Ruby and Rust print the message beside the first frame.
     static func beside(_ frame: StackFrame, in line: LineText) -> ExceptionHeading? {
-        if frame.language == .rust, let (before, rest) = line.cut(at: " panicked at ") {
+        if frame.language == .rust, !frame.path.isEmpty,
+            let (before, rest) = line.cut(at: " panicked at ")
+        {
             let message =
                 rest.begins("'")
                 ? rest[..<frame.path.startIndex].dropFirst().without(suffix: "', ") : rest.suffix(0)

@@ -1,14 +1,15 @@
 // What a row shows of an entry: its level, the server's headline, and the other fields after it.
-import {readObject, readWrapped} from "../common/json.js";
-import {requestDetails} from "./request.js";
-import {bare, levelClass, shortened} from "../common/text.js";
+import { readObject, readWrapped } from "../common/json.js";
+import { requestDetails } from "./request.js";
+import { bare, levelClass, shortened } from "../common/text.js";
 
 /**
  * @typedef {import("../logql/search.js").Entry} Entry
  * @typedef {{kind: string, text: string, pairs: [string, Value][], items: Value[]}} Value as `readJSON` returns it
  */
 
-const levelKey = /^(level|lvl|severity|severity_?text|levelname|loglevel|log\.level|@l|@level|priority)$/i;
+const levelKey =
+    /^(level|lvl|severity|severity_?text|levelname|loglevel|log\.level|@l|@level|priority)$/i;
 const timeKey = /^(time|ts|timestamp|@timestamp|@t|t|asctime|datetime)$/i;
 const syslogLevels = ["emerg", "alert", "critical", "error", "warn", "notice", "info", "debug"];
 const pinoLevels = ["trace", "debug", "info", "warn", "error", "fatal"];
@@ -18,7 +19,12 @@ const pinoLevels = ["trace", "debug", "info", "warn", "error", "fatal"];
  * @param {string} text
  * @returns {string | undefined}
  */
-export const numericLevel = (text) => (/^[0-7]$/.test(text) ? syslogLevels[Number(text)] : /^[1-6]\d$/.test(text) ? pinoLevels[Number(text[0]) - 1] : undefined);
+export const numericLevel = (text) =>
+    /^[0-7]$/.test(text)
+        ? syslogLevels[Number(text)]
+        : /^[1-6]\d$/.test(text)
+          ? pinoLevels[Number(text[0]) - 1]
+          : undefined;
 
 /** @param {string} name */
 export const isLevelKey = (name) => levelKey.test(name);
@@ -28,7 +34,11 @@ export const isLevelKey = (name) => levelKey.test(name);
  * @param {Entry} entry
  * @returns {[string, Value][]}
  */
-export const readFields = ({reading}) => Object.entries(reading?.fields ?? {}).map(([name, text]) => [name, {kind: "string", text, pairs: [], items: []}]);
+export const readFields = ({ reading }) =>
+    Object.entries(reading?.fields ?? {}).map(([name, text]) => [
+        name,
+        { kind: "string", text, pairs: [], items: [] },
+    ]);
 
 /**
  * The scalar values and arrays of a line, named by their dotted paths.
@@ -37,10 +47,18 @@ export const readFields = ({reading}) => Object.entries(reading?.fields ?? {}).m
  */
 export function leaves(entry) {
     /** @type {(pairs: [string, Value][], prefix: string) => [string, Value][]} */
-    const flatten = (pairs, prefix) => pairs.flatMap(([name, value]) => (value.kind === "object" ? flatten(value.pairs, `${prefix}${name}.`) : [[prefix + name, value]]));
+    const flatten = (pairs, prefix) =>
+        pairs.flatMap(([name, value]) =>
+            value.kind === "object"
+                ? flatten(value.pairs, `${prefix}${name}.`)
+                : [[prefix + name, value]],
+        );
     const object = readObject(entry.text);
     // Docker's wrapper may hold pairs with the message.
-    const hasInnerMessage = Object.hasOwn(entry.reading?.fields ?? {}, entry.reading?.message ?? "");
+    const hasInnerMessage = Object.hasOwn(
+        entry.reading?.fields ?? {},
+        entry.reading?.message ?? "",
+    );
     const shown = readWrapped(object) ?? (hasInnerMessage ? null : object);
     return shown ? flatten(shown.pairs ?? [], "") : readFields(entry);
 }
@@ -50,7 +68,8 @@ export function leaves(entry) {
  * @param {Entry} entry
  * @returns {string} one of `levelOrder`
  */
-export const levelOf = ({labels, metadata, parsed}) => levelClass(metadata.detected_level ?? labels.detected_level ?? parsed.detected_level);
+export const levelOf = ({ labels, metadata, parsed }) =>
+    levelClass(metadata.detected_level ?? labels.detected_level ?? parsed.detected_level);
 
 /**
  * A headline is one short line without colors. Returns the text from the headline on, if it has it.
@@ -73,17 +92,24 @@ function continued(text, headline) {
  * @returns {{key?: string, message: string, whole: string, place?: string, rest: string[][]} | null}
  */
 export function messageOf(entry, fields = leaves(entry)) {
-    const {reading, text} = entry;
+    const { reading, text } = entry;
     if (!reading?.headline) return null;
-    const {headline, place, logged} = reading;
-    const named = fields.filter(([name, {kind}]) => kind === "string" && `.${name}`.endsWith(`.${reading.message}`));
+    const { headline, place, logged } = reading;
+    const named = fields.filter(
+        ([name, { kind }]) => kind === "string" && `.${name}`.endsWith(`.${reading.message}`),
+    );
     const [key, own] = named.find(([name]) => name === reading.message) ?? named[0] ?? [];
-    const others = fields.filter(([name]) => name !== key && !isLevelKey(name) && !timeKey.test(name));
-    const isShown = (/** @type {Value} */ {text = ""}) => headline.endsWith(`: ${text}`) || (reading.trace && text.includes("\n"));
-    const rest = others.filter(([, value]) => !isShown(value)).map(([name, value]) => [name, brief(value)]);
+    const others = fields.filter(
+        ([name]) => name !== key && !isLevelKey(name) && !timeKey.test(name),
+    );
+    const isShown = (/** @type {Value} */ { text = "" }) =>
+        headline.endsWith(`: ${text}`) || (reading.trace && text.includes("\n"));
+    const rest = others
+        .filter(([, value]) => !isShown(value))
+        .map(([name, value]) => [name, brief(value)]);
     if (reading.isRequest || reading.fromMetadata) {
-        const {duration, details} = requestDetails(entry, rest);
-        return {message: headline + duration, whole: headline + duration, rest: details};
+        const { duration, details } = requestDetails(entry, rest);
+        return { message: headline + duration, whole: headline + duration, rest: details };
     }
     const isText = reading.format === "text" && !own;
     const source = own?.text.trimEnd() ?? text;
@@ -91,16 +117,17 @@ export function messageOf(entry, fields = leaves(entry)) {
     if (full === text) return null;
     const whole = isText || (own && key !== "@mt") ? source : headline;
     const after = [...(logged ? [[logged]] : []), ...(isText ? [] : rest)];
-    return {key, message: ((own || isText) && full) || headline, whole, place, rest: after};
+    return { key, message: ((own || isText) && full) || headline, whole, place, rest: after };
 }
 
 /**
  * @param {Value} value
  * @returns {string}
  */
-function brief({kind, text, items}) {
+function brief({ kind, text, items }) {
     if (kind === "object") return "{…}";
-    if (kind === "array") return `[${items.slice(0, 5).map(brief).join(", ")}${items.length > 5 ? ", …" : ""}]`;
+    if (kind === "array")
+        return `[${items.slice(0, 5).map(brief).join(", ")}${items.length > 5 ? ", …" : ""}]`;
     const shown = shortened(text.trimEnd(), 120);
     return /^\S+$/.test(shown) ? shown : `"${shown}"`;
 }

@@ -138,7 +138,7 @@ struct TermParser {
 extension Stage {
     fileprivate var isFilter: Bool {
         switch self {
-        case .lineFilter, .labelFilter, .headline, .search: true
+        case .lineFilter, .labelFilter, .headline, .search, .fingerprintVariant: true
         default: false
         }
     }

@@ -123,7 +123,7 @@ def lines_of_a_pattern(web):
     finding.get_by_role("button").click()
     counted(view, 40)
     text = urllib.parse.parse_qs(view.page.url.partition("?")[2])["q"][0]
-    assert " !> " in text, text
+    assert " | headline not " in text, text
     view.ask(text + ' "job 3"')
     counted(view, 4)
 

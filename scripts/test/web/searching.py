@@ -229,9 +229,9 @@ def terms_after_a_finding(web):
     view.settled()
     view.page.click("#changed")
     view.page.locator(".changes tr").first.get_by_role("button").first.click()
-    view.wait("location.hash.includes('exhausted')")
+    view.wait("location.hash.includes('payments')")
     finding = typed(view)
-    assert finding.startswith('service=="payments" |> '), finding
+    assert re.fullmatch(r"error:[0-9a-f.]+@payments", finding), finding
     view.ask(finding + " waiting>50")
     assert view.page.locator("#mistake").is_hidden() and chips(view)[-1] == "waiting>50"
     waiting = [int(re.search(r"waiting=(\d+)", row)[1]) for row in view.texts("#lines > .row")]

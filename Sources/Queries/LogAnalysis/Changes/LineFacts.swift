@@ -105,7 +105,8 @@ struct LineFacts {
                 let service = services.number(of: row, in: sample)
                 let origin = Origin(level: levels[Int(row.level)], severity: severities[Int(row.level)], service: service)
                 let number = overlaps[side].owners[index]
-                if let group = groups.numbers[side][index] {
+                // Failed requests are counted by their patterns, which name the route.
+                if let group = groups.numbers[side][index], !miner.accessPatterns.contains(number) {
                     add(group: groups.keys[Int(group)], side: side, row: index, of: sample, origin)
                     groupedPatterns.insert(number)
                 } else {
@@ -167,7 +168,7 @@ struct LineFacts {
             let overlaps = overlaps[change.count < change.expected ? 1 : 0]
             guard let exclusions = try overlaps.exclusions(of: pattern, context) else { return [] }
             stages = overlaps.stages(of: pattern, excluding: exclusions)
-            if groupedPatterns.contains(pattern) && !facts[Int(fact)].isAccessPattern { stages.append(Stage.notErrors.description) }
+            if groupedPatterns.contains(pattern) { stages.append(Stage.notErrors.description) }
         }
         let key = value(of: fact)
         let same = facts.indices.filter { facts[$0].kind == .pattern && value(of: Int32($0)) == key }.map { facts[$0] }

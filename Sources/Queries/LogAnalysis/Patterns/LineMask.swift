@@ -44,8 +44,12 @@ struct LineMask {
         bytes.removeAll(keepingCapacity: true)
         switch form {
         case .line: append(line: text)
-        case .message: append(text)
-        case .request: AccessMask.append(headline: text, to: &bytes)
+        case .message: if !AccessMask.append(text, message: nil, to: &bytes) { append(text) }
+        case .request:
+            // An error may follow.
+            let request = text[...].before(": ")
+            AccessMask.append(headline: request.buffer, to: &bytes)
+            append(text[request.endIndex...].buffer)
         case .exception:
             let type = text.prefix { $0 > 0x20 && $0 != UInt8(ascii: "<") }
             bytes.append(Self.exceptionMarker)

@@ -21,6 +21,13 @@ struct SampleReader {
 
     init(_ depth: Depth) { self.depth = depth }
 
+    /// False also if the headline is a sentence that only mentions an exception.
+    private var beginsWithType: Bool {
+        let word = reader.headline.prefix { $0 != 0x20 && $0 != UInt8(ascii: ":") }
+        let type = reader.exception.type
+        return !word.isEmpty && (type.suffix(word.count) == word || type.starts(with: word))
+    }
+
     /// Completes the row whose line and labels end `bytes`.
     mutating func complete(
         _ row: inout LineSample.Row, line: UnsafeRawBufferPointer, level: Severity?,
@@ -31,9 +38,7 @@ struct SampleReader {
             if let attribute = Self.attributes[index].ofHeadline { reader.add(attribute, value) }
         }
         reader.read(line)
-        row.form =
-            reader.isRequest ? .request : reader.exception.type.isEmpty ? .message : .exception
-        // All failed requests of a status are one group, whereas their patterns name the route.
+        row.form = reader.isRequest ? .request : beginsWithType ? .exception : .message
         if depth == .errorGroups && !reader.isRequest
             && PatternSeverity.isError(line: line, reader, level: level)
         {

@@ -147,7 +147,7 @@ struct ChangeTests {
 
     @Test(arguments: [
         (#"10.0.0.1 - - "GET /a HTTP/1.1" 200 N"#, #"10.0.0.1 - - "GET /a HTTP/1.1" 503 N"#, " GET /a 503"),
-        (#"proxied "GET /a HTTP/1.1" 200 N"#, #"proxied "GET /a HTTP/1.1" 503 N"#, " GET /a 503"),
+        (#"proxied "GET /a HTTP/1.1" 200 N"#, #"proxied "GET /a HTTP/1.1" 503 N"#, #" <_> "GET /a HTTP/<_>" 503 <_>"#),
         (#"proxied "/a" 200 N"#, #"proxied "/a" 503 N"#, "http_status 503"),
         (#"{"msg":"job N exited with code 0"}"#, #"{"msg":"job N exited with code 137"}"#, "text_code 137"),
         ("request done in N ms", "request done in N0 ms", "text_ms > 9"), ("订单N支付成功", "数据库连接超时N次", " 数据库连接超时<_>次"),

@@ -30,6 +30,7 @@ export function appendText(parent, text, breaks = false) {
 
 /** The patterns of load balancers, and of CloudFront's standard, real-time and JSON logs. */
 const accessPatterns = [
+    /^(?<method>[A-Z]+) [a-z]+:\/\/(?<host>[^/ ]*)(?<path>\S*) (?<status>\d{3})$/,
     /^<_> (?<status>\d{3}|-) (?:\d{3}|-) <_> "(?<method>[A-Z]+) (?:[a-z]+:\/\/(?<host>[^/ ]*))?(?<path>\S*) HTTP\/<_>$/,
     /^<_>\t(?<method>[A-Z]+)\t<_>\t(?<path>\/\S*)\t(?<status>\d{3})\t<_>$/,
     /^<_>\t(?<status>\d{3})\t<_>\t(?<method>[A-Z]+)\t<_>\t(?<path>\/\S*?)(?:\t<_>)?$/,

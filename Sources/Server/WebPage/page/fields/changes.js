@@ -3,7 +3,7 @@ import {postJSON} from "../common/api.js";
 import {dialog, el} from "../common/dom.js";
 import {termName} from "../logql/plain.js";
 import {copyLink, linkTo, rangeState, states, update} from "../common/state.js";
-import {parse, quote, selectorOf, withField, withParsers, withStage} from "../logql/query.js";
+import {isPlain, parse, quote, selectorOf, withField, withParsers, withStage} from "../logql/query.js";
 import {appendPattern, appendText, number, percent, plural} from "../common/text.js";
 import {lasting, rangeLabel, second, spoken} from "../common/time.js";
 
@@ -73,10 +73,13 @@ function nearestSpike(spikes, start) {
  * @param {string} query
  * @param {Change} change
  */
-function filtered(query, {kind, name, value, parsers = [], stages = [`| headline ${quote(value)}`]}) {
+function filtered(query, {kind, name, value, term, otherServices, parsers = [], stages = [`| headline ${quote(value)}`]}) {
     if (kind === "volume") return query;
     if (kind === "number") return withStage(withParsers(query, parsers), `| ${name} ${value}`);
     if (kind !== "pattern") return withField(query, name, value, kind === "field" ? parsers : kind);
+    const {text} = states.search;
+    // A term is shorter, but has only one service, and all levels.
+    if (term && isPlain(text) && !otherServices && stages.at(-1)?.startsWith("| error_variant")) return `${term} ${text}`.trim();
     return stages.reduce((text, stage) => withStage(text, stage), query);
 }
 

@@ -102,10 +102,13 @@ export function messageOf(entry, fields = leaves(entry)) {
     const others = fields.filter(
         ([name]) => name !== key && !isLevelKey(name) && !timeKey.test(name),
     );
-    const isShown = (/** @type {Value} */ { text = "" }) =>
-        headline.endsWith(`: ${text}`) || (reading.trace && text.includes("\n"));
+    /** @param {[string, Value]} field */
+    const isShown = ([name, { text = "" }]) =>
+        headline.endsWith(`: ${text}`) ||
+        headline.includes(`${name.split(".").pop()}=${text}`) ||
+        (reading.trace && text.includes("\n"));
     const rest = others
-        .filter(([, value]) => !isShown(value))
+        .filter((field) => !isShown(field))
         .map(([name, value]) => [name, brief(value)]);
     if (reading.isRequest || reading.fromMetadata) {
         const { duration, details } = requestDetails(entry, rest);

@@ -29,11 +29,12 @@ public struct ErrorEvent: Equatable, Sendable {
     /// The labels and annotations from the rule. Its value is the number of occurrences.
     public var alert: Alert
     public var facts: Facts
-    public var lines: LineQuery
+    /// Nil: nothing is quoted, and the labels are sent as they are.
+    public var lines: LineQuery?
     /// Nil: all to which its labels are routed.
     public var receivers: Set<String>?
 
-    public init(alert: Alert, facts: Facts, lines: LineQuery, receivers: Set<String>? = nil) {
+    public init(alert: Alert, facts: Facts, lines: LineQuery?, receivers: Set<String>? = nil) {
         self.alert = alert
         self.facts = facts
         self.lines = lines

@@ -13,7 +13,9 @@ from client import MINUTE
 from sharing.users import SharingTest, User
 
 SAMPLES = Path(__file__).parent / "errors"
-TRACEBACK = 'Traceback (most recent call last):\n  File "/app/cart/views.py", line 3, in get\n    run()\n'
+TRACEBACK = (
+    'Traceback (most recent call last):\n  File "/app/cart/views.py", line 3, in get\n    run()\n'
+)
 
 
 def composed_errors() -> list[list[str]]:

@@ -32,9 +32,10 @@ enum CodeName {
         relation relationship association constraint class interface trait type object method \
         function procedure variable constant symbol argument parameter param keyword option bean \
         model entity namespace route reverse action controller filter lookup invoke import \
-        command task driver servlet serializer expression placeholder database path policy
+        command task driver servlet serializer expression placeholder database path policy identifier
         """)
-    private static let fileWords = Vocabulary("template view partial layout module package manifest")
+    private static let fileWords = Vocabulary(
+        "template view partial layout module package manifest")
     private static let valueWords = Vocabulary(
         """
         user username login email account customer tenant id slug sku title value values entry \
@@ -70,7 +71,9 @@ enum CodeName {
 
     /// Whether only code has such a name: `total_price`, `com.shop.Cart`, `App\Cart`, `pay()`.
     static func isEvident(_ text: LineText) -> Bool {
-        guard isPossible(text, allowsPath: false), !Request.isID(text.suffix(15)) else { return false }
+        guard isPossible(text, allowsPath: false), !Request.isID(text.suffix(15)) else {
+            return false
+        }
         if text.ends(")") || text.cut(at: "::") != nil { return true }
         let last = text.afterLast { $0.isOne(of: ".\\") }
         if last.count < text.count {
@@ -108,7 +111,8 @@ enum CodeName {
             rest = rest[word.endIndex...].dropFirst()
             let letters = word.prefix { !Bytes.isDigit($0) }
             // `address2` is a name, unlike an SQL alias such as `t2` and Java's `<local2>`.
-            let isNumbered = word.count == letters.count + 1 && letters.count > 3 && !letters.equals("local")
+            let isNumbered =
+                word.count == letters.count + 1 && letters.count > 3 && !letters.equals("local")
             let isName = letters.count == word.count || isNumbered
             if isName && !word.isEmpty && !RandomID.occurs(in: word) { body(word) }
         }

@@ -29,16 +29,22 @@ struct MessageTokens {
             before[..<previousWord.startIndex].trimmed.afterLast(where: Bytes.isSpace)
         }
 
-        /// `for user ann`
-        var isUserName: Bool {
-            MessagePattern.userWords.contains(previousWord) && MessagePattern.userPrefixes.contains(wordBeforePrevious)
+        /// `for user ann`, `with slug lamp`
+        var isIdentity: Bool {
+            let noun = previousWord
+            if MessageTokens.identityWords.contains(noun) && wordBeforePrevious.equals("with") {
+                return true
+            }
+            return MessagePattern.userWords.contains(noun)
+                && MessagePattern.userPrefixes.contains(wordBeforePrevious)
         }
 
         var nextWord: LineText { after.drop(while: Bytes.isSpace).prefix(while: Bytes.isNameByte) }
 
         /// Whether it is all that an error says, as of a caught `KeyError`: `Error in cart: 'total'`.
         var endsErrorClause: Bool {
-            guard after.isEmpty, before.ends(": ") else { return false }
+            guard after.isEmpty else { return false }
+            guard before.ends(": ") else { return before.isEmpty }
             let clause = before.dropLast(2).afterLast { $0 == UInt8(ascii: ":") }
             return clause.cut(at: "rror") != nil || clause.cut(at: "ailed") != nil
         }
@@ -48,6 +54,8 @@ struct MessageTokens {
     private var rest: LineText
     /// The number of open braces.
     private var depth = 0
+
+    private static let identityWords = Vocabulary("id slug sku username login title")
 
     init(_ message: LineText) {
         self.message = message.trimmed

@@ -18,7 +18,8 @@ struct VariantPattern {
     private static let appendices: [StaticString] = [
         "(SQL:", "(Connection:", "[SQL:", "; SQL ", "DETAIL:", "Detail:", "HINT:", " LINE ",
         "Did you mean", "Choices are", "Searched in", ", client: ", ", referer: ", "Require stack",
-        " with arguments ", " with url: ", " static resource ", " enum constant ", " to use near ", "\\n ", ": SELECT ", ": INSERT ", ": UPDATE ", ": DELETE ",
+        " with arguments ", " with url: ", " with id(s) ", " static resource ", " enum constant ",
+        " to use near ", "\\n ", ": SELECT ", ": INSERT ", ": UPDATE ", ": DELETE ",
     ]
     /// These may stand between a cue and its token: `module named x`, `key not found: x`.
     private static let linkWords = Vocabulary("name named not found failed for with a the")
@@ -52,7 +53,7 @@ struct VariantPattern {
     private mutating func appendTokens(_ text: LineText, depth: Int) {
         var tokens = MessageTokens(text)
         while wordCount < Self.wordsMax, depth <= Self.depthMax, let token = tokens.next() {
-            if token.isUserName { continue }
+            if token.isIdentity { continue }
             if Self.isErrorCode(token) {
                 hash.add(name: token.text)
                 continue
@@ -105,13 +106,12 @@ struct VariantPattern {
         let text = token.text
         defer { if !token.after.begins(".") { cue = .none } }
         if cue != .file && appendRoute(text, in: message) { return }
-        // Hibernate names a constraint by a hash of its columns.
-        if token.previousWord.equals("constraint") { return hash.add(name: text) }
+        if Self.isVerbatim(token, in: message) { return hash.add(name: text) }
         let precedesCue = CodeName.Cue(token.nextWord).expectsCode
         let isUndefined = token.after.begins(" is not def") || token.after.begins(" is required")
         if precedesCue || isUndefined || token.endsErrorClause, cue != .file { cue = .name }
         // `type integer: "ann"` is data, and `tag on line 7: 'endif'` is not.
-        let isLocated  = quotesOnlyCode && token.previousWord.allSatisfy(Bytes.isDigit)
+        let isLocated = quotesOnlyCode && token.previousWord.allSatisfy(Bytes.isDigit)
         if token.before.ends(": ") && !cue.expectsCode && !isLocated { return }
         if isName(text, isExpected: cue.expectsCode || quotesOnlyCode) { append(name: text) }
     }
@@ -138,7 +138,7 @@ struct VariantPattern {
         guard token.text.contains(0x20), cue != .value else { return false }
         let before = token.before.trimmed
         if before.isEmpty { return token.after.isEmpty || token.after.begins(":") }
-        if before.ends(",") { return before.dropLast().last.map(Bytes.isDigit) == true }
+        if before.ends(",") { return before.suffix(4).contains(where: Bytes.isDigit) }
         return before.ends("(") || before.ends("[")
     }
 
@@ -150,7 +150,9 @@ struct VariantPattern {
             return true
         }
         let previous = token.previousWord
-        guard cue == .value || previous.equals("for") || previous.equals("found") else { return false }
+        guard cue == .value || previous.equals("for") || previous.equals("found") else {
+            return false
+        }
         if VariantHash.isCommon(word) || CodeName.Cue(word) != .none { return false }
         if cue != .value && CodeName.isEvident(word) { return false }
         let isLast = token.after.count <= 1
@@ -158,6 +160,15 @@ struct VariantPattern {
         if word.first?.isUppercase == true { return true }
         if isLast { return wordCount > 1 && Self.ownerWords.contains(previous) }
         return Self.predicates.contains(where: token.after.begins)
+    }
+
+    /// Whether it is a constraint, which may be named by a hash, or the token of a syntax error.
+    private static func isVerbatim(_ token: MessageTokens.Token, in message: LineText) -> Bool {
+        if token.previousWord.equals("constraint") { return true }
+        if token.before.ends("for key ") { return message.cut(at: "Duplicate entry") != nil }
+        let isUnexpected =
+            token.before.ends("nexpected token ") || token.before.ends(", unexpected ")
+        return isUnexpected && message.cut(at: "JSON") == nil
     }
 
     /// `Errno 111`, `status code 404`, `SQLSTATE[42S22]`, `ORA-00942`
@@ -168,7 +179,8 @@ struct VariantPattern {
         guard text.allSatisfy({ Bytes.isDigit($0) || $0.isUppercase }) else { return false }
         let previous = token.previousWord
         if previous.equals("code") {
-            return token.before.ends("exited with code ") || codeKinds.contains(token.wordBeforePrevious)
+            return token.before.ends("exited with code ")
+                || codeKinds.contains(token.wordBeforePrevious)
         }
         // `Error: 3 rows are invalid`
         let isCount = previous.ends("rror") && token.before.ends(": ") && !token.nextWord.isEmpty

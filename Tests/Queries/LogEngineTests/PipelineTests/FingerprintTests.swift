@@ -7,7 +7,7 @@ import Testing
 struct FingerprintTests {
     private static func identify(_ line: [UInt8], _ fingerprint: inout ErrorFingerprint) -> String {
         line.withUnsafeBytes { fingerprint.read($0) }
-        return String(decoding: fingerprint.digits + [0x20] + fingerprint.title, as: UTF8.self)
+        return String(decoding: fingerprint.digits + fingerprint.variant + fingerprint.title, as: UTF8.self)
     }
 
     @Test(arguments: SeededRandom.seeds(20)) func `any bytes have a valid title, whatever came before`(seed: UInt64) {
@@ -16,18 +16,21 @@ struct FingerprintTests {
             "1", "é",
             "注文", "\u{1B}[31m", "at ", "a.B", "Error", "ERROR", "Caused by: ", "File \"", "\", line ", ", in ", "#0 ", "): ", "::", ".go:",
             ":in ", " panicked at ", ".rs:", "| ", "---> ", "{\"msg\":\"", "\"err\":", "err=", " HTTP/", "\" 502", "Dec 30 08:00:00 ",
-            "user",
+            "user", "<", ">", "C:\\", "=(", "code ", "column ", "KeyError: ",
         ].map { Array($0.utf8) }
         var random = SeededRandom(seed: seed)
-        var reused = ErrorFingerprint()
+        var reused = ErrorFingerprint(findsVariant: true)
         for _ in 0..<100 {
             var line: [UInt8] = []
             for _ in 0..<Int.random(in: 0..<30, using: &random) {
                 line +=
                     random.oneIn(20) ? [UInt8.random(in: 0...255, using: &random)] : pieces[Int.random(in: pieces.indices, using: &random)]
             }
-            var fresh = ErrorFingerprint()
+            var fresh = ErrorFingerprint(findsVariant: true)
             #expect(Self.identify(line, &reused) == Self.identify(line, &fresh))
+            var plain = ErrorFingerprint()
+            line.withUnsafeBytes { plain.read($0) }
+            #expect(plain.digits == fresh.digits && plain.title == fresh.title && plain.variant.isEmpty)
             let isValid = fresh.title.withUnsafeBytes { UTF8Text.isValid($0) }
             #expect(isValid && fresh.digits.count == 16)
         }

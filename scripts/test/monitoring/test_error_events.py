@@ -6,9 +6,11 @@ import string
 import time
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 from client import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN
 from erasure.test_rewrites import redact
+from fake_aws import Reply
 from listener import Receiver
 from server_process import ROOT
 from sharing.users import SharingTest, User
@@ -33,7 +35,8 @@ class EventTest(SharingTest):
         self.set_credentials(reader={}, shop={"rights": ["read", "rules"], "selectors": [SHOP]})
         self.chat = self.closing(Receiver())
         self.checked = 0
-        receivers = {"chats": [{"name": "team", "url": self.chat.url, "form": "json"}]}
+        chat = {"url": self.chat.url, "form": "json", "matchers": '{alertname="NewError"}'}
+        receivers = {"chats": [chat]}
         self.settings = {
             "ruler__receivers_file": self.write("receivers.yaml", receivers),
             "ruler__catch_up_delay": "0s",
@@ -230,6 +233,16 @@ class ContinuityTests(EventTest):
         self.push(COLD, FULL, age=2 * DAY)
         owner.stop(kill=True)
         self.chat.down = set()
+        self.expect(FULL)
+
+    def test_an_outage_of_the_catalog_loses_and_repeats_nothing(self) -> None:
+        self.client = User(self.cluster(1, **self.settings)[0])
+        self.watch(group())
+        self.push(COLD, age=DAY)
+        with patch.object(self.cloud, "_table_call", return_value=Reply(400)):
+            self.await_evaluations()
+        self.expect(COLD)
+        self.push(COLD, FULL)
         self.expect(FULL)
 
     def test_a_restart_does_not_read_the_store(self) -> None:

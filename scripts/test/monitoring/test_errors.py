@@ -116,7 +116,8 @@ class ErrorsTest(SharingTest):
         self.client.send("POST", SIGYN + "silences", {"matchers": matchers, "duration": "365d", "comment": "muted"}).checked("the silence")
         new = next(sample for sample in TRACEBACKS if sample["error"] == "python query" and sample["release"] == 2)["line"]
         known = [sample["line"] for sample in TRACEBACKS if sample["release"] == 1 and sample["error"] != "python query"]
-        self.push(entries(known, 6 * DAY))
+        # A bare name in a message can make another variant.
+        self.push(entries([re.sub(r"\bann\b", "bob", line) for line in known], 6 * DAY))
         rules = self.write("errors.yaml", RULES.replace("interval: 1m", "interval: 1s"))
         self.run_program("logq", "rules", "load", rules, "--addr", self.client.url, "--bearer-token", TOKEN_PREFIX + "admin", status=0)
         self.push(entries([*release(2), muted], SECOND))

@@ -81,7 +81,7 @@ extension RuleRun {
         let events = due.compactMap { news in
             alerts[news.sighting.id].map { news.event($0, query: range.log) }
         }
-        errors.events = events + renewals(for: planner.routes.alertmanagers, query: range.log)
+        errors.events = events + renewals(for: planner.routes.alertmanagers)
 
         let isRewritten = errors.ledger?.position.isRewritten(until: ledger.position) ?? false
         let earlier = isRewritten ? [] : book.sorted { $0.state == .firing }
@@ -117,16 +117,14 @@ extension RuleRun {
     }
 
     /// An Alertmanager would soon report the alerts that an earlier release has sent as resolved.
-    private func renewals(for alertmanagers: [String], query: LogQuery) -> [ErrorEvent] {
+    private func renewals(for alertmanagers: [String]) -> [ErrorEvent] {
         book.sorted { $0.state == .firing && $0.lastSentAt[.alertmanager] != nil }.map { alert in
             let key = ErrorKey(
                 service: alert.series[ErrorLabel.service] ?? "",
                 fingerprint: alert.series[ErrorLabel.fingerprint] ?? "")
-            let times = TimeRange(first: alert.activeAt, last: alert.activeAt)
             return ErrorEvent(
                 alert: alert, facts: ErrorEvent.Facts(kind: .new, term: key.term),
-                lines: LineQuery(query: key.lines(among: query), times: times),
-                receivers: Set(alertmanagers))
+                lines: nil, receivers: Set(alertmanagers))
         }
     }
 

@@ -213,7 +213,9 @@ def structured(web):
     page = view.page
     for index in (0, 1):
         page.locator("#lines > .row > .line").nth(index).click()
-        assert view.texts(".block pre") == [STACK] and page.locator(".block pre").bounding_box()["width"] > 900
+        assert page.locator(".details .stack").bounding_box()["width"] > 900
+        page.get_by_role("button", name="Raw", exact=True).click()
+        assert view.texts(".block pre") == [STACK]
         page.keyboard.press("Escape")
     view.ask(PINO)
     # A request stands in for a message that every request has.

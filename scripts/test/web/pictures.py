@@ -96,7 +96,7 @@ def stack_trace(view):
     view.rows()
     view.settled()
     view.page.locator("#lines .line").first.click()
-    view.page.locator(".block").wait_for()
+    view.page.locator(".stack").wait_for()
 
 
 def live(view):

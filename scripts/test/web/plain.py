@@ -71,7 +71,7 @@ def queries(web):
     view = web.view(web.demo().url)
     wrong = []
     for name, args, expected in QUERIES:
-        got = values(view, "logql/query", name, args)
+        got = values(view, "logql/metric" if name == "linesOf" else "logql/query", name, args)
         if got != expected:
             wrong.append("%s(%s): %r instead of %r" % (name, args, got, expected))
     for query, labels in PARTS:

@@ -312,7 +312,7 @@ def question_many_requests(web):
     server = web.server("many-requests")
     for name in ("request_id", "reqID", "requestId"):
         lines = [
-            json.dumps({name: f"{n * 0x9E3779B97F4A7C15 % 2**64:016x}", "n": n})
+            json.dumps({name: f"{(n + 1) * 0x9E3779B97F4A7C15 % 2**64:016x}", "n": n})
             for n in range(2200)
         ]
         push(server, lines, {"service": name})
@@ -348,6 +348,7 @@ def question_names(web):
         "customer",
     }
     page.locator("#lines .line").first.click()
+    page.locator(".details").wait_for()
     assert view.texts(".details dt") == [
         "msg",
         "http_route",

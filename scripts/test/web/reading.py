@@ -69,6 +69,7 @@ def walk_by_mouse(web):
     line = page.locator("#lines > .row").nth(30)
     line.scroll_into_view_if_needed()
     line.locator(".line").click()
+    page.locator(".details").wait_for()
     before = page.evaluate("document.getElementById('scroller').scrollTop")
     place = page.locator(".row.open > .line").bounding_box()["y"]
     page.get_by_role("button", name="Show context").click()

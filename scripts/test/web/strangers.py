@@ -91,6 +91,6 @@ def hostile_names(web):
 
 
 def harmless(page):
-    made = page.evaluate("[...document.querySelectorAll('img, script, iframe, svg, a, b *')].map((one) => one.outerHTML.slice(0, 100)).filter((text) => /caught|onerror|example\\.com/.test(text))")
+    made = page.evaluate("[...document.querySelectorAll('img, script, iframe, svg, a:not([href^=\"#/\"]), b *')].map((one) => one.outerHTML.slice(0, 100)).filter((text) => /caught|onerror|example\\.com/.test(text))")
     assert not made, made
     assert page.evaluate("window.caught === undefined && ({}).caught === undefined")

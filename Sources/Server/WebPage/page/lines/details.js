@@ -5,7 +5,6 @@ import { appendText, lineMax } from "../common/text.js";
 import { clock, lasting, nowNanoseconds, written, zoneName } from "../common/time.js";
 import { termName } from "../logql/plain.js";
 import { fieldName } from "../logql/query.js";
-import { cursorOf } from "../logql/search.js";
 import { fieldsOf, fillLine, keyName, layersOf, nameIn, parsedText } from "./line.js";
 import { isLevelKey, leaves, messageOf, numericLevel } from "./message.js";
 import { traceView } from "./trace.js";
@@ -179,7 +178,7 @@ function actions(entry, row, act) {
     const { ids, error: term } = entry.reading ?? {};
     const title = `All lines with ${ids?.map(({ value }) => value).join(" or ")}, in all services`;
     const range = !states.search.live && rangeState();
-    const href = term && linkTo("error", { ...range, term, at: cursorOf(entry) });
+    const href = term && linkTo("error", { ...range, term, at: entry.time });
     return [
         button("Copy", () => copy(entry.text, "Line copied")),
         button("Copy link", () => act.link(entry)),
@@ -206,9 +205,7 @@ export function fillDetails(entry, row, view, act) {
     );
     // The view of the trace takes the place of its text.
     const isInMessage = hasTrace(structured?.whole ?? entry.text);
-    const message = isInMessage
-        ? { whole: entry.reading?.logged ?? entry.reading?.headline, rest: [] }
-        : structured;
+    const message = isInMessage ? { whole: entry.reading?.headline, rest: [] } : structured;
     const body = el("div", {});
     const raw = button("Raw", () => fill(raw.ariaPressed !== "true"));
     /** @param {boolean} isRaw */

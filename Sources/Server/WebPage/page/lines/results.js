@@ -40,13 +40,16 @@ export class Results {
         };
         this.setWrapped(kept.get("wrap", false));
         byId("lines").addEventListener("click", (event) => this.#click(event));
+        for (const name of ["pointerover", "focus"]) byId("lines").addEventListener(name, () => this.#loadDetails(), {once: true});
         document.addEventListener("selectionchange", () => this.#selected());
         byId("scroller").addEventListener("scroll", () => byId("offer")?.remove(), {passive: true});
     }
 
     #details;
+    async #loadDetails() { this.#details ??= await later("lines/details"); }
+
     async #fillDetails(entry, row) {
-        this.#details ??= await later("lines/details");
+        if (!this.#details) await this.#loadDetails();
         this.#details?.fillDetails(entry, row, this.shown, this.acts);
     }
 

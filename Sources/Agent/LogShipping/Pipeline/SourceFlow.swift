@@ -78,7 +78,8 @@ package struct SourceFlow {
     package var hasConditionalStages: Bool { pipeline.isConditional }
 
     /// The longest line that is read whole. Stages must see more than is sent: a mask does not match a line that was cut.
-    var readBytesMax: Int { hasStages ? max(lineBytesMax, 16 << 20) : lineBytesMax }
+    /// Truncation needs the end of a stack trace too.
+    var readBytesMax: Int { max(lineBytesMax, hasStages ? 16 << 20 : 1 << 20) }
 
     /// Begins with a file or an object, or goes on behind what is stored of it.
     mutating func begin(slot: Int, at place: LinePlaces.Place? = nil) {

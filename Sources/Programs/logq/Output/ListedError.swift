@@ -38,8 +38,12 @@ struct ListedError {
     static func overview(_ groups: [ListedError], zone: TimeOutput) -> Table {
         let names = ["state", "count", "error", "first_seen", "version", "last_seen", "term"]
         let rows = groups.map { group -> [String] in
-            var error = String(group.headline.prefix(headlineWidthMax))
-            if error != group.headline { error += "…" }
+            var error = group.headline
+            if error.count > headlineWidthMax {
+                // A long message usually ends with the reason.
+                let start = String(error.prefix(headlineWidthMax * 2 / 5))
+                error = start + "…" + String(error.suffix(headlineWidthMax * 3 / 5))
+            }
             if !group.text("place").isEmpty { error += " (\(group.text("place")))" }
             return [group.state, group.count, error] + group.history(zone) + [group.text("term")]
         }

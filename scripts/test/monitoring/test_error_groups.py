@@ -63,6 +63,12 @@ class ErrorGroupsTest(SharingTest):
         for invalid in {"sort": "size"}, {"state": "closed"}:
             self.assertEqual(self.client.send("GET", ERRORS, **invalid).status, 400)
 
+    def test_a_status_of_several_routes_is_headed_by_none_of_them(self):
+        self.start()
+        line = '10.0.0.1 - - [02/Jan/2026:10:00:00 +0000] "GET /{} HTTP/1.1" 502 9 "-" "curl"'
+        self.push([line.format(app) for app in APPS], MINUTE)
+        self.assertEqual(self.listed("headline"), ["HTTP 502"])
+
     def test_one_variant_can_leave_a_wider_resolution_or_mute(self):
         self.start()
         whole, terms = self.push_variants()

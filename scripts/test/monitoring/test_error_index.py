@@ -71,9 +71,6 @@ class ErrorIndexTest(SharingTest):
         ]
         # A lookback moves the start of the long range, and with it the parts of the trend.
         found[1] = [group | {"trend": sum(group["trend"])} for group in found[1]]
-        for group in found[0][:1]:
-            recent = {"start": self.now - 40 * MINUTE, "end": self.now}
-            found.append(user.get(SIGYN + "errors/group", headers, group=group["term"], **recent))
         for query in COUNTS:
             found.append(
                 user.get(LOKI + "query", headers, query=query, time=self.now)["data"]["result"]
@@ -90,7 +87,7 @@ class ErrorIndexTest(SharingTest):
         for name in "admin", "shop", "recent":
             user = User(self.random.choice(nodes), name)
             expected = self.results(user, PLAIN)
-            self.assertTrue(all(expected[:4]), f"seed {SEED}")
+            self.assertTrue(all(expected[:3]), f"seed {SEED}")
             # The second results come from the cache.
             for _ in range(2):
                 self.assertEqual(self.results(user), expected, f"seed {SEED}, {name}")
@@ -159,6 +156,13 @@ class ErrorIndexTest(SharingTest):
         # The oldest day may have too few lines for an index.
         self.until(lambda: self.bytes_read(node) < self.bytes_read(node, PLAIN) / 5)
         return node
+
+    def test_the_page_of_an_error(self):
+        user = User(self.indexed_node())
+        term = user.get(SIGYN + "errors", query="KeyError")["groups"][0]["term"]
+        asked = {"group": term, "start": self.now - HOUR, "end": self.now, "at": self.now - DAY}
+        for route in SIGYN + "errors/group", SIGYN + "errors/occurrence":
+            self.assertEqual(user.get(route, **asked), user.get(route, PLAIN, **asked))
 
     def test_a_missing_or_corrupt_index_is_built_again(self):
         node = self.indexed_node()

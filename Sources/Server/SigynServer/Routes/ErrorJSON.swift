@@ -83,6 +83,12 @@ extension ErrorRow {
         writeExample(to: &object)
     }
 
+    /// Whether it is a status of any route, which one request's headline would misrepresent.
+    private var spansRoutes: Bool {
+        let isRefined = key.family == nil && !["", key.fingerprint].contains(key.variant)
+        return !isRefined && title.wholeMatch(of: /HTTP \d{3}/) != nil
+    }
+
     private func writeExample(to object: inout JSONObject) {
         let line = String(decoding: example?.entry.line ?? [], as: UTF8.self)
         let metadata = (example?.entry.structuredMetadata ?? Labels()).pairs.map {
@@ -90,7 +96,8 @@ extension ErrorRow {
         }
         let summary = EntrySummary(line, metadata: Dictionary(metadata) { $1 })
         let frame = summary.frame?.isApplication == true ? summary.frame : nil
-        object.string("headline", summary.headline.isEmpty ? title : summary.headline)
+        object.string(
+            "headline", summary.headline.isEmpty || spansRoutes ? title : summary.headline)
         object.string("exception", summary.exception?.type ?? "")
         object.string("message", summary.exception?.message ?? summary.message)
         object.string("file", frame?.path ?? "")

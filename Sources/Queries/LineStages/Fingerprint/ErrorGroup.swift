@@ -22,8 +22,10 @@ struct ErrorGroup {
     /// Whether the key has the message's pattern.
     var coversMessage: Bool { needsPattern || !trace.message.isEmpty }
 
-    /// A status has none: an access log repeats the application's errors, and an outage fails all routes.
-    var hasVariants: Bool { !isNamed && !lacksMessage && !pattern.isStatus }
+    var hasVariants: Bool { !isNamed && !lacksMessage }
+
+    /// Whether the key is only a request's status.
+    var isStatus: Bool { pattern.isStatus }
 
     mutating func set(name: LineText) {
         set("")

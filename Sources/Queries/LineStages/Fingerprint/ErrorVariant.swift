@@ -24,6 +24,7 @@ struct ErrorVariant {
     ) -> UInt64 {
         reader.read(line)
         guard group.hasVariants else { return fingerprint }
+        if group.isStatus { return variantOfRequest(fingerprint) ?? fingerprint }
         var place = group.coversMessage ? 0 : fingerprint
         if reader.frame.isApplication {
             reader.frame.path.withUnsafeBytes { path in
@@ -40,6 +41,22 @@ struct ErrorVariant {
             append(reader.exception)
         }
         return pattern.hash.variant(of: fingerprint)
+    }
+
+    /// Refines the status of `GET /cart 500` by its route, if that counts.
+    private func variantOfRequest(_ fingerprint: UInt64) -> UInt64? {
+        guard reader.isRequest else { return nil }
+        return reader.headline.withUnsafeBytes { headline in
+            let request = headline[...]
+            guard request.ends(" 500") else { return nil }
+            let target = request.drop(while: \.isUppercase).trimmed.before(" ")
+            let path = Request.path(of: target)
+            guard MessageRoute.isRoute(path, in: request) else { return nil }
+            var hash = VariantHash(place: fingerprint, isFirstPart: true)
+            // As names, the routes of an application that fails everywhere make one family.
+            MessageRoute.forEachSegment(of: path) { hash.add(name: $0) }
+            return hash.variant(of: fingerprint)
+        }
     }
 
     private mutating func append(_ exception: ExceptionText) {

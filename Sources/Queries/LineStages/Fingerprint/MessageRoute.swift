@@ -34,8 +34,9 @@ enum MessageRoute {
         if fileRoots.contains(root) && !rest.isEmpty { return false }
         let isFile = SourcePath.fileName(of: path).contains(UInt8(ascii: "."))
         if isFile && !path.contains(UInt8(ascii: "@")) && !root.equals("api") { return false }
-        // An access log of an unknown format.
-        if message[target.endIndex...].begins(" 50") { return false }
+        // Statuses such as 502 mean an outage, which fails all routes.
+        let status = message[target.endIndex...]
+        if status.begins(" 50") && !status.begins(" 500") { return false }
         return !rejections.contains { message.cut(at: $0) != nil }
     }
 

@@ -18,7 +18,8 @@ struct VariantPattern {
     private static let appendices: [StaticString] = [
         "(SQL:", "(Connection:", "[SQL:", "; SQL ", "DETAIL:", "Detail:", "HINT:", " LINE ",
         "Did you mean", "Choices are", "Searched in", ", client: ", ", referer: ", "Require stack",
-        " with arguments ", " with url: ", " with id(s) ", " static resource ", " enum constant ",
+        " with arguments ", " with url: ", "Request method '", " with id(s) ", " static resource ",
+        " enum constant ",
         " to use near ", "\\n ", ": SELECT ", ": INSERT ", ": UPDATE ", ": DELETE ",
     ]
     /// These may stand between a cue and its token: `module named x`, `key not found: x`.

@@ -54,6 +54,24 @@ extension ExceptionChain {
         ) {
             further.popFirst().map { trace[$0.content] }
         }
+        if text.message.isEmpty, let code = code(of: index, in: trace) {
+            OneLine.append(code, to: &text.message)
+        }
+        // Windows wraps its sentences.
+        guard text.message.last?.isLetter == true,
+            let next = further.first.map({ trace[$0.content] })
+        else { return }
+        if next.first?.isLowercase == true && next.ends(".") && !next.includes(":") {
+            OneLine.append(next, to: &text.message, after: " ")
+        }
+    }
+
+    /// Node prints `code: 'ECONNREFUSED'` below the frames.
+    private func code(of index: Int, in trace: UnsafeRawBufferPointer) -> LineText? {
+        guard let line = exceptions[index].line else { return nil }
+        let end = exceptions.dropFirst(index + 1).first?.line ?? lines.count
+        return lines[line..<end].lazy.compactMap { trace[$0.content].after(prefix: "code: '") }
+            .first?.before("'")
     }
 
     /// Without what Laravel appends, Symfony's quotes, and Logback's `null`.

@@ -155,7 +155,8 @@ struct ExceptionChain: Sendable {
         // Node's errors may have any name.
         guard frames.isEmpty, frame.language == .node || frame.language == .java, lines.count > 1,
             exceptions.last?.rank ?? .mentioned == .mentioned,
-            let heading = ExceptionHeading.plain(previous), !heading.message.isEmpty
+            let heading = ExceptionHeading.plain(previous),
+            heading.type.contains(where: \.isUppercase), !heading.message.isEmpty
         else { return }
         exceptions = [
             Exception(

@@ -127,6 +127,7 @@ struct EntryContent: Sendable {
                 OneLine.append(message, to: &headline, after: ": ")
             }
             if showsCause && Self.position(of: cause.message, in: exception.message) == nil {
+                if !cause.isEmpty && headline.last == UInt8(ascii: ".") { headline.removeLast() }
                 cause.append(to: &headline, after: "; caused by ")
             }
         }

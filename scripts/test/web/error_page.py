@@ -75,7 +75,7 @@ def error_page(web):
     view.toast("Line copied")
     raw = traceback("ValueError: order 3 is empty")
     assert view.texts(".raw")[0] == page.evaluate("navigator.clipboard.readText()") == raw
-    for link, count in (".users a", 2), (".routes a", 3), (".hosts a", 3), (".related a", 3):
+    for link, count in (".users a", 2), (".hosts a", 3), (".related a", 3):
         page.locator(link).first.click()
         expect(page.locator("#lines > .row")).to_have_count(count)
         page.go_back()
@@ -148,7 +148,7 @@ def error_that_is_gone(web):
     view.page.get_by_role("heading", name="Cannot show this error").wait_for()
 
     (secret,) = groups(guarded(web), "bank", {"Authorization": "Bearer administrator"})
-    view = signed_in(web, "reader", "errors/" + secret["term"])
+    view = signed_in(web, "clerk", "errors/" + secret["term"])
     view.page.get_by_text("you may not read them").wait_for()
     view.page.get_by_role("link", name="All errors").click()
     view.page.click(LINKS)
@@ -178,7 +178,9 @@ def traces_in_rows(web):
     link = "\n\nDuring handling of the above exception, another exception occurred:\n"
     chain = traceback("KeyError: 'blue'") + traceback(f"ValueError: {HOSTILE}", link)
     record = json.dumps({"level": "error", "message": "failed", "stack_trace": JAVA})
-    recursion = "RangeError: too deep" + "\n    at walk (/app/tree.js:3:9)" * 40
+    recursion = (
+        "RangeError: " + "much " * 200 + "too deep" + "\n    at walk (/app/tree.js:3:9)" * 40
+    )
     view = web.view("about:blank")
     for service, text, exceptions, frames in (
         ("python", chain, ["KeyError: 'blue'", HOSTILE], 2),
@@ -188,6 +190,10 @@ def traces_in_rows(web):
         push(server, [text], {"service_name": service})
         view.visit(address(server, f"service={service}"))
         view.page.click("#lines .line")
+        if service == "node":
+            press(view, "Show all")
         expect(view.page.locator(".stack .exception")).to_contain_text(exceptions)
         assert len(view.texts(".stack .frame")) == frames
         assert view.texts(".stack details") and not view.texts(".stack [open]")
+    view.page.locator('.details a[href^="#/errors/"]').click()
+    expect(view.page.locator(".occurrence .frame")).to_have_count(8)

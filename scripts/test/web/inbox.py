@@ -76,7 +76,8 @@ def guarded(web):
     """A server with errors of two services. Each token is its name."""
     grants = {
         "administrator": {"rights": ["admin", "read", "push"]},
-        "reader": {"rights": ["read"], "selectors": ['{service_name="shop"}']},
+        "reader": {"rights": ["read"]},
+        "clerk": {"rights": ["read"], "selectors": ['{service_name="shop"}']},
         "shopkeeper": {
             "rights": ["read", "rules"],
             "selectors": ['{service_name="shop"}', '{service_name="bank", env="test"}'],
@@ -114,7 +115,7 @@ def inbox_rows(web):
     fresh = (now - 130 * MINUTE, traceback("KeyError: 'blue'"))
     push(server, [*known, fresh, "INFO all is well"], {"service_name": "shop", "env": "prod"})
     push(server, [(now - 200 * MINUTE, f"ERROR {HOSTILE}\u202e!")], {"service_name": HOSTILE})
-    press(view, "Last 7 days")
+    press(view, "Show the last week")
     links = page.locator(LINKS)
     expect(links.last).to_have_text("order 7 timed out")
     page.get_by_label("Sort by").select_option("First seen")
@@ -128,7 +129,15 @@ def inbox_rows(web):
     page.keyboard.press("Tab")
     page.keyboard.press("x")
     check_looks(web, view, "inbox")
+    page.keyboard.press("Escape")
 
+    page.get_by_label("Service").select_option(label=HOSTILE)
+    expect(links).to_have_count(1)
+    page.go_back()
+    expect(links).to_have_count(3)
+    for service, count in ("shop", 2), ("All", 3):
+        page.get_by_label("Service").select_option(label=service)
+        expect(links).to_have_count(count)
     links.nth(1).click()
     expect(page.locator(".subject .service")).to_have_text(HOSTILE)
     page.go_back()
@@ -203,7 +212,7 @@ def inbox_selection(web):
 def inbox_of_many(web):
     """every error can be reached and selected, and Back keeps the place, also on the tab"""
     server = web.server("inbox-many")
-    names = ["".join(letters) for letters in itertools.product("bcdfgh", "aeiou", "lmnr")]
+    names = ["".join(letters) for letters in itertools.product("bcd", "aeiou", "lmnr")]
     push(server, [f'level=error msg="{name} failed" error_group={name}' for name in names])
     view = web.view("about:blank")
     page, links = view.page, view.page.locator(LINKS)
@@ -212,20 +221,20 @@ def inbox_of_many(web):
         press(view, "Show more")
         expect(links).to_have_count(len(names))
         assert len(set(view.texts(LINKS))) == len(names)
-        links.nth(105).hover()
-        place = links.nth(105).bounding_box()
-        links.nth(105).click()
+        links.nth(52).hover()
+        place = links.nth(52).bounding_box()
+        links.nth(52).click()
         page.locator(".occurrence").wait_for()
         page.go_back()
-        expect(links.nth(105)).to_be_focused()
+        expect(links.nth(52)).to_be_focused()
         view.settled()
-        assert abs(links.nth(105).bounding_box()["y"] - place["y"]) < 5
+        assert abs(links.nth(52).bounding_box()["y"] - place["y"]) < 5
     page.reload()
     page.get_by_label("Select all").click()
-    press(view, "Select all 120")
-    page.get_by_text("120 selected").wait_for()
+    press(view, "Select all 60")
+    page.get_by_text("60 selected").wait_for()
     press(view, "Resolve")
-    page.get_by_text("120 resolved in this range").wait_for()
+    page.get_by_text("60 resolved in this range").wait_for()
 
 
 @test
@@ -258,7 +267,7 @@ def inbox_failures(web):
 @test
 def inbox_permissions(web):
     """a reader changes nothing; what a limited credential cannot change stays selected"""
-    view = signed_in(web, "reader", "errors")
+    view = signed_in(web, "reader", "errors?q=till")
     shows(view, "till")
     expect(view.page.locator("#audience")).to_contain_text("Ask an administrator")
     expect(view.page.get_by_role("switch")).to_be_disabled()
@@ -268,6 +277,7 @@ def inbox_permissions(web):
 
     view = signed_in(web, "shopkeeper", "errors?sort=last")
     shows(view, "till", "vault")
+    expect(view.page.get_by_role("switch")).to_be_hidden()
     view.page.keyboard.type("ar")
     view.page.get_by_text("Resolved 1 error. Cannot resolve 1 error: ").wait_for()
     shows(view, "vault")
@@ -288,13 +298,13 @@ def inbox_switch(web):
         file = web.write("inbox-receivers.yaml", {"chats": [{"name": "team", "url": chat.url}]})
         server = web.server("inbox-heard", ruler={"receivers_file": file})
         view.visit(server.url + "/#/errors", allow={500})
-        expect(audience).to_have_text("Off. Would tell team (chat).")
+        expect(audience).to_have_text("Off. Would tell team (slack).")
         fail(view, "**/errors/notifications")
         switch.click()
         expect(audience).to_contain_text("Cannot change this setting: disk on fire")
         expect(switch).not_to_be_checked()
         view.page.unroute_all()
-        for is_on, text in (True, "Tells team (chat)"), (False, "Off."):
+        for is_on, text in (True, "Tells team (slack)"), (False, "Off."):
             switch.click()
             expect(audience).to_contain_text(text)
             expect(switch).to_be_checked(checked=is_on)

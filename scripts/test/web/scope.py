@@ -72,6 +72,18 @@ def scope_of_deletes(web):
 
 
 @test
+def scope_of_states(web):
+    """while the Errors tab hides a resolved error, nothing offers to erase or export it"""
+    _, view = errors_tab(web, "states", "service=states")
+    view.page.locator("tbody .resolution").first.click()
+    view.page.locator("#export").wait_for(state="hidden")
+    assert erasing_actions(view) == 0
+    view.page.click("#filter-all")
+    view.page.locator("#export:enabled").wait_for()
+    assert erasing_actions(view) == 2
+
+
+@test
 def scope_of_errors(web):
     """on the Errors tab, masks, exports, alerts, saved searches, panels and tails take errors"""
     server, view = errors_tab(web, "shop", "service=shop")

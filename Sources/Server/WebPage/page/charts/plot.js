@@ -87,7 +87,7 @@ export function plot(all, {title, grid: {start, end, step}, zone, width, height,
     for (const tick of ticks) {
         picture.append(svg("line", {x1: left, x2: width - right, y1: y(tick), y2: y(tick), class: "grid"}), svg("text", {x: left - 8, y: y(tick) + 4, "text-anchor": "end"}, format(tick)));
     }
-    const every = Math.max(1, stepFor(instantOf(start), instantOf(end), Math.max(2, Math.floor(width / 130))));
+    const every = Math.max(1, stepFor(instantOf(start), instantOf(end), Math.max(3, Math.floor(width / 130))));
     for (let at = Number(barStart(instantOf(start), every, zone)) / 1e9 + every; x(at) < width - 30; at += every) {
         const time = spoken(instantOf(at), zone, {day: false, seconds: every < 60});
         picture.append(svg("text", {x: x(at), y: height - 6, "text-anchor": "middle"}, time === "00:00" ? spoken(instantOf(at), zone).slice(0, -6) : time));

@@ -49,6 +49,7 @@ export function trend({ group, start, end }, { go, signal }, pick) {
         box.append(button("Show its last day", showLast));
         return box;
     }
+    box.classList.add("drawn");
     const [first, last] = [start, end].map((time) => Number(time) / 1e9);
     const step = (last - first) / group.trend.length;
     const points = new Map(group.trend.map((count, index) => [first + (index + 1) * step, count]));
@@ -97,7 +98,10 @@ function valuesSection(kind, { field, lines, isSample, distinct, values }, term)
 /** @param {Detail} detail */
 export function affectedSections({ group, affected }) {
     if (!group.count) return [];
-    const known = kinds.filter((kind) => affected[`${kind}s`]?.values.length);
+    // A single environment is in the title already.
+    const known = kinds.filter(
+        (kind) => affected[`${kind}s`].distinct > (kind === "environment" ? 1 : 0),
+    );
     const missing = kinds.slice(0, 3).filter((kind) => !known.includes(kind));
     const sample = Object.values(affected).find(({ isSample }) => isSample);
     const notes = [
@@ -116,7 +120,7 @@ export function variantsSection({ group, variants }) {
     if (!variants.length) return "";
     const items = variants.map((variant) => {
         const href = linkTo("error", { term: variant.term, ...rangeState() });
-        const link = el("a", { href }, headlineParts(variant.headline, variant.exception));
+        const link = el("a", { href }, headlineParts(variant));
         return el("li", {}, link, el("span", {}, number(variant.count)), origin(variant));
     });
     const title = group.variant && !group.folded ? "Similar errors" : "Errors in this group";

@@ -5,6 +5,7 @@ import { manualLink, pageLink } from "../common/links.js";
 import { address, linkTo, rangeState, shownRange } from "../common/state.js";
 import { number, plural } from "../common/text.js";
 import { second } from "../common/time.js";
+import { phrase } from "../logql/plain.js";
 import { parse } from "../logql/query.js";
 import { groupsMax, loadGroups } from "./api.js";
 import { staleMutes } from "./mutes.js";
@@ -19,7 +20,7 @@ import { mute, resolution, Triage } from "./triage.js";
  */
 
 const styles = stylesWith("errors/inbox.css");
-const pageSize = 100;
+const pageSize = 50;
 const week = 7n * 86_400n * second;
 const filters = new Map([
     ["open", ["Open", "Neither resolved nor muted"]],
@@ -46,6 +47,7 @@ class Inbox {
     /** @type {import("./api.js").Listing} */
     #listing = { groups: [], total: 0, counts: {}, warnings: [] };
     #loads = 0;
+    #shownLoad = 0;
     #filters = el("div", { class: "filters", role: "group", "aria-label": "State" });
     #problems = el("div", {});
     #bulk = el("div", { class: "bulk" });
@@ -86,11 +88,14 @@ class Inbox {
     async load() {
         const turn = ++this.#loads;
         const listing = await loadGroups(this.question, this.rowsWanted, this.context.signal);
-        if (turn !== this.#loads) return;
+        if (turn < this.#shownLoad) return;
+        this.#shownLoad = turn;
         this.#listing = listing;
         this.table.show(listing.groups);
         this.#problems.replaceChildren(...listing.warnings.map((text) => problem(text)));
         this.#showFilters();
+        // The search's tools take all its errors, so they are absent while the list omits some.
+        this.#filters.toggleAttribute("data-omits", listing.total < listing.counts.all);
         this.#foot.replaceChildren(listing.total ? this.#summary() : this.#emptyState());
         say(plural(listing.total, "error"));
     }
@@ -181,7 +186,7 @@ class Inbox {
         /** @type {(title: string, text: unknown, ...next: unknown[]) => HTMLElement} */
         const card = (title, text, ...next) =>
             el("div", { class: "empty" }, el("h2", {}, title), el("p", {}, text), next);
-        const wider = end - start < week && button("Last 7 days", () => go({ typed: "7d" }));
+        const wider = end - start < week && button("Show the last week", () => go({ typed: "7d" }));
         if (warnings.length) return card("No errors found", "This result may be incomplete.");
         if (counts.all) {
             const tally = ["open", "resolved", "muted"]
@@ -197,6 +202,32 @@ class Inbox {
         }
         const advice = ["See ", definition, ", or ", pageLink("send logs", "send"), "."];
         return card("No errors in this range", advice, wider);
+    }
+
+    /** Adds a service to a plain search, or removes it. */
+    #serviceMenu() {
+        const { text, plain, terms } = this.context.search;
+        const chosen = terms.find((term) =>
+            /^service==?("(\\.|[^"\\])*"|[\w.-]+)$/.test(term.text),
+        );
+        const services = [...new Set(this.table.groups.map(({ service }) => service))].sort();
+        // Beside another term, an ID would be a word.
+        if (!plain || terms[0]?.kind === "id" || (!chosen && services.length < 2)) return null;
+        const end = terms.find(({ kind }) => kind === "stages")?.start ?? text.length;
+        /** @param {string} name */
+        const narrowed = (name) =>
+            `${text.slice(0, end)} service==${phrase(name)} ${text.slice(end)}`.trim();
+        const options = chosen
+            ? new Option(chosen.text.replace(/^service=+|"/g, ""), text, true, true)
+            : services.map((name) => new Option(name, narrowed(name)));
+        const onchange = () => location.assign(address({ text: menu.value }));
+        const menu = el(
+            "select",
+            { id: "service", onchange },
+            new Option("All", chosen?.without ?? text),
+            options,
+        );
+        return el("label", {}, "Service", menu);
     }
 
     #head() {
@@ -220,7 +251,13 @@ class Inbox {
             "tr",
             {},
             el("td", { class: "pick" }, el("label", {}, this.#all)),
-            el("td", { class: "ordering" }, this.#bulk, el("label", {}, "Sort by", menu)),
+            el(
+                "td",
+                { class: "ordering" },
+                this.#bulk,
+                el("label", {}, "Sort by", menu),
+                this.#serviceMenu(),
+            ),
             el("th", { scope: "col", class: "trend" }, "Trend"),
             sortable,
             el("th", { scope: "col", class: "triage" }, el("span", { class: "away" }, "Actions")),
@@ -250,14 +287,15 @@ class Inbox {
         };
     }
 
-    mount() {
-        const { box, session, signal } = this.context;
+    /** @param {HTMLElement} notifications complete, so that the rows do not move later */
+    mount(notifications) {
+        const { box, signal } = this.context;
         const focusedID = box.contains(document.activeElement) && document.activeElement?.id;
         const staleNotes = el("div", {});
         const head = el("thead", {}, this.#head());
         const table = el("table", { "aria-label": "Errors" }, head, this.table.body);
         const content = [
-            el("div", { class: "top" }, this.#filters, notificationSwitch(session, signal)),
+            el("div", { class: "top" }, this.#filters, notifications),
             this.#problems,
             staleNotes,
             el("div", { class: "list" }, table),
@@ -298,6 +336,7 @@ export async function showPage(context) {
     const inbox = new Inbox(context);
     const earlier = previous?.address === inbox.address ? previous : null;
     inbox.rowsWanted = earlier?.rowsWanted ?? pageSize;
+    const loadingSwitch = notificationSwitch(context.session, context.signal);
     try {
         if (parse(context.search.query).isMetric) {
             throw new Refusal(400, "Errors need a search or a log query, not a metric query.");
@@ -308,8 +347,9 @@ export async function showPage(context) {
         if (!context.signal.aborted) context.box.replaceChildren();
         throw error;
     }
+    const notifications = await loadingSwitch;
     if (context.signal.aborted) return;
-    inbox.mount();
+    inbox.mount(notifications);
     if (earlier) inbox.restore(earlier);
     previous = inbox;
 }

@@ -6,7 +6,7 @@ import { errorsPath, may } from "./api.js";
 import { problem } from "./parts.js";
 
 /**
- * @typedef {{enabled: boolean, readOnlyReason: string | null, learning: boolean,
+ * @typedef {{enabled: boolean | null, readOnlyReason: string | null, learning: boolean,
  *     error: string | null, receivers: {name: string, type: string, partial: boolean}[]}} Status
  * @typedef {import("./api.js").Session} Session
  */
@@ -29,8 +29,8 @@ function audience({ enabled, learning, error, receivers }, session) {
     return [`Tells ${names}${learning ? ", once the known errors are read" : ""}.`];
 }
 
-/** @type {(session: Session, signal: AbortSignal) => HTMLElement} */
-export function notificationSwitch(session, signal) {
+/** @type {(session: Session, signal: AbortSignal) => Promise<HTMLElement>} */
+export async function notificationSwitch(session, signal) {
     const note = el("div", { id: "audience", role: "status" });
     const control = el(
         "button",
@@ -46,11 +46,14 @@ export function notificationSwitch(session, signal) {
         el("i", {}),
         "Notify of new errors",
     );
+    const box = el("div", { class: "notify" }, control, note);
     let poll = 0;
     let latest = 0;
 
     /** @param {Status} status */
     function show(status) {
+        // A restricted credential cannot see the rule for all services.
+        box.hidden = status.enabled === null;
         const denial = "Changing this needs the permission “rules”.";
         const lock = may(session, "rules") ? status.readOnlyReason : denial;
         control.setAttribute("aria-checked", status.enabled);
@@ -76,6 +79,6 @@ export function notificationSwitch(session, signal) {
         }
     }
 
-    request("GET");
-    return el("div", { class: "notify" }, control, note);
+    await request("GET");
+    return box;
 }

@@ -30,7 +30,7 @@ function fieldsSection(entry) {
     const pairs = [...attached.map(([name, value]) => [termName(name), value]), ...fieldsOf(entry)];
     const fields = pairs
         .filter(([, value]) => value && value.length <= valueLengthMax && !value.includes("\n"))
-        .filter(([name]) => !name.startsWith("@"))
+        .map(([name, value]) => [name.replace(/^@|_extracted$/, ""), value])
         .map(([name, value]) => [
             `${name}=${value}`,
             [quoted("dt", {}, name), quoted("dd", {}, value)],
@@ -108,7 +108,7 @@ export class Occurrences {
             return false;
         }
         const { entry, warnings } = this.shown;
-        const isSubstitute = at.includes(".") && at !== this.shown.at;
+        const isSubstitute = at.includes("-") && at !== this.shown.at;
         if (isSubstitute) warnings.push("The linked occurrence is gone. This is the nearest one.");
         this.#problems.replaceChildren(...warnings.map((text) => problem(text)));
         this.#time.textContent = exactTime(entry.time);

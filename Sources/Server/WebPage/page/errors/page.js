@@ -73,14 +73,17 @@ class ErrorPage {
     #showTitle() {
         const { group } = this.detail;
         const reading = this.occurrences.shown?.entry.reading;
-        const headline = reading?.headline || group.headline || group.title;
+        // "HTTP 502" covers many routes, so one request must not name it.
+        const isTitled = group.headline === group.title;
+        const headline = (!isTitled && reading?.headline) || group.headline || group.title;
+        const exception = reading?.exception?.type ?? group.exception;
         const place = reading?.place ?? group.place;
         const frame = reading?.trace?.find((part) => part.place === place);
         this.#title.replaceChildren(
             el(
                 "h2",
                 { class: headline.length > largeHeadlineMax && "long" },
-                headlineParts(headline, reading?.exception?.type ?? group.exception),
+                headlineParts({ ...group, headline, exception }),
             ),
             origin({ ...group, place, function: frame?.function ?? group.function }),
             el("p", {}, remarks(this.detail, this.triage.isAllowed)),

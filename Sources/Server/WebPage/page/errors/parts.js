@@ -32,11 +32,12 @@ export const problem = (text, retry) =>
 
 /**
  * A headline with its exception's type in bold.
- * @type {(headline: string, qualifiedType?: string) => HTMLElement[]}
+ * @param {Group} group
  */
-export function headlineParts(headline, qualifiedType) {
+export function headlineParts({ headline, exception, title }) {
+    if (!headline) return [quoted("span", {}, title)];
     const [type] = headline.split(": ", 1);
-    if (!qualifiedType?.endsWith(type)) return [quoted("span", {}, headline)];
+    if (!exception.endsWith(type)) return [quoted("span", {}, headline)];
     return [quoted("b", {}, type), quoted("span", {}, headline.slice(type.length))];
 }
 

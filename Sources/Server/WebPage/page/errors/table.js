@@ -138,7 +138,7 @@ export class Table {
         const link = el(
             "a",
             { href: this.hooks.href(group), title: headline, onclick: makeCurrent },
-            headlineParts(headline, group.exception),
+            headlineParts(group),
         );
         const isClosed = group.muted || group.state === "resolved";
         return el(

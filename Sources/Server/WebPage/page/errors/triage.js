@@ -65,6 +65,8 @@ export class Triage {
     #undo = null;
     /** Changes run in the order of the key presses. */
     #queue = Promise.resolve();
+    /** A slow reload does not delay the next change. */
+    #reloads = Promise.resolve();
 
     /**
      * @param {import("./api.js").Session} session
@@ -102,9 +104,10 @@ export class Triage {
     }
 
     /** @param {() => Promise<void>} step */
-    #enqueue(step) {
+    async #enqueue(step) {
         this.#queue = this.#queue.then(step, step);
-        return this.#queue;
+        await this.#queue;
+        await this.#reloads;
     }
 
     /** @type {(mark: Mark, isOn: boolean, groups: Group[], isUndo: boolean) => Promise<void>} */
@@ -122,7 +125,7 @@ export class Triage {
             failed.length && `Cannot ${verb} ${plural(failed.length, "error")}: ${cause}`,
         ];
         this.#report(sentences.filter(Boolean).join(" "), failed.length > 0);
-        await this.reload(done);
+        this.#reloads = this.#reloads.then(() => this.reload(done));
     }
 
     /** @type {(text: string, isFailure: boolean) => void} */

@@ -13,7 +13,9 @@ await loadStyles("lines/trace.css");
 /** Of a longer run of the application's frames, as in a recursion, only the ends are open. */
 const openFramesMax = 12;
 /** Longer text between frames is folded. */
-const openLinesMax = 8;
+const openLinesMax = 4;
+const openLengthMax = 320;
+const foldedLengthMin = 120;
 const libraryNamesMax = 3;
 const libraryPaths = [
     /.*(?:(?:site|dist)-packages|node_modules|gems|vendor)[\\/](@[^\\/]+[\\/][^\\/]+|[\w-]+?(?=-\d|[^\w-]))/,
@@ -23,7 +25,10 @@ const libraryPaths = [
     /^(node):/,
 ];
 /** Python's sentences between the exceptions of a chain. */
-const chainLink = /^\s*(During handling of the above|The above exception was the direct)/m;
+const chainLink = /^((?:During handling of the above|The above exception was the direct).*)/m;
+/** Lines that only structure a printed trace. */
+const filler =
+    /^(Traceback \(most recent call last\):|\[stacktrace\]|Stack trace:|#\d+ \{main\}|"\}|--- End of .* ---)?$/;
 
 /** @type {(name: string, properties: object, text: string) => HTMLElement} */
 function textBox(name, properties, text) {
@@ -86,16 +91,18 @@ function applicationFrames(frames, culprit) {
     ];
 }
 
-/** @param {Part[]} parts exceptions, or other text */
-function prose(parts) {
-    const text = printed(parts);
-    const kind = chainLink.test(text) ? "chain" : parts[0].kind;
-    const lines = text.split(/\r?\n/).filter((line) => line.trim());
-    const rest = lines.splice(openLinesMax);
-    return [
-        textBox("pre", { class: kind }, lines.join("\n")),
-        rest.length > 0 && fold(plural(rest.length, "more line"), rest.join("\n")),
-    ];
+/** @type {(text: string, kind: string) => HTMLElement | null} an exception, or other text */
+function prose(text, kind) {
+    const lines = text.split(/\r?\n/).filter((line) => !filler.test(line.trim()));
+    if (!lines.length) return null;
+    const properties = { class: chainLink.test(text) ? "chain" : kind };
+    const whole = lines.join("\n");
+    const start = lines.slice(0, openLinesMax).join("\n").slice(0, openLengthMax);
+    if (whole.length - start.length < foldedLengthMin) return textBox("pre", properties, whole);
+    const box = textBox("pre", properties, `${start}… `);
+    const onclick = () => box.replaceWith(textBox("pre", properties, whole));
+    box.append(el("button", { type: "button", class: "small", onclick }, "Show all"));
+    return box;
 }
 
 /**
@@ -106,7 +113,7 @@ export function traceView({ reading }) {
     if (!reading?.trace?.length) return null;
     /** @type {Part[][]} neighbors of one kind */
     const runs = [];
-    for (const part of reading.trace.filter(({ text }) => text.trim())) {
+    for (const part of reading.trace.filter(({ text }) => !filler.test(text.trim()))) {
         const run = runs.at(-1);
         if (run?.[0].kind === part.kind && part.kind !== "exception") run.push(part);
         else runs.push([part]);
@@ -114,7 +121,10 @@ export function traceView({ reading }) {
     const hasApplication = runs.some(([{ kind }]) => kind === "application");
     const content = runs.map((run) => {
         if (run[0].kind === "application") return applicationFrames(run, reading.place);
-        if (run[0].kind !== "library") return prose(run);
+        if (run[0].kind !== "library")
+            return printed(run)
+                .split(chainLink)
+                .map((text) => prose(text, run[0].kind));
         return libraryFrames(run, !hasApplication && run.length <= openFramesMax / 2);
     });
     return el("div", { class: "stack" }, content);

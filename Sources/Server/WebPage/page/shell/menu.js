@@ -48,6 +48,7 @@ export function openKeys() {
  */
 function erasable({shown: {query}, isCurrent, readAt, results}) {
     if (!isCurrent || states.search.live || document.body.dataset.view !== states.search.tab) return null;
+    if (document.querySelector("[data-view=errors] [data-omits]")) return null;
     const {from, to} = shownRange();
     // A range that ends in the future has gained lines since it was read.
     const ends = results.list.entries.map(({time}) => BigInt(time) + 1n);

@@ -81,7 +81,8 @@ function continued(text, headline) {
     const letters = (other) => other.replace(/[\s\p{C}]/gu, "");
     if (letters(bare(text.slice(0, 4000))).startsWith(letters(start))) return text;
     const at = text.lastIndexOf(start, text.search(/\n|$/));
-    return at < 0 ? undefined : text.slice(at);
+    // The value of a field ends where the headline does.
+    return at < 0 || /["=]/.test(text[at - 1]) ? undefined : text.slice(at);
 }
 
 /**
@@ -104,6 +105,7 @@ export function messageOf(entry, fields = leaves(entry)) {
     );
     /** @param {[string, Value]} field */
     const isShown = ([name, { text = "" }]) =>
+        headline === text ||
         headline.endsWith(`: ${text}`) ||
         headline.includes(`${name.split(".").pop()}=${text}`) ||
         (reading.trace && text.includes("\n"));
@@ -119,7 +121,10 @@ export function messageOf(entry, fields = leaves(entry)) {
     const full = reading.exception ? undefined : continued(source, headline);
     if (full === text) return null;
     const whole = isText || (own && key !== "@mt") ? source : headline;
-    const after = [...(logged ? [[logged]] : []), ...(isText ? [] : rest)];
+    const after = [
+        ...(logged ? [[logged]] : []),
+        ...(isText && (full || reading.exception) ? [] : rest),
+    ];
     return { key, message: ((own || isText) && full) || headline, whole, place, rest: after };
 }
 

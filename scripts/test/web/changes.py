@@ -36,7 +36,7 @@ def demo_incident(web):
     assert "Silent" not in view.texts(".changes .badge")
     assert page.get_by_role("group", name="Range").get_by_role("button", name="errors").count() >= 1
     first.get_by_role("button").click()
-    view.wait("location.hash.includes('exhausted') && location.hash.includes('payments')")
+    view.wait("/q=error.*payments/.test(location.hash)")
 
 
 @test
@@ -114,8 +114,8 @@ def lines_of_a_pattern(web):
     """a pattern finding leads to the lines that were counted, and terms can follow"""
     server = web.server("changes")
     end = int(time.time()) // 60 * 60 - 60
-    lines = [(at * SECOND, f"level=error job {at % 9} of batch nightly failed") for at in range(end - 1080, end, 2)]
-    lines += [(at * SECOND + 1, f"level=error job {at % 10} failed") for at in range(end - 60, end - 20)]
+    lines = [(at * SECOND, f"level=warn job {at % 9} of batch nightly failed") for at in range(end - 1080, end, 2)]
+    lines += [(at * SECOND + 1, f"level=warn job {at % 10} failed") for at in range(end - 60, end - 20)]
     push(server, sorted(lines), {"service": "overlap"})
     view = opened(web, server, "service=overlap", end - 120, end)
     finding = compared(view).locator(".changes tr").first

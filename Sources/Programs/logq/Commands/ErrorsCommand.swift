@@ -26,8 +26,8 @@ struct ErrorsCommand: ParsableCommand {
     @Option(help: "List only these groups [open: neither resolved nor muted].")
     var state: ErrorGroups.State?
 
-    @Option(help: "Order: by state, last seen, first seen or count.")
-    var sort = ErrorGroups.Order.priority
+    @Option(help: "Order: by state, last seen, first seen or count [priority].")
+    var sort: ErrorGroups.Order?
 
     @Option(help: ArgumentHelp("Maximum groups.", valueName: "n"))
     var limit = 100
@@ -80,6 +80,7 @@ struct ErrorsCommand: ParsableCommand {
             if queries.isEmpty { return }
         }
         let state = state ?? (figures.isExact || areTerms ? .all : .open)
+        let sort: ErrorGroups.Order? = sort ?? (figures.isExact ? nil : .priority)
         let groups = try queries.flatMap {
             try list(
                 ErrorGroups.Request(query: $0, range: range, state: state, order: sort), client)

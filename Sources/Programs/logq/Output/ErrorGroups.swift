@@ -16,7 +16,8 @@ struct ErrorGroups {
         var query: String
         var range: TimeRange
         var state = State.all
-        var order = Order.priority
+        /// Nil is the released order.
+        var order: Order?
     }
 
     static let limitMax = 1000
@@ -33,7 +34,7 @@ struct ErrorGroups {
         form.append("start", RFC3339.shortestText(request.range.start))
         form.append("end", RFC3339.shortestText(request.range.end))
         form.append("state", request.state.rawValue)
-        form.append("sort", request.order.rawValue)
+        if let order = request.order { form.append("sort", order.rawValue) }
         form.append("offset", "\(offset)")
         form.append("limit", "\(limit)")
         let json: JSONValue
@@ -54,7 +55,7 @@ struct ErrorGroups {
         }
         closed = counts.isEmpty ? nil : counts.joined(separator: " and ")
         warnings = json["warnings"]?.array?.compactMap(\.string) ?? []
-        if json["counts"] == nil && (request.state != .all || request.order != .priority) {
+        if json["counts"] == nil && (request.state != .all || request.order != nil) {
             warnings.append(
                 "the state and order are ignored: they need a Sigyn server later than 0.6.0")
         }

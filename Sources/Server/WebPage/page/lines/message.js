@@ -80,7 +80,8 @@ function continued(text, headline) {
     /** @param {string} other */
     const letters = (other) => other.replace(/[\s\p{C}]/gu, "");
     if (letters(bare(text.slice(0, 4000))).startsWith(letters(start))) return text;
-    const at = text.lastIndexOf(start, text.search(/\n|$/));
+    const at =
+        start !== headline ? text.indexOf(start) : text.lastIndexOf(start, text.search(/\n|$/));
     // The value of a field ends where the headline does.
     return at < 0 || /["=]/.test(text[at - 1]) ? undefined : text.slice(at);
 }

@@ -116,17 +116,19 @@ struct ChangeNoiseTests {
         #expect(try await compare(steady() + earlier + errors("export failed", in: "cron", from: 810, every: 1.5)).changes != [])
     }
 
-    @Test func `the stages of a pattern select the lines that were counted`() async throws {
+    @Test(arguments: ["error", "warn"]) func `the stages of a pattern select the lines that were counted`(level: String) async throws {
         var lines = steady() + errors("job 7 failed", in: "mail", from: 0, every: 2) + errors("job 7 failed", in: "bank", from: 820)
         lines += errors("job 8 of batch nightly failed", in: "bank", from: 0, every: 2)
         lines += stride(from: 0, to: Self.end, by: 2).map { Line(seconds: $0 + 0.1, text: "job 9 failed", service: "bank", level: "debug") }
+        for index in lines.indices where lines[index].level == "error" { lines[index].level = level }
         let found = try #require(try await compare(lines).changes.first { $0.kind == .pattern })
         let query = try LogQuery(parsingFilter: #"{env="test"} "# + found.stages.joined(separator: " "))
         let request = LogQueryRequest(query: query, time: Self.window, limit: 1000)
         guard case .streams(let streams) = try await EngineHarness.engine().runLog(request, over: snapshot(lines)).0 else {
             throw UnexpectedCase()
         }
-        #expect(streams.flatMap(\.entries).count == found.count && found.stages.contains { $0.contains(" not ") }, "\(found)")
+        #expect(streams.flatMap(\.entries).count == found.count, "\(found)")
+        #expect(found.stages.contains { $0.hasPrefix(level == "error" ? "| error_variant" : "| headline not") }, "\(found)")
     }
 
     @Test func `an earlier incident does not hide the same one`() async throws {

@@ -332,7 +332,7 @@ def fields(web):
     page.click("#tab-patterns")
     page.locator("#patterns").get_by_role("button", name="Exclude").first.click()
     view.settled()
-    assert ' !> "' in page.input_value("#query")
+    assert ' | headline not "' in page.input_value("#query")
 
 
 @test

@@ -43,7 +43,7 @@ def plain_stays_plain(web):
     view.ask("service=pino")
     page.click("#tab-patterns")
     page.locator("#patterns tr", has_text="/items/").get_by_role("button", name="Exclude").click()
-    assert typed(view).startswith('service=pino !> "')
+    assert typed(view).startswith('service=pino | headline not "')
     counted(view, 300)
 
 

@@ -166,7 +166,7 @@ struct ChangeTests {
 
     @Test func `a single fatal line of a new kind is found`() async throws {
         let found = try await Self.changes { time, _, line in [time == Self.start + Self.second ? "fatal: out of memory" : line] }
-        #expect(found.map { "\($0.value) \($0.count)" } == ["fatal: out of memory 1"])
+        #expect(found.map { "\($0.value) \($0.count)" } == ["out of memory 1"])
     }
 
     @Test func `a source that went silent is found`() async throws {

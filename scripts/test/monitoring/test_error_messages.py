@@ -32,7 +32,8 @@ class ErrorMessageTests(ProcessTest):
         self.endpoint = self.closing(Receiver())
 
     def hook(self, name: str, **keys: str) -> dict[str, str]:
-        return {"name": name, "url": self.endpoint.url + name} | keys
+        matchers = '{alertname=~"NewError|Trouble"}'
+        return {"name": name, "url": self.endpoint.url + name, "matchers": matchers} | keys
 
     def start(self, **others: object) -> None:
         chats = [self.hook("chat"), self.hook("json", form="json")]
@@ -56,7 +57,8 @@ class ErrorMessageTests(ProcessTest):
 
     def only(self, name: str) -> dict | bytes:
         self.until(lambda: self.endpoint.bodies(name), f"{name} is notified")
-        [body] = self.endpoint.bodies(name)
+        body, *others = self.endpoint.bodies(name)
+        self.assertEqual(others, [])
         return body
 
     def test_an_alert_quotes_the_exception_of_a_long_trace(self) -> None:

@@ -46,7 +46,9 @@ extension Notification {
         var surge = event("nginx", "HTTP 500", count: 90)
         surge.facts.kind = .surging
         surge.facts.usualCount = 2.4
+        surge.alert.labels["error_variant"] = "3fa91cxxxxxxxxxx"
         var notification = try digest([surge, bug])
+        notification.notices[1].setQuote(Quote("POST /cart 500"))
         notification.notices[0].setQuote(Quote(Self.trace))
         let expected = """
             🔥 1 new, 1 surging errors in shop, nginx

@@ -61,7 +61,7 @@ struct ErrorDigest: Sendable {
     /// One line that names the first error and counts the others.
     func summary(quotes: Bool) -> String {
         let first = notices[0]
-        let quote = quotes ? first.quote?.text(headlineMax: 120) : nil
+        let quote = quotes && !first.spansRoutes ? first.quote?.text(headlineMax: 120) : nil
         let kind = first.kind == .new ? "" : ", " + first.kind.rawValue
         let others = notices.count > 1 ? ", and \(notices.count - 1) more" : ""
         return "\(first.origin)\(kind): \(quote ?? first.title.cut(to: 120))\(others)"
@@ -133,7 +133,7 @@ struct ErrorDigest: Sendable {
     private func rows(of notice: AlertNotice, isLinked: Bool, headlineMax: Int) -> [Row] {
         var first: Row = notices.count > 1 ? [.text("\u{2022} ")] : []
         if !hasOneOrigin { first += [.text(notice.origin), .text(": ")] }
-        first.append(.code((notice.quote?.headline ?? notice.title).cut(to: headlineMax)))
+        first.append(.code(notice.headline.cut(to: headlineMax)))
 
         var details: [Span] = []
         if let place = notice.quote?.place { details.append(.code(place)) }
@@ -157,6 +157,17 @@ extension AlertNotice {
     fileprivate var service: String { (labels[ErrorLabel.service] ?? name).cut(to: 60) }
     fileprivate var title: String { labels[ErrorLabel.title] ?? Self.missingTitle }
 
+    fileprivate var headline: String { spansRoutes ? title : quote?.headline ?? title }
+
+    private var isRequest: Bool { title.hasPrefix("HTTP ") && Int(title.dropFirst(5)) != nil }
+
+    /// Whether it counts the failed requests of any route, so that one of them would mislead.
+    fileprivate var spansRoutes: Bool {
+        guard isRequest, let variant = labels[ErrorLabel.variant] else { return false }
+        let isFamily = !variant.allSatisfy(\.isHexDigit)
+        return isFamily || variant == labels[ErrorLabel.fingerprint]
+    }
+
     fileprivate var origin: String {
         guard let environment = event?.environment, !environment.isEmpty else { return service }
         return "\(service) (\(environment.cut(to: 30)))"
@@ -169,7 +180,7 @@ extension AlertNotice {
         if quote?.place != nil { return 0 }
         if quote?.isException == true { return 1 }
         if title == Self.missingTitle { return 4 }
-        return title.hasPrefix("HTTP 5") ? 3 : 2
+        return isRequest ? 3 : 2
     }
 
     fileprivate var frequency: String {

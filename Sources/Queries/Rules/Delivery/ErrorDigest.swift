@@ -61,7 +61,7 @@ struct ErrorDigest: Sendable {
     /// One line that names the first error and counts the others.
     func summary(quotes: Bool) -> String {
         let first = notices[0]
-        let quote = quotes && !first.spansRoutes ? first.quote?.text(headlineMax: 120) : nil
+        let quote = quotes && !first.spansRoutes ? first.quote?.text(headlineMax: 160) : nil
         let kind = first.kind == .new ? "" : ", " + first.kind.rawValue
         let others = notices.count > 1 ? ", and \(notices.count - 1) more" : ""
         return "\(first.origin)\(kind): \(quote ?? first.title.cut(to: 120))\(others)"
@@ -96,7 +96,8 @@ struct ErrorDigest: Sendable {
         var rows = [heading]
         for (position, notice) in notices.prefix(layout.named).enumerated() {
             let isLinked = position < layout.linked
-            rows += self.rows(of: notice, isLinked: isLinked, headlineMax: layout.headlineMax)
+            let headlineMax = position == 0 && isLinked ? ChatMessage.lineMax : layout.headlineMax
+            rows += self.rows(of: notice, isLinked: isLinked, headlineMax: headlineMax)
         }
         if layout.linked >= notices.count { return rows }
         if notices.count == 1 { return rows + [[.link(title: "open", url: notices[0].link)]] }

@@ -33,7 +33,7 @@ def errors_before_line_filter(web):
     board = store(server, {"Others": {"query": '{service="test"} != "till"'}})
     view = web.view(f"{server.url}/#dashboard={board}&var-filter=is:error")
     view.page.locator(".panel .row").first.wait_for()
-    assert view.texts(".panel .line") == ["ERROR in cart"]
+    assert view.texts(".panel .line") == ["in cart"]
     check = """async (dropped) => {
         const {readers} = await import("./ui/usage/readers.js");
         return (await readers("fake", dropped, new AbortController().signal)).text;

@@ -18,7 +18,8 @@ extension Tool {
         let range = try call.range()
         let limit = call.count("limit")
         let request = ErrorGroups.Request(query: call.text("query") ?? "", range: range)
-        let found = try ErrorGroups(request, offset: call.count("offset"), limit: limit + 1, client: call.client)
+        let found = try ErrorGroups(
+            request, offset: call.count("offset"), limit: limit + 1, client: call.client)
         let table = ListedError.records(found.groups, zone: call.zone)
         var result = call.result(for: range)
         result.set("total", .count(found.total))

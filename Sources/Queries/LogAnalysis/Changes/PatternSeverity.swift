@@ -29,9 +29,12 @@ enum PatternSeverity {
     }
 
     /// Also considers the exception that the reader has found, which may come from metadata.
-    static func isError(line: UnsafeRawBufferPointer, _ reader: EntryReader, level: Severity?) -> Bool {
+    static func isError(line: UnsafeRawBufferPointer, _ reader: EntryReader, level: Severity?)
+        -> Bool
+    {
         if isError(line: line, level: level) { return true }
-        return !reader.exception.isEmpty && reader.headline.withUnsafeBytes { isError(line: $0, level: level) }
+        return !reader.exception.isEmpty
+            && reader.headline.withUnsafeBytes { isError(line: $0, level: level) }
     }
 
     static func of(pattern: UnsafeRawBufferPointer, level: Severity?) -> Severity {

@@ -39,8 +39,12 @@ public struct LineDescriber {
     }
 
     /// Visits all fields of the line that was described last.
-    package func forEachField(of line: UnsafeRawBufferPointer, _ body: (_ name: [UInt8], UnsafeRawBufferPointer) -> Void) {
-        for field in found.fields { found.withValue(field, of: line) { body(names.bytes(field.name), $0) } }
+    package func forEachField(
+        of line: UnsafeRawBufferPointer, _ body: (_ name: [UInt8], UnsafeRawBufferPointer) -> Void
+    ) {
+        for field in found.fields {
+            found.withValue(field, of: line) { body(names.bytes(field.name), $0) }
+        }
     }
 
     private static func key(of message: LineMessage, in line: UnsafeRawBufferPointer) -> [UInt8] {

@@ -115,12 +115,14 @@ export function messageOf(entry, fields = leaves(entry)) {
         .map(([name, value]) => [name, brief(value)]);
     if (reading.isRequest || reading.fromMetadata) {
         const { duration, details } = requestDetails(entry, rest);
-        return { message: headline + duration, whole: headline + duration, rest: details };
+        // A load balancer's host would push the path out of view.
+        const message = headline.replace(/ \w+:\/\/[^/ ]+(?=\/)/, " ") + duration;
+        return { message, whole: message, rest: details };
     }
     const isText = reading.format === "text" && !own;
     const source = own?.text.trimEnd() ?? text;
     const full = reading.exception ? undefined : continued(source, headline);
-    if (full === text) return null;
+    if (full === text || headline === text.trim()) return null;
     const whole = isText || (own && key !== "@mt") ? source : headline;
     const after = [
         ...(logged ? [[logged]] : []),

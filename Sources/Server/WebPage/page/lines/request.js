@@ -27,7 +27,7 @@ export function requestDetails({ metadata, text, reading }, fields) {
         Object.entries(durationUnits).find(([name]) => Number(values[name] || -1) >= 0) ?? [];
     const duration = key && ` in ${durationText(values[key] * unit)}`;
     if (format === "text" && !fromMetadata) return { duration, details: [[text]] };
-    const words = headline.split(" ");
+    const words = headline.split(" ").filter((word) => !word.includes("://"));
     const details = Object.entries(values).filter(
         ([name, value]) =>
             ![key, "route", "detected_level"].includes(name) && !words.includes(value),

@@ -85,7 +85,10 @@ extension ErrorLedger {
         // A rewritten line looks like one that has arrived.
         if isRegrouped { oldest = max(oldest, position.readAt) }
         let changes = position.query.isEmpty ? [] : position.arrivals(in: store)
-        let changed = changes.map { $0.intersection(TimeRange(start: oldest, end: .max)) }
+        // Where the review has not been, only a change of unflushed entries proves an arrival.
+        let proven = position.version != nil && !isRegrouped ? store.unflushed : []
+        let doubtful = TimeRange(start: .min, end: oldest).gaps(between: proven)
+        let changed = changes.flatMap { $0.gaps(between: doubtful) }
         let aged = TimeRange(start: .min, end: store.maskedBefore).gaps(between: store.unflushed)
         position.setUnread(position.unread + changed.flatMap { $0.gaps(between: aged) })
 

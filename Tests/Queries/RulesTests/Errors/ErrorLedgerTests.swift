@@ -64,8 +64,11 @@ import Testing
         try await store.evaluate()
         store.push(key(5))
         store.push(key(6))
+        store.push(key(7), minutesAgo: 7000)
+        try await store.evaluate()
         try store.restart()
-        #expect(try await store.run(minutes: 12).joined().map(\.sighting.latest.key) == [key(6)])
+        let told = try await store.run(minutes: 20).joined().map(\.sighting.latest.key)
+        #expect(told.sorted() == [key(6), key(7)].sorted())
     }
 
     @Test func `separate bugs do not wait, even after an outage`() async throws {

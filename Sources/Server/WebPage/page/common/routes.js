@@ -53,7 +53,7 @@ export const routes = {
         path: "errors",
         rest: ["term", /./s],
         range: "24h",
-        parameters: { at: value("at", /^\d{1,19}([.-][0-9a-z]{1,16})?$/) },
+        parameters: { at: value("at", /^\d{1,19}(-\d{1,9})?$/) },
     },
     dashboards: {
         rest: ["dashboard", /^\w*$/],

@@ -64,8 +64,7 @@ export const loadDetail = (term, { from, to }, signal) =>
  * @type {(term: string, at: string, signal: AbortSignal) => Promise<Occurrence>}
  */
 export async function loadOccurrence(term, at, signal) {
-    // Of a line's cursor, `TIME.ID`, this route takes only the time.
-    const found = await get("occurrence", { group: term, at: at.split(".")[0] }, signal);
+    const found = await get("occurrence", { group: term, at }, signal);
     return { ...found, entry: { ...found.entry, text: found.entry.line } };
 }
 

@@ -55,7 +55,8 @@ export async function notificationSwitch(session, signal) {
         // A restricted credential cannot see the rule for all services.
         box.hidden = status.enabled === null;
         const denial = "Changing this needs the permission “rules”.";
-        const lock = may(session, "rules") ? status.readOnlyReason : denial;
+        const reason = status.readOnlyReason?.replace(/^it /, "The rule ");
+        const lock = may(session, "rules") ? reason : denial;
         control.setAttribute("aria-checked", status.enabled);
         control.disabled = Boolean(lock);
         const isIneffective = status.enabled && (status.error || !status.receivers.length);

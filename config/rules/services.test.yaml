@@ -2,11 +2,12 @@ rules: [services.yaml]
 tests:
   - name: errors of one service among others
     lines:
-      - {stream: '{service_name="shop"}', metadata: {detected_level: error}, values: {1m..8m/4s: cannot pay}}
-      - {stream: '{service_name="mail"}', metadata: {detected_level: info}, values: {1m..8m/1s: sent}}
+      - {stream: '{service_name="shop"}', metadata: {detected_level: error}, values: {1m..21m/4s: cannot pay}}
+      - {stream: '{service_name="mail"}', metadata: {detected_level: info}, values: {1m..21m/1s: sent}}
     alerts:
       - {at: 4m, alert: ServiceErrors, firing: [], pending: []}
-      - at: 8m
+      - {at: 15m, alert: ServiceErrors, firing: []}
+      - at: 21m
         alert: ServiceErrors
         firing: [{labels: {service_name: shop, severity: warning}, annotations: {summary: shop had 75 errors in 5 minutes}}]
     series:
@@ -14,11 +15,11 @@ tests:
 
   - name: stack traces without a level, and the level crit
     lines:
-      - {stream: '{service_name="shop"}', values: {1m..8m/4s: "Traceback (most recent call last):\nKeyError: 7"}}
-      - {stream: '{service_name="disks", level="crit"}', values: {1m..8m/4s: the array is degraded}}
-      - {stream: '{service_name="mail"}', values: {1m..8m/4s: 'level=info msg="retry after connection refused"'}}
+      - {stream: '{service_name="shop"}', values: {1m..21m/4s: "Traceback (most recent call last):\nKeyError: 7"}}
+      - {stream: '{service_name="disks", level="crit"}', values: {1m..21m/4s: the array is degraded}}
+      - {stream: '{service_name="mail"}', values: {1m..21m/4s: 'level=info msg="retry after connection refused"'}}
     alerts:
-      - at: 8m
+      - at: 21m
         alert: ServiceErrors
         firing: [{labels: {service_name: shop, severity: warning}}, {labels: {service_name: disks, severity: warning}}]
 
@@ -70,4 +71,4 @@ tests:
       - {stream: '{service_name="busy", level="error"}', values: {0s..5m/20s: card declined}}
     alerts:
       - {at: 5m, alert: ServiceOutage, firing: [], pending: []}
-      - {at: 5m, alert: ServiceErrors, firing: [{labels: {service_name: ssh, severity: warning}}], pending: []}
+      - {at: 5m, alert: ServiceErrors, firing: [], pending: [{labels: {service_name: ssh, severity: warning}}]}

@@ -3,6 +3,7 @@ groups:
   - name: services
     interval: 1m
     rules:
+      # Only for errors that last: NewError and ServiceOutage report their beginning.
       # Errors that any visitor can cause, such as missing files, do not count.
       - alert: ServiceErrors
         expr: |
@@ -11,7 +12,7 @@ groups:
               !~ `File does not exist: |client denied by server|Primary script unknown|Invalid HTTP_HOST|RoutingError|NotFoundHttpException`
               !~ `HTTP/[0-9.]+" [1-4][0-9][0-9] `
               | errors [5m])) > 50
-        for: 2m
+        for: 15m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.service_name }} had {{ $value }} errors in 5 minutes'

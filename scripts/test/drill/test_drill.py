@@ -121,7 +121,7 @@ class TestOutage:
 
 
 class TestFirstMessage:
-    @not_yet("issue 91: messages name no cause", strict=True)
+    @not_yet("issue 91: a page that comes before the new error names no cause", strict=False)
     def test_names_10_of_12_causes(self, drill_records: dict[Scenario, Record]) -> None:
         hosts = dict.fromkeys(BUGS, WITH_BUGS) | WITH_OUTAGE
         phases = [drill_records[hosts[incident]].phases[incident.name] for incident in INCIDENTS]

@@ -73,6 +73,8 @@ public struct ChatMessage: Sendable {
         /// With the link to their lines.
         var linked: Int
         var textMax: Int
+        /// For links that are too long for every alert to have one.
+        var quotesAll = false
     }
 
     private func entries(_ layout: Layout) -> [Entry] {
@@ -88,7 +90,7 @@ public struct ChatMessage: Sendable {
                 summary: summary.cut(to: layout.textMax), period: notice.period?.cut(to: 100),
                 labels: notice.summary == nil || labels.isEmpty || isBare
                     ? nil : labels.cut(to: layout.textMax),
-                line: isDetailed && !notice.isResolved
+                line: (isDetailed || layout.quotesAll) && !notice.isResolved
                     ? notice.quote?.text(headlineMax: min(layout.textMax, Self.lineMax)) : nil,
                 links: isDetailed
                     ? notice.links : number < layout.linked ? Array(notice.links.prefix(1)) : [])
@@ -106,6 +108,7 @@ public struct ChatMessage: Sendable {
         layouts += [(1, 300), (1, 100), (0, 100)].map {
             Layout(count: count, detailed: $0, linked: count, textMax: $1)
         }
+        layouts += counts.map { Layout(count: count, detailed: $0, linked: 0, textMax: 1000, quotesAll: true) }
         layouts += counts.map { Layout(count: count, detailed: $0, linked: 0, textMax: 1000) }
         layouts.append(Layout(count: count, detailed: 1, linked: 0, textMax: 300))
         layouts += counts.map { Layout(count: $0, detailed: 1, linked: 0, textMax: 100) }

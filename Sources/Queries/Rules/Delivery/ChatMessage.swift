@@ -108,7 +108,9 @@ public struct ChatMessage: Sendable {
         layouts += [(1, 300), (1, 100), (0, 100)].map {
             Layout(count: count, detailed: $0, linked: count, textMax: $1)
         }
-        layouts += counts.map { Layout(count: count, detailed: $0, linked: 0, textMax: 1000, quotesAll: true) }
+        layouts += counts.map {
+            Layout(count: count, detailed: $0, linked: 0, textMax: 1000, quotesAll: true)
+        }
         layouts += counts.map { Layout(count: count, detailed: $0, linked: 0, textMax: 1000) }
         layouts.append(Layout(count: count, detailed: 1, linked: 0, textMax: 300))
         layouts += counts.map { Layout(count: $0, detailed: 1, linked: 0, textMax: 100) }

@@ -26,7 +26,7 @@ READ_PAGE = """async (name) => {
     return {
         prose: copy.textContent,
         anchors: all("[data-anchor]").map(({dataset}) => `${name}:${dataset.anchor}`),
-        links: all("a[href*='section=']").map(({hash}) => new URLSearchParams(hash).get("section")),
+        links: all("a[href^='#/manual/']").map(({hash}) => hash.slice("#/manual/".length)),
     };
 }"""
 
@@ -44,7 +44,7 @@ def manual(web):
         snippets = f"Object.values((await import('./ui/send/{name}.js')).{name})"
         links.update(view.page.evaluate(f"async () => {snippets}.map(({{manual}}) => manual)"))
     view.page.click("#more")
-    view.page.get_by_role("link", name="Manual").click()
+    view.page.get_by_role("link", name="Manual", exact=True).click()
     view.page.get_by_role("heading", name="Sigyn manual").wait_for()
     assert view.violations() == []
     for name in sorted(PAGES):

@@ -261,7 +261,7 @@ def live(web):
     push(server, ["line %d" % index for index in range(200)])
     view.wait("document.querySelector('#lines > .row:last-child')?.entry.text === 'line 199'")
     # Somebody selects a word.
-    page.locator("#lines > .row").nth(-5).locator(".line").dblclick()
+    page.locator("#lines > .row").nth(-5).locator(".line").dblclick(position={"x": 10, "y": 10})
     view.wait("!document.getElementById('fresh').hidden")
     place = page.evaluate("[document.getElementById('scroller').scrollTop, getSelection().toString()]")
     for part in range(10):

@@ -211,7 +211,11 @@ export function fillDetails(entry, row, view, act) {
     /** @param {boolean} isRaw */
     function fill(isRaw) {
         raw.ariaPressed = `${isRaw}`;
-        fillLine(line, entry, isRaw ? null : message, openMax, true);
+        const shown = isRaw ? null : message;
+        const filled = el("span", {});
+        fillLine(filled, entry, shown, openMax, true);
+        // The user may have selected a word while this module loaded.
+        if (filled.textContent !== line.textContent) fillLine(line, entry, shown, openMax, true);
         row.classList.toggle("tall", line.textContent?.includes("\n"));
         const blocks = values.filter(([, text]) => isRaw || !hasTrace(text)).map(block);
         body.replaceChildren((!isRaw && trace) || "", ...blocks);

@@ -62,7 +62,7 @@ def first_row_of_pages(web):
     page.locator(".panel table").wait_for()
     for box, name in (".panel > :last-child", "Zoom out"), ("#dashboard", "Service health"):
         scroll(view, box)
-        page.get_by_text(name, exact=True).click()
+        page.locator("#dashboard, #boards").get_by_text(name, exact=True).click()
         view.settled()
         assert position(view, box) == 0, box
     view.visit(f"{server.url}/#/usage")

@@ -33,11 +33,18 @@ export const notice = (text, action, label, isCalm = false) => {
 };
 
 let laterStyles;
+// WebKit resolves a second import of a module before its top-level `await` has ended.
+const imports = {};
 /** @type {(name: string) => Promise<any>} a module that loads on demand; undefined when the server is gone */
 export async function later(name) {
     laterStyles ??= new Promise((onload, onerror) => document.head.append(el("link", {rel: "stylesheet", href: "ui/later.css", onload, onerror})))
         .catch(() => { laterStyles = null; });
-    try { return (await Promise.all([import(`../${name}.js`), laterStyles]))[0]; } catch { notice("The server does not respond."); }
+    imports[name] ??= import(`../${name}.js`).catch(() => {
+        delete imports[name];
+        notice("The server does not respond.");
+    });
+    await laterStyles;
+    return imports[name];
 }
 
 /** @param {string} view "lines", or the element that takes their place */

@@ -100,7 +100,8 @@ def walk_in_webkit(web):
         browser.act("dialog .title button")
         browser.act("#live")
         browser.wait("document.querySelector('#found b').textContent === 'Live'")
-        push(server, ['{"level":"error","msg":"request failed","status":599}'], {"service": "checkout"})
+        headline = browser.run("document.getElementById('query').value").split('"')[1]
+        push(server, [f'{{"level":"error","msg":"{headline}","status":599}}'], {"service": "checkout"})
         browser.wait("document.querySelector('#lines > .row:last-child')?.textContent.includes('status=599')")
         browser.act("#dashboards")
         browser.wait("document.querySelectorAll('.panel svg').length >= 5")

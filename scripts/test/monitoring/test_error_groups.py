@@ -68,6 +68,9 @@ class ErrorGroupsTest(SharingTest):
         line = '10.0.0.1 - - [02/Jan/2026:10:00:00 +0000] "GET /{} HTTP/1.1" 502 9 "-" "curl"'
         self.push([line.format(app) for app in APPS], MINUTE)
         self.assertEqual(self.listed("headline"), ["HTTP 502"])
+        self.push([COLD, COLD, crash("cart")], MINUTE)
+        self.assertEqual(self.listed("count"), [3, 2, 1])
+        self.assertEqual(self.listed("count", sort="priority"), [1, 2, 3])
 
     def test_one_variant_can_leave_a_wider_resolution_or_mute(self):
         self.start()

@@ -17,17 +17,27 @@ public struct ErrorListing: Sendable {
     }
 
     public enum Order: String, CaseIterable, Sendable {
-        case priority, last, first, count
+        case state, priority, last, first, count
 
         func sorted(_ rows: [ErrorRow]) -> [ErrorRow] {
-            rows.sorted { (rank($0), $0.count, $1.key) > (rank($1), $1.count, $0.key) }
+            let ranked = rows.map { (order: (rank($0), relevance($0), $0.count), row: $0) }
+            let sorted = ranked.sorted {
+                $0.order == $1.order ? $0.row.key < $1.row.key : $0.order > $1.order
+            }
+            return sorted.map(\.row)
+        }
+
+        /// An exception names a cause, and a status only a symptom.
+        private func relevance(_ row: ErrorRow) -> Int {
+            guard self == .priority, !row.isStatus else { return 0 }
+            return row.namesFrame ? 2 : 1
         }
 
         /// The highest comes first.
         private func rank(_ row: ErrorRow) -> Int64 {
             switch self {
-            case .priority where row.isMuted: .min
-            case .priority: -Int64(ErrorRow.State.allCases.firstIndex(of: row.state) ?? 0)
+            case .state, .priority:
+                row.isMuted ? .min : -Int64(ErrorRow.State.allCases.firstIndex(of: row.state) ?? 0)
             case .last: row.inRange.last
             case .first: row.span.first
             case .count: 0

@@ -53,6 +53,17 @@ public struct ErrorRow: Sendable {
     /// The number of a family's variants, up to a limit.
     public var foldedCount: Int { min(members.count, Self.membersMax) }
 
+    /// Whether it is a status in an access log.
+    public var isStatus: Bool { title.hasPrefix("HTTP ") && Int(title.dropFirst(5)) != nil }
+
+    /// Whether its title ends in a frame: `KeyError in price (shop.py)`, `IOException in Cart.load`.
+    var namesFrame: Bool {
+        let words = title.split(separator: " ")
+        guard let index = words.lastIndex(of: "in"), let last = words.last else { return false }
+        if index == words.count - 3 { return last.hasPrefix("(") }
+        return index == words.count - 2 && last.dropLast().contains { ".:#-".contains($0) }
+    }
+
     /// The key for resolutions and mutes. Those of a fingerprint also cover a family within it.
     var narrowestKey: ErrorKey {
         var narrowest = key

@@ -86,7 +86,7 @@ extension ErrorRow {
     /// Whether it is a status of any route, which one request's headline would misrepresent.
     private var spansRoutes: Bool {
         let isRefined = key.family == nil && !["", key.fingerprint].contains(key.variant)
-        return !isRefined && title.wholeMatch(of: /HTTP \d{3}/) != nil
+        return !isRefined && isStatus
     }
 
     private func writeExample(to object: inout JSONObject) {

@@ -58,7 +58,7 @@ enum ErrorRoutes {
         let offset = try number("offset", in: form, within: 0...1 << 30, standard: 0)
         let limit = try number("limit", in: form, within: 1...groupsMax, standard: 50)
         let filter = try choice("state", in: form, standard: ErrorListing.Filter.all)
-        let order = try choice("sort", in: form, standard: ErrorListing.Order.priority)
+        let order = try choice("sort", in: form, standard: ErrorListing.Order.state)
         var logQL = form["query"] ?? ""
         let hasServiceNames = !call.scope.limits.push.discoverServiceName.isEmpty
         do throws(SyntaxError) {

@@ -28,12 +28,13 @@ import Testing
     @Test func `only listed files delete or overwrite an object`() {
         let stores = ["ObjectStores/S3/S3Store", "ObjectStores/Cache/CachedStore", "LogStorage/Lifecycle/GarbageCollector"]
         let backups = ["BackupRepository", "SegmentBackup", "WALBackup", "Restoring"].map { "StoreTools/Backup/" + $0 }
-        // These delete only below `catalog/` and `probe/`, table items, queue messages, or a running query.
+        // These delete only below `catalog/` and `probe/`, table items, queue messages, a running query, a mute or a resolution.
         let catalog = [
             "Places/AccessProbe", "Places/BucketBytes", "Places/BucketJournal", "Places/ConditionProbe", "Places/TableJournal",
             "Journal/JournalStorage",
         ]
-        let others = catalog.map { "SharedCatalog/" + $0 } + ["LogShipping/Objects/QueueSource", "logq/Commands/QueriesCommand"]
+        let commands = ["logq/Commands/QueriesCommand", "logq/Commands/ErrorsCommand"]
+        let others = catalog.map { "SharedCatalog/" + $0 } + ["LogShipping/Objects/QueueSource"] + commands
         // Only its own unfinished copies, local files that are verified in the bucket (decision 0043), and probes.
         let move = ["StoreAdmin/SegmentMove", "StoreAdmin/MoveEstimate"]
         // Only a corrupt error index.

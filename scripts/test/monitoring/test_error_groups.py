@@ -115,6 +115,26 @@ class ErrorGroupsTest(SharingTest):
             self.assertEqual(self.listed("newIn", since=since, state="new"), [["production"]])
             self.assertEqual(self.listed("state", since=since, query="env=staging"), ["known"])
 
+    def test_arguments_in_quoted_code_are_not_facts(self):
+        self.start()
+        call = "get(user_id=user.id, version=doc.version, path='/tmp')"
+        self.push([crash("cart").replace("price(item)", call)])
+        (term,) = self.listed("term")
+        affected = self.client.get(ERRORS + "/group", group=term)["affected"]
+        values = [value["value"] for tally in affected.values() for value in tally["values"]]
+        self.assertEqual(values, ["/cart/:id"])
+
+    def test_a_headline_skips_the_pairs_of_a_request(self):
+        self.start()
+        headlines = {
+            "root request_id=7f3a user_id=8 cannot send mail": "cannot send mail",
+            "shop.mail trace_id=7f3a - No route": "No route",
+            "payment request_id=7f3a failed": "payment request_id=7f3a failed",
+            "user=7 not found": "user=7 not found",
+        }
+        self.push([f"2026-08-20 10:00:00,123 ERROR {text}" for text in headlines])
+        self.assertCountEqual(self.listed("headline"), headlines.values())
+
     def test_a_flood_is_one_group_in_any_range(self):
         self.start(query__parts_cache="256KiB")
         lines = [f"ERROR cannot greet {name}" for name in NAMES[:10_000]]
@@ -166,6 +186,23 @@ class ErrorGroupsTest(SharingTest):
                 (labels if is_label else line)["version"] = version
                 self.push([json.dumps(line)], service=f"s{number}", **labels)
             self.assertEqual(self.listed("state", query=query), [stories[story]], story)
+
+    def test_the_version_of_another_program_hides_no_return(self):
+        self.start()
+        self.push([COLD + " version=1.0", "INFO connected to postgres version=15.4"], MINUTE)
+        self.change("POST", "resolution", *self.listed("term"))
+        self.push([COLD + " version=1.0"])
+        self.assertEqual(self.listed("state"), ["returned"])
+
+    def test_an_error_returns_with_a_rollback(self):
+        self.start()
+        self.push([COLD], 2 * MINUTE, version="41")
+        self.push(["INFO up"], MINUTE, version="42")
+        self.change("POST", "resolution", *self.listed("term"))
+        end = time.time_ns() + HOUR
+        for minutes, state in (1, "resolved"), (7, "returned"):
+            self.push([*["INFO paid"] * 20, COLD], -minutes * MINUTE, version="41")
+            self.assertEqual(self.listed("state", end=end, since="2h"), [state])
 
     def test_versions_that_only_errors_state(self):
         self.start()

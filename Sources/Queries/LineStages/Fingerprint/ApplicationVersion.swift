@@ -39,7 +39,10 @@ public enum ApplicationVersion {
             foundRank = rank
         }
         guard let object = structure.object else {
-            structure.forEachField { consider(key: $0.key, value: $0.value) }
+            let end = line[...].beforePythonFrames.endIndex
+            structure.forEachField {
+                if $0.key.lowerBound < end { consider(key: $0.key, value: $0.value) }
+            }
             return found
         }
         var tokens = JSONTokens(line, from: object.lowerBound)

@@ -44,13 +44,14 @@ public struct ErrorImpact: Sendable {
         fileprivate mutating func add(_ value: String, field: String = "", count: Int = 1) {
             guard counts.count < linesMax || counts[value] != nil else { return }
             lines += count
-            if value.isEmpty || value == "-" { return }
+            if placeholders.contains(value) { return }
             let shown = String(value.unicodeScalars.prefix(valueLengthMax))
             counts[shown, default: 0] += count
             fields.insert(shown == value ? field : "")
         }
     }
 
+    private static let placeholders: Set = ["", "-", "None", "null", "nil", "undefined"]
     private static let linesMax = 1000
     private static let valueLengthMax = 200
     private static let readsMax = 50
@@ -99,13 +100,24 @@ public struct ErrorImpact: Sendable {
 
     private mutating func add(_ line: TailLine) {
         for kind in [Kind.routes, .hosts, .users] {
-            let field = kind.fields.first { line.value(of: $0) != nil } ?? ""
+            let field = kind.fields.first { Self.states($0, line) } ?? ""
             let stated = line.value(of: field)
             var value = stated ?? ""
             if kind == .routes && !field.hasSuffix("route") {
                 value = Self.route(of: stated ?? Self.path(in: line.entry.line))
             }
             self[kind].add(value, field: value == stated ? field : "")
+        }
+    }
+
+    /// False if the line lacks the field, or has it only as an argument in a traceback's code.
+    private static func states(_ field: String, _ line: TailLine) -> Bool {
+        guard let value = line.value(of: field) else { return false }
+        return line.entry.line.withUnsafeBytes { text in
+            let starts = ["", "'", "\""].compactMap { quote in
+                Bytes.find(Array("\(field)=\(quote)\(value)".utf8), in: text)
+            }
+            return starts.min() ?? 0 <= text[...].beforePythonFrames.endIndex
         }
     }
 

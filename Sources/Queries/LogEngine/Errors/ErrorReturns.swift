@@ -12,12 +12,17 @@ struct ErrorReturns {
     private struct Deployment: Hashable {
         let environment: String
         let version: String
+        /// Whether a text line states it, which may be about another program.
+        let isMention: Bool
     }
 
     /// The first time of each deployment among some lines.
     private typealias Sample = [Deployment: Timestamp]
 
     private static let sampleLines = 1000
+    /// A version that has logged alone for so long is the deployed one.
+    private static let rollbackTime = 300 * Timestamp.nanosecondsPerSecond
+    private static let rollbackLinesMin = 10
     private static let lookback = 30 * UTCDay.nanoseconds
 
     private let context: QueryContext
@@ -33,8 +38,38 @@ struct ErrorReturns {
         for version in span.versions where version.last > resolved {
             if version.name.isEmpty { return true }
             guard try await isOutdated(version, of: key, resolved: resolved) else { return true }
+            if try await isRolledBack(to: version, of: key, resolved: resolved) { return true }
         }
         return false
+    }
+
+    /// Returns whether an environment that had another version now runs only this one.
+    private mutating func isRolledBack(
+        to version: ErrorSpan.Version, of key: ErrorKey, resolved: Timestamp
+    ) async throws(QueryError) -> Bool {
+        func isLocal(_ environment: String) -> Bool {
+            key.environment ?? environment == environment
+        }
+        let start = version.last.saturatingSubtract(Self.rollbackTime)
+        guard start > resolved else { return false }
+        let before = try await sample(of: key.service, before: resolved).keys
+        let after = try await sample(of: key.service, before: version.last).keys
+        let others = [before, after].joined().filter { $0.version != version.name }
+        guard others.contains(where: { isLocal($0.environment) }) else { return false }
+
+        var counts: [String: Int] = [:]
+        let recent = Self.lastLines(of: key.service, in: TimeRange(start: start, end: version.last))
+        try await context.forEachLine(of: recent) { line in
+            if isLocal(line.environment) { counts[line.applicationVersion ?? "", default: 0] += 1 }
+        }
+        let own = counts.removeValue(forKey: version.name) ?? 0
+        let unversioned = counts.removeValue(forKey: "") ?? 0
+        return counts.isEmpty && own >= max(Self.rollbackLinesMin, unversioned)
+    }
+
+    private static func lastLines(of service: String, in time: TimeRange) -> LogQueryRequest {
+        let query = LogQuery(matchers: [Matcher(ErrorLabel.service, .equal, service)])
+        return LogQueryRequest(query: query, time: time, limit: sampleLines)
     }
 
     private mutating func isOutdated(
@@ -77,6 +112,7 @@ struct ErrorReturns {
         let ownTimes = running.filter { $0.key.version == version }.values
         let known = min(failed ?? .max, ownTimes.min() ?? .max)
         for (other, began) in running where other.version != version {
+            if other.isMention && VersionNumber.isUnrelated(other.version, to: version) { continue }
             let isLocal = key.environment == nil || key.environment == other.environment
             if let isOlder = VersionNumber.isOlder(version, than: other.version) {
                 // Staging is usually ahead, which does not excuse a failed fix in production.
@@ -93,15 +129,16 @@ struct ErrorReturns {
         of service: String, before end: Timestamp
     ) async throws(QueryError) -> Sample {
         if let sample = samples[service]?[end] { return sample }
-        let request = LogQueryRequest(
-            query: LogQuery(matchers: [Matcher(ErrorLabel.service, .equal, service)]),
-            time: TimeRange(start: end.saturatingSubtract(Self.lookback), end: end),
-            limit: Self.sampleLines)
+        let time = TimeRange(start: end.saturatingSubtract(Self.lookback), end: end)
+        let request = Self.lastLines(of: service, in: time)
         var sample = Sample()
         try await context.forEachLine(of: request) { line in
             guard let version = line.applicationVersion else { return }
-            let environment = ErrorLabel.environment(of: line.labels)?.value ?? ""
-            sample[Deployment(environment: environment, version: version)] = line.entry.time
+            let isLabel = ApplicationVersion.labels.contains { line.value(of: $0) == version }
+            let isText = line.entry.line.first != UInt8(ascii: "{")
+            let deployment = Deployment(
+                environment: line.environment, version: version, isMention: isText && !isLabel)
+            sample[deployment] = line.entry.time
         }
         samples[service, default: [:]][end] = sample
         return sample
@@ -109,6 +146,8 @@ struct ErrorReturns {
 }
 
 extension TailLine {
+    fileprivate var environment: String { ErrorLabel.environment(of: labels)?.value ?? "" }
+
     /// As ``ErrorSink`` reads it.
     fileprivate var applicationVersion: String? {
         func text(_ bytes: some Collection<UInt8>) -> String {

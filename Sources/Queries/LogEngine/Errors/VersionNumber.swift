@@ -28,6 +28,14 @@ struct VersionNumber {
         VersionNumber(other).flatMap { VersionNumber(version)?.isOlder(than: $0) }
     }
 
+    /// Whether it is too unlike a version to be its successor, as a database's 15.4 is for 1.0.
+    static func isUnrelated(_ other: String, to version: String) -> Bool {
+        let ours = VersionNumber(version)?.numbers ?? []
+        let theirs = VersionNumber(other)?.numbers ?? []
+        guard ours.count > 1 && theirs.count > 1 else { return ours.count > 1 || theirs.count > 1 }
+        return theirs[0] - ours[0] > 1
+    }
+
     private func isOlder(than other: VersionNumber) -> Bool? {
         guard prefix == other.prefix, (numbers.count > 1) == (other.numbers.count > 1) else {
             return nil

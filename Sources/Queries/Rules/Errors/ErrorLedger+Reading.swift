@@ -56,7 +56,8 @@ extension ErrorLedger {
             confirm(sighting)
             if let kind = kind(of: sighting) {
                 found.append(ErrorNews(kind: kind, sighting: sighting))
-            } else {
+            } else if sighting.latest.resolved == nil || sighting.resolved != nil {
+                // An error that the inbox shows as resolved does not surge.
                 known.append(sighting)
             }
         }

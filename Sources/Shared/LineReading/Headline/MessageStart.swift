@@ -17,6 +17,7 @@ struct MessageStart {
     /// Java translates its levels.
     private static let otherLevels = Vocabulary(
         "log grave infos avertissement schwerwiegend warnung advertencia")
+    private static let requestKeys = Vocabulary("requestid reqid traceid correlationid")
     private static let djangoModules = Vocabulary("log basehttp autoreload views")
     private static let fileTypes = Vocabulary(
         "json yaml yml xml txt csv conf html env log pdf service com org net io")
@@ -27,8 +28,27 @@ struct MessageStart {
         if let message = afterKnownHeader(text) { return message.trimmed }
         var start = MessageStart(rest: text)
         start.skipTimeAndLevel()
-        if start.hasTime || start.hasLevel { start.skipSource() }
-        return start.rest.trimmed
+        guard start.hasTime || start.hasLevel else { return start.rest.trimmed }
+        start.skipSource()
+        return afterRequestPairs(start.rest.trimmed) ?? start.rest.trimmed
+    }
+
+    /// Skips a formatter's `shop request_id=7f3a user_id=8`. Other pairs may be the message's subject.
+    private static func afterRequestPairs(_ text: LineText) -> LineText? {
+        let first = token(at: text)
+        let mayBeLogger = first.allSatisfy { $0.isLowercase || $0.isOne(of: "._") }
+        var ahead = mayBeLogger ? text[first.endIndex...].drop(while: Bytes.isSpace) : text
+        var hasRequest = false
+        while let (key, value) = token(at: ahead).cut(at: "=") {
+            if value.contains(where: { $0.isOne(of: "\"'([{") }) { return nil }
+            hasRequest = hasRequest || requestKeys.contains(key)
+            ahead = ahead[value.endIndex...].drop(while: Bytes.isSpace)
+        }
+        ahead = ahead.after(prefix: "- ") ?? ahead
+        guard hasRequest, let initial = ahead.first, initial.isLetter else { return nil }
+        // In `payment request_id=7f3a failed`, the first word belongs to the message.
+        let isName = first.equals("root") || !first.isWord
+        return isName || initial.isUppercase ? ahead : nil
     }
 
     private static func withoutPrefix(_ line: LineText) -> LineText {

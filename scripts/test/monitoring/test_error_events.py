@@ -103,6 +103,8 @@ class ArrivalTests(EventTest):
         self.push(COLD)
         self.expect(COLD)
         self.until(lambda: self.client.lines('{__alert__="NewError"} |= "expired"'))
+        for text in '|= "cold"', '| error_title != ""':
+            self.assertFalse(self.client.lines('{__alert__="NewError"} ' + text))
         self.push(COLD, FULL)
         self.expect(FULL)
 

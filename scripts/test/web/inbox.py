@@ -3,6 +3,7 @@
 import contextlib
 import hashlib
 import itertools
+import json
 import re
 import time
 
@@ -11,7 +12,7 @@ from playwright.sync_api import expect
 
 from client import MINUTE, SIGYN
 from listener import Receiver
-from server_process import PATIENCE
+from server_process import PATIENCE, until
 
 expect.set_options(timeout=PATIENCE * 1000)
 
@@ -309,3 +310,20 @@ def inbox_switch(web):
             expect(audience).to_contain_text(text)
             expect(switch).to_be_checked(checked=is_on)
             assert server.get(SIGYN + "errors/notifications")["enabled"] == is_on
+
+
+@test
+def errors_among_alerts(web):
+    """a burst of errors is one row on the Alerts page, and counts once in the badge"""
+    server = web.server("inbox-alerts")
+    rule = {"alert": "NewError", "expr": 'new_errors({service_name=~".+"} [1h])'}
+    group = json.dumps({"name": "errors", "interval": "1s", "rules": [rule]}).encode()
+    server.send("POST", "/loki/api/v1/rules/shop", group).checked("the rule")
+    lines = [f"ERROR the {part} is down" for part in PARTS]
+    server.push([(time.time_ns(), {"service": "shop"}, line) for line in lines]).checked("the push")
+    until(lambda: len(server.alerts()) == len(PARTS), "the errors are listed")
+    view = web.view(server.url + "/#/alerts")
+    expect(view.page.locator("[aria-label=Now] li")).to_contain_text("and 4 more errors")
+    expect(view.page.locator("#alerts")).to_have_attribute("title", "Alerts: 1 firing")
+    view.page.get_by_role("link", name="Open errors").click()
+    expect(view.page.locator(LINKS)).to_have_count(len(PARTS))

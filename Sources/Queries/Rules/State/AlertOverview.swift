@@ -88,9 +88,13 @@ public struct AlertOverview {
         }
     }
 
-    /// Adds the number of alerts in each state.
+    /// Adds the number of alerts in each state. All events of errors count as one.
     package func writeCounts(to object: inout JSONObject) {
-        for state in State.allCases { object.int(state.rawValue, items.count { $0.state == state }) }
+        for state in State.allCases {
+            let alerts = items.filter { $0.state == state }
+            let events = alerts.count(where: \.alert.isEvent)
+            object.int(state.rawValue, alerts.count - events + min(events, 1))
+        }
     }
 
     /// Alerts are sorted by state, and then the newest first.
@@ -109,6 +113,7 @@ public struct AlertOverview {
         object.pairs("annotations", alert.annotations)
         object.string("value", GoNumber.scientific(alert.value))
         object.string("activeAt", TimeText.rfc3339(alert.activeAt))
+        if alert.isEvent { object.bool("event", true) }
         if let end = item.silencedUntil { object.string("silencedUntil", TimeText.rfc3339(end)) }
         guard let (namespace, group, rule) = item.origin else { return }
         object.string("namespace", namespace)

@@ -1,4 +1,5 @@
 import LogModel
+import LogQL
 import LokiAPI
 
 /// An alert has begun to fire, or has ended: one line of its history.
@@ -7,8 +8,12 @@ public struct AlertTransition: Sendable {
     let isFiring: Bool
     public let time: Timestamp
 
+    /// An error's title is text of its line, which the history outlives. An alert from before variants must end in its own stream.
+    private var omitsTitle: Bool { alert.isEvent && alert.labels[ErrorLabel.variant] != nil }
+
     public var streamLabels: Labels {
         var labels = alert.labels
+        if omitsTitle { labels[ErrorLabel.title] = nil }
         labels[InternalStream.alertHistory.label] = labels["alertname"]
         return labels
     }
@@ -17,7 +22,7 @@ public struct AlertTransition: Sendable {
     ///   its labels would not restrict who reads it, nor select it for erasure.
     public func line(namespace: String, group: String) -> String {
         let keepsSummary = !namespace.isEmpty || alert.isOfServer
-        let summary = keepsSummary ? alert.annotation("summary") : nil
+        let summary = keepsSummary && !alert.isEvent ? alert.annotation("summary") : nil
         return JSONValue.members([
             ("state", .text(isFiring ? "firing" : alert.isEvent ? "expired" : "resolved")),
             ("namespace", .text(namespace)),

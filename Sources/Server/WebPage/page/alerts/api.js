@@ -7,7 +7,8 @@ import {quote} from "../logql/query.js";
 
 /**
  * @typedef {Record<string, string>} Labels
- * @typedef {{state: string, labels: Labels, annotations: Labels, value: string, activeAt: string, silencedUntil?: string, namespace?: string,
+ * @typedef {{state: string, labels: Labels, annotations: Labels, value: string, activeAt: string,
+ *     event?: boolean, silencedUntil?: string, namespace?: string,
  *     group?: string, lines?: string, linesFrom?: string}} Alert a self-alert has no namespace
  * @typedef {{namespace: string, group: string, groupSize: number, interval: string, revision: string, type: "alert" | "record", name: string,
  *     expr: string, source?: any, for: string, keepFiringFor: string, groupLabels: Labels, labels: Labels, annotations: Labels, state: string,

@@ -63,7 +63,10 @@ export async function loadHistory(from, to, signal) {
  * @type {(episodes: Episode[], alerts: import("./api.js").Alert[], from: bigint, to: bigint) => Episode[]}
  */
 export function withCurrent(episodes, alerts, from, to) {
-    const key = (/** @type {Episode} */ {name, namespace, group, labels}) => JSON.stringify([name, namespace, group, labelText(labels)]);
+    const isStored = (/** @type {string[]} */ [label]) => label !== "error_title";
+    const key = (/** @type {Episode} */ {name, namespace, group, labels}) =>
+        // The history has no titles of errors.
+        JSON.stringify([name, namespace, group, labelText(Object.fromEntries(Object.entries(labels).filter(isStored)))]);
     const open = new Set(episodes.filter(({end}) => end === null).map(key));
     const current = alerts.filter(({state}) => state !== "pending").map(({labels, namespace = "", group = "", activeAt}) =>
         ({labels, name: labels.alertname, namespace, group, start: instant(activeAt), end: null}));

@@ -64,6 +64,29 @@ function alertRow({state, labels, annotations, value, namespace, group, activeAt
     ]);
 }
 
+/**
+ * One row for all recent errors, so that a digest does not bury the other alerts.
+ * @type {(events: Alert[], isUnrouted: boolean) => HTMLElement}
+ */
+function eventsRow(events, isUnrouted) {
+    const [{state, labels, annotations}] = events;
+    const content = [el("b", {}, labels.alertname), el("p", {}, annotations.summary)];
+    if (events.length > 1) content.push(el("small", {}, `and ${plural(events.length - 1, "more error")}`));
+    if (isUnrouted) {
+        const text = "No receiver takes some of these errors, so nobody is notified. ";
+        content.push(el("p", {class: "wrong"}, text, pageLink("Add a receiver", "admin", "receivers")));
+    }
+    return row(state, content, [el("a", {class: "button", href: linkTo("errors", {text: ""})}, "Open errors")]);
+}
+
+/** @type {(unroutedSelectors: Set<unknown>, page: Page) => unknown[]} */
+function alertList(unroutedSelectors, page) {
+    const isUnrouted = (/** @type {Alert} */ {labels}) => unroutedSelectors.has(selector(labels));
+    const events = page.alerts.filter(({event}) => event);
+    const shown = page.alerts.filter((alert) => !alert.event || alert === events[0]);
+    return list(shown, (alert) => (alert.event ? eventsRow(events, events.some(isUnrouted)) : alertRow(alert, isUnrouted(alert), page)));
+}
+
 /** @type {(receiver: Receiver, page: Page) => HTMLElement} */
 function receiverRow({name, kind, health, lastError, waiting, matchers, default: isDefault}, page) {
     const facts = [kind, matchers, isDefault && "default", waiting && `${plural(waiting, "notification")} waiting`];
@@ -120,7 +143,8 @@ export async function showPage({box, signal, session, state, update, show, refre
     const focused = [...box.querySelectorAll("button")].indexOf(/** @type {HTMLButtonElement} */ (document.activeElement));
     box.replaceChildren(el("div", {class: "alerts"},
         el("div", {class: "heading"}, el("h2", {}, "Alerts"), button("New silence", () => openSilence({}, page), !page.mayChange)),
-        section("Now", alerts.length ? "" : `No alert is firing.${rules.length ? "" : " No rule watches your logs yet: add one below."}`, list(alerts, (/** @type {Alert} */ alert) => alertRow(alert, unroutedSelectors.has(selector(alert.labels)), page))),
+        section("Now", alerts.length ? "" : `No alert is firing.${rules.length ? "" : " No rule watches your logs yet: add one below."}`,
+            alertList(unroutedSelectors, page)),
         section("Rules", ["To add one, ", el("a", {href: linkTo("search", {text: "is:error"})}, "run a search"), " and choose Create alert."], ruleList(rules, page),
             lacksRecommended && button("Add recommended rules", () => offerRecommended(refresh), !page.mayChange)),
         section("History", "error" in past ? `Cannot read the history: ${past.error.message}` : period, episodeTable(episodes.slice(-rowsShown), zone, page.openEnd)),

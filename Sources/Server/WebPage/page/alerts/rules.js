@@ -38,8 +38,8 @@ function describe(rule, condition) {
 /** @type {(rule: Rule, action: "pause" | "delete", page: Page) => void} */
 function confirm(rule, action, page) {
     const [verb, done] = action === "pause" ? ["Pause", "Rule paused"] : ["Delete", "Rule deleted"];
-    const firing = page.alerts.filter(({namespace, group, labels, state}) =>
-        namespace === rule.namespace && group === rule.group && labels.alertname === rule.name && state !== "pending").length;
+    const firing = page.alerts.filter(({namespace, group, labels, state, event}) =>
+        !event && namespace === rule.namespace && group === rule.group && labels.alertname === rule.name && state !== "pending").length;
     const notes = [
         action === "pause" ? "The rule is not evaluated until you resume it, also after a restart." : "This cannot be undone. Its history and recorded values are kept.",
         firing > 0 && `${plural(firing, "firing alert")} will end: receivers that were notified get a resolution, and an Alertmanager lets ${firing > 1 ? "them" : "it"} expire.`,

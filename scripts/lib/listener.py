@@ -53,6 +53,7 @@ class Receiver(Listener):
         self.attempts: list[str] = []
         self.received: list[tuple[str, Any]] = []
         self.down: set[str] = set()
+        self.bytes_max: dict[str, int] = {}
         receiver = self
 
         class Post(Handler):
@@ -60,6 +61,9 @@ class Receiver(Listener):
                 name, body = self.path.strip("/"), self.body()
                 is_down = name in receiver.down
                 receiver.attempts.append(name)
+                if len(body) > receiver.bytes_max.get(name, len(body)):
+                    self.reply(400)
+                    return
                 if not is_down:
                     receiver.received.append((name, json.loads(body) if body.startswith(b"{") else body))
                 self.reply(503 if is_down else 202)

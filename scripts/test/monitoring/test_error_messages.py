@@ -104,9 +104,17 @@ class ErrorMessageTests(ProcessTest):
         self.push(shop=traceback(), **others)
         text = self.only("chat")["text"]
         self.assertIn(HEADLINE, text.splitlines()[1])
-        self.assertRegex(text, rf"and {61 - text.count('•')} more · <http\S+/#/errors\?")
+        self.assertEqual(text.count("•"), 61)
         self.assertEqual(len(self.only("json")["alerts"]), 61)
         self.assertEqual(self.only("pager")["payload"]["custom_details"]["errors"].count("•"), 61)
+
+    def test_a_chat_that_rejects_a_long_digest_gets_a_shorter_one(self) -> None:
+        self.endpoint.bytes_max = {"chat": 2500}
+        self.start()
+        self.watch_errors()
+        self.push(**{f"job{number}": "ERROR the disk is full" for number in range(60)})
+        text = self.only("chat")["text"]
+        self.assertRegex(text, rf"and {60 - text.count('•')} more · <http\S+/#/errors\?")
 
     def test_a_waiting_digest_survives_a_restart_and_obeys_silences_and_erasure(self) -> None:
         self.endpoint.down = {"json"}

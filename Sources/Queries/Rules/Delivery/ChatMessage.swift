@@ -21,6 +21,8 @@ public struct ChatMessage: Sendable {
     private let notices: [AlertNotice]
     private let isBrief: Bool
     private let digest: ErrorDigest?
+    /// For a service that has rejected a long digest.
+    public var isCompact = false
 
     /// - Parameter isBrief: only the name and the state, for a service that has rejected the full message.
     public init(_ notification: Notification, isBrief: Bool = false) {
@@ -151,10 +153,12 @@ public struct ChatMessage: Sendable {
             separator: "\n")
     }
 
-    /// Many services accept this form. Its limit is the lowest of theirs, Discord's.
+    /// Many services accept this form. Its limit is the lowest of theirs, Discord's. A digest first
+    /// tries the size that none of them truncates.
     public var slack: [UInt8] {
         var object = JSONObject()
-        object.string("text", text(.slack, lengthMax: 2000))
+        let lengthMax = digest == nil || isCompact ? 2000 : 10_000
+        object.string("text", text(.slack, lengthMax: lengthMax))
         object.bool("unfurl_links", false)
         object.bool("unfurl_media", false)
         return object.closed

@@ -44,7 +44,7 @@ struct ErrorDigest: Sendable {
         hasOneOrigin = Set(notices.map(\.origin)).count == 1
     }
 
-    /// Sorts exceptions before messages, and those before failed requests, which are only symptoms.
+    /// Sorts returns first, then exceptions, messages, and failed requests, which are only symptoms.
     /// Within each class the services take turns, with their most frequent errors first.
     static func ranked(_ notices: [AlertNotice]) -> [AlertNotice] {
         var turns: [String: Int] = [:]
@@ -160,12 +160,12 @@ extension AlertNotice {
 
     fileprivate var headline: String { spansRoutes ? title : quote?.headline ?? title }
 
+    private var isFamily: Bool { labels[ErrorLabel.variant]?.allSatisfy(\.isHexDigit) == false }
     private var isRequest: Bool { title.hasPrefix("HTTP ") && Int(title.dropFirst(5)) != nil }
 
     /// Whether it counts the failed requests of any route, so that one of them would mislead.
     fileprivate var spansRoutes: Bool {
         guard isRequest, let variant = labels[ErrorLabel.variant] else { return false }
-        let isFamily = !variant.allSatisfy(\.isHexDigit)
         return isFamily || variant == labels[ErrorLabel.fingerprint]
     }
 
@@ -178,6 +178,7 @@ extension AlertNotice {
     fileprivate var note: String? { summary.flatMap { $0.contains(title) ? nil : $0 } }
 
     fileprivate var rank: Int {
+        if kind == .returned { return -1 }
         if quote?.place != nil { return 0 }
         if quote?.isException == true { return 1 }
         if title == Self.missingTitle { return 4 }
@@ -187,6 +188,7 @@ extension AlertNotice {
     fileprivate var frequency: String {
         func whole(_ count: Double) -> Int { Int(exactly: count.rounded()) ?? 0 }
         let usual = event?.usualCount.map { ", usually \(whole($0))" } ?? ""
+        if isFamily && !isRequest && value > 1 { return "\(whole(value)) similar messages" + usual }
         return (value == 1 ? "once" : "\(whole(value)) times") + usual
     }
 }

@@ -5,6 +5,8 @@ extension NotificationPlanner {
     /// An Alertmanager has no events, so each is an alert that expires. This is longer than its
     /// usual `group_interval`, and shorter than its `repeat_interval`.
     private static let eventValidity: Int64 = 3600 * .nanosecondsPerSecond
+    /// The quoted lines are the newest, so the link to all errors begins before them.
+    private static let inboxLead: Int64 = 3600 * .nanosecondsPerSecond
 
     /// Returns the receivers that would be told of an event with these labels now.
     public func recipients(of labels: Labels) -> [String] {
@@ -53,7 +55,8 @@ extension NotificationPlanner {
     ) -> Notification {
         var digest = Notification(receivers: [receiver.name], notices: ErrorDigest.ranked(notices))
         if receiver.groupBy != nil { digest.groupLabels = labels.withoutErrorTitle }
-        let start = notices.compactMap(\.lineQuery?.times.start).min() ?? time
+        let quoted = notices.compactMap(\.lineQuery?.times.start).min() ?? time
+        let start = quoted.saturatingSubtract(Self.inboxLead)
         digest.inboxLink = routes.links.inbox(since: start, now: now)
         // Each digest opens an incident of its own, so that an open one never hides a later error.
         let incident = digest.identity

@@ -11,6 +11,8 @@ final class NotificationSender: Sendable {
         var notification: Notification
         /// The receiver has rejected the full message.
         var isBrief = false
+        /// The receiver has rejected a long digest.
+        var isCompact = false
         /// May block for a few seconds.
         var readiness: @Sendable () -> Readiness = { .ready }
         /// Returns the notices with current quotes, or nil if they should wait for them. May block for a few seconds.
@@ -95,6 +97,14 @@ final class NotificationSender: Sendable {
             channel.giveUp(lane: message.lane, after: response)
             return .done
         case .rejected, .tooLarge:
+            var compact = message
+            compact.isCompact = true
+            if message.notification.isDigest, receiver.kind == .chat(.slack),
+                let request = receiver.request(compact, pageURL: pageURL, at: clock.now()),
+                attempt(request).kind == .accepted
+            {
+                return .done
+            }
             var brief = message
             brief.isBrief = true
             if receiver.kind != .chat(.json), let request = receiver.request(brief, pageURL: pageURL, at: clock.now()),

@@ -19,7 +19,8 @@ extension Receiver {
 
     private func render(_ message: NotificationSender.Message, pageURL: String, at now: Timestamp) throws -> ReceiverRequest? {
         let (notification, tenant) = (message.notification, message.tenant)
-        let chat = ChatMessage(notification, isBrief: message.isBrief)
+        var chat = ChatMessage(notification, isBrief: message.isBrief)
+        chat.isCompact = message.isCompact
         var request = ReceiverRequest(tenant: tenant, body: [])
         switch kind {
         case .chat(.slack): request.body = chat.slack

@@ -24,12 +24,12 @@ extension LokiClient {
 
     /// Patterns of the headlines that match, as the server orders them. Loki accepts only a selector, and mines whole lines.
     public func patterns(
-        _ selector: String, start: Timestamp, end: Timestamp, step: Int64? = nil
+        _ selector: String, start: Timestamp, end: Timestamp, step: Int64? = nil, ofHeadlines: Bool = true
     ) throws(LokiClientError) -> (patterns: [DrilldownResponses.Pattern], sampledLines: Int64?) {
         var form = Self.form(selector, start, end)
         if let step { form.append("step", "\(step / 1_000_000)ms") }
         let isSelector = selector.last { !$0.isWhitespace } == "}"
-        form.append("headlines", "true")
+        if ofHeadlines { form.append("headlines", "true") }
         let body: [UInt8]
         do { body = try get("/sigyn/api/v1/patterns", form) } catch {
             // A proxy in front of Loki may deny unknown paths.

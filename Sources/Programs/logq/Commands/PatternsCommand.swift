@@ -9,7 +9,7 @@ import PlainSearch
 struct PatternsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "patterns", abstract: "Print the patterns of a query's headlines, the most frequent first.",
-        discussion: "With --output jsonl, `filter` has the stages that select a pattern's lines, such as | headline \"<_> paid <_>\".")
+        discussion: "The formats jsonl and csv have the patterns of whole lines. In jsonl, `filter` selects a pattern's lines.")
 
     @Argument(help: ArgumentHelp("Plain search or log query whose lines are grouped, e.g. '{app=\"shop\"}'.", valueName: "query"))
     var selector: String
@@ -30,7 +30,7 @@ struct PatternsCommand: ParsableCommand {
         server.warn(PlainSearch.warnings(for: selector))
         let query = try QueryText.logQL(selector, in: range, client: client)
         let (found, sampledLines) = try answered { () throws(LokiClientError) in
-            try client.patterns(query, start: range.start, end: range.end, step: step)
+            try client.patterns(query, start: range.start, end: range.end, step: step, ofHeadlines: output == .table)
         }
         let rows = found.map { (count: $0.counts.reduce(0, &+), level: $0.level, text: $0.text, pattern: $0) }
             .sorted { ($1.count, $0.text, $0.level) < ($0.count, $1.text, $1.level) }

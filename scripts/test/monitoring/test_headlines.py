@@ -97,10 +97,12 @@ class HeadlinesTest(SharingTest):
         expected = [f"{name}: order <_> is not there" for name in types]
         expected += ["order <_> stored", "GET /orders/<_> 502", "EOFError: cut"]
         self.client.flush()
-        patterns = self.objects("patterns", SHOP)
+        patterns = self.client.get(SIGYN + "patterns", query=SHOP, headlines="true")["data"]
         self.assertCountEqual([found["pattern"] for found in patterns], expected)
         for found in patterns:
-            self.assertEqual(len(self.exported(f"{SHOP} {found['filter']}")), 2, found)
+            self.assertEqual(len(self.exported(f"{SHOP} {' '.join(found['stages'])}")), 2, found)
+        for found in self.objects("patterns", SHOP):
+            self.assertTrue(self.exported(f"{SHOP} |> {json.dumps(found['pattern'])}"), found)
         for found in self.client.get(LOKI + "patterns", query=SHOP, since="1h")["data"]:
             self.assertTrue(self.exported(f"{SHOP} |> {json.dumps(found['pattern'])}"), found)
 

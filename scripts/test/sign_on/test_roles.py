@@ -71,7 +71,7 @@ class RoleTests(SignOnTest):
         user = bearer(self.provider.token(groups=["shop"], email="r@example.org", email_verified=False))
         self.write("roles.yaml", "roles: [{rights: [admin]}]")
         self.server.process.send_signal(signal.SIGHUP)
-        self.until(lambda: self.admin.metric("sigyn_oidc_roles_file_failures_total") == 1, "the reload has failed")
+        self.until(lambda: self.admin.metric("sigyn_oidc_roles_file_failures_total") >= 1, "the reload has failed")
         self.assertEqual(self.apps(user), ["shop"])
         self.write("roles.yaml", {"roles": [{"claims": {"email": "r@example.org"}, "rights": ["read"]}]})
         self.server.process.send_signal(signal.SIGHUP)

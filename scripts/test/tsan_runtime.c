@@ -72,6 +72,8 @@ ASYNC_CALL void swift_continuation_await(void *context) {
 static void *empty_array;
 static void (*runtime_release)(void *);
 static void (*runtime_release_n)(void *, uint32_t);
+static void (*runtime_bridge_release)(void *);
+static void (*runtime_bridge_release_n)(void *, int);
 static bool (*runtime_is_unique)(const void *);
 
 static void set_up(void);
@@ -93,6 +95,22 @@ void swift_release_n(void *object, uint32_t count) {
     runtime_release_n(object, count);
 }
 
+// Dictionaries, sets and strings hold their storage as a bridge object. One with tag bits is not a pointer to native storage.
+static void before_bridge_release(void *object) {
+    const uintptr_t tag_bits = 0xFF00000000000007;
+    before_release((uintptr_t)object & tag_bits ? NULL : object);
+}
+
+void swift_bridgeObjectRelease(void *object) {
+    before_bridge_release(object);
+    runtime_bridge_release(object);
+}
+
+void swift_bridgeObjectRelease_n(void *object, int count) {
+    before_bridge_release(object);
+    runtime_bridge_release_n(object, count);
+}
+
 bool swift_isUniquelyReferenced_nonNull_native(const void *object) {
     if (!runtime_is_unique) set_up();
     bool is_unique = runtime_is_unique(object);
@@ -107,6 +125,8 @@ __attribute__((constructor)) static void set_up(void) {
     current_task = dlsym(RTLD_NEXT, "swift_task_getCurrent");
     runtime_release = dlsym(RTLD_NEXT, "swift_release");
     runtime_release_n = dlsym(RTLD_NEXT, "swift_release_n");
+    runtime_bridge_release = dlsym(RTLD_NEXT, "swift_bridgeObjectRelease");
+    runtime_bridge_release_n = dlsym(RTLD_NEXT, "swift_bridgeObjectRelease_n");
     runtime_is_unique = dlsym(RTLD_NEXT, "swift_isUniquelyReferenced_nonNull_native");
     // Array(unsafeUninitializedCapacity: 0) stores the count 0 in the storage that all empty arrays share.
     empty_array = dlsym(RTLD_DEFAULT, "_swiftEmptyArrayStorage");

@@ -45,8 +45,8 @@ SAMPLES ?= ../shared/samples
 PYTEST = env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m pytest --no-skips $(if $(ONLY),-k '$(ONLY)')
 # pytest's workers. Process tests wait for more than half of their time.
 JOBS ?= $(shell cores=$$(nproc); echo $$((cores < 6 ? 2 * cores + 1 : 12)))
-# Runs two targets at once, and prints the output of each when it ends.
-TOGETHER = --jobs=2 --keep-going --output-sync=target BUILD=$(BUILD)
+# Runs targets at once, and prints the output of each when it ends.
+TOGETHER = --jobs=3 --keep-going --output-sync=target BUILD=$(BUILD)
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all run test build quick lint format server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
@@ -74,13 +74,15 @@ endif
 
 test: BUILD = dev
 test: export SIGYN_TESTS = core
+# One worker runs all web tests, and ends last if it competes with more than these.
+test: JOBS = $(shell cores=$$(nproc); echo $$((cores < 12 ? cores + 1 : 12)))
 test: build-tests ## run the Swift tests, and test released stores, logship and the web UI
 	@$(BUILD_IF_RELEASE)
 	@$(TIMED) "system packages" scripts/setup/system-packages python web
 	@scripts/setup/venv .venv requirements-web.txt >/dev/null
-	@$(TIMED) "library tests" $(SWIFT_TEST) --skip '^EndToEndTests\.'
-	@echo '-- running the end-to-end and Python tests'
-	@$(MAKE) $(TOGETHER) swift-end-to-end pytest PYTEST_ARGS='-m core $(addprefix scripts/test/,shipping upgrades web)'
+	@$(TIMED) "library tests" $(SWIFT_TEST) --skip '^(EndToEnd|LogShipping)Tests\.'
+	@echo '-- running the agent, end-to-end and Python tests'
+	@$(MAKE) $(TOGETHER) swift-agent swift-end-to-end pytest JOBS=$(JOBS) PYTEST_ARGS='-m core $(addprefix scripts/test/,shipping upgrades web)'
 
 build:            ## build sigyn, logq and logship for release, into .build/release
 	@scripts/setup/system-packages build
@@ -128,9 +130,12 @@ test-long:        ### make test-all with all rounds, then accidents, soak, strea
 	@$(MAKE) soak streams fuzz MINUTES=2 TARGET=logql SECONDS=10
 
 # The two test commands, on what is built and installed. Simulations would starve other Swift tests, and end-to-end tests mostly wait.
-.PHONY: swift-libraries swift-simulations swift-end-to-end pytest
+.PHONY: swift-libraries swift-agent swift-simulations swift-end-to-end pytest
 swift-libraries:
 	@$(SWIFT_TEST) --skip '^(EndToEnd|Simulation)Tests\.'
+# Part of swift-libraries. `make test` runs them apart, because they block the threads of other tests while they wait.
+swift-agent:
+	@$(SWIFT_TEST) --filter '^LogShippingTests\.'
 swift-simulations:
 	@$(SWIFT_TEST) --filter '^SimulationTests\.'
 swift-end-to-end:

@@ -82,7 +82,7 @@ test: build-tests ## run the Swift tests, and test released stores, logship and 
 	@scripts/setup/venv .venv requirements-web.txt >/dev/null
 	@$(TIMED) "library tests" $(SWIFT_TEST) --skip '^(EndToEnd|LogShipping)Tests\.'
 	@echo '-- running the agent, end-to-end and Python tests'
-	@$(MAKE) $(TOGETHER) swift-agent swift-end-to-end pytest JOBS=$(JOBS) PYTEST_ARGS='-m core $(addprefix scripts/test/,shipping upgrades web)'
+	@$(MAKE) $(TOGETHER) swift-agent swift-end-to-end pytest JOBS=$(JOBS) PYTEST_ARGS='-m core'
 
 build:            ## build sigyn, logq and logship for release, into .build/release
 	@scripts/setup/system-packages build

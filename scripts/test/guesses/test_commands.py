@@ -27,7 +27,7 @@ from client import SECOND
 from harness import ProcessTest
 from server_process import PATIENCE
 
-pytestmark = [pytest.mark.core, pytest.mark.xdist_group("guesses")]
+pytestmark = pytest.mark.xdist_group("guesses")
 
 APP = '{"time":"%%FT%%TZ","level":"%s","msg":"%s","mark":"@%s"}'
 ACCESS = '192.0.2.7 - - [%%d/%%b/%%Y:%%T +0000] "GET %s HTTP/1.1" %d 12 "-" "@%s"'

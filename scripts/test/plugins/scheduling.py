@@ -9,12 +9,21 @@ import pytest
 ON_REQUEST = "only if selected"
 # These folders have single tests that take minutes. xdist itself starts the groups before them.
 SLOW_FOLDERS = {"accidents", "aws_stack", "health", "kubernetes", "sharing"}
+# `-m core` imports only these folders, because others need more than `make test` installs.
+CORE_FOLDERS = {"shipping", "upgrades", "web"}
 LEFT_OUT = pytest.StashKey[set[str]]()
 
 
 def pytest_load_initial_conftests(early_config, args):
     if early_config.pluginmanager.has_plugin("xdist"):
         args.insert(0, "--dist=loadgroup")
+
+
+def pytest_ignore_collect(collection_path, config):
+    is_core_file = collection_path.parent.name in CORE_FOLDERS
+    if config.option.markexpr == "core" and collection_path.is_file() and not is_core_file:
+        return True
+    return None
 
 
 def has_class_fixture(test_class):
@@ -35,6 +44,8 @@ def pytest_collection_modifyitems(config, items):
     left_out = config.stash.setdefault(LEFT_OUT, set())
     selected = []
     for item in items:
+        if item.get_closest_marker("core") and item.path.parent.name not in CORE_FOLDERS:
+            raise pytest.UsageError(f"{item.nodeid} is marked core: add its folder to CORE_FOLDERS")
         markers = on_request & {marker.name for marker in item.iter_markers()}
         if markers and not markers & named:
             left_out |= markers

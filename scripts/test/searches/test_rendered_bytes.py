@@ -2,12 +2,8 @@
 
 import time
 
-import pytest
-
 from client import LOKI, MINUTE
 from harness import ProcessTest
-
-pytestmark = pytest.mark.core
 
 LINES = [
     f"level={'info' if number % 50 else 'error'} login from 192.0.2.{number % 5} port {number}"

@@ -15,7 +15,7 @@ from harness import ProcessTest
 from searches.lines import LINES
 from searches.table import OTHERS, PUBLISHED, WORDS
 
-pytestmark = [pytest.mark.core, pytest.mark.xdist_group("searches")]
+pytestmark = pytest.mark.xdist_group("searches")
 
 ANSWERS = PUBLISHED | OTHERS | WORDS
 

@@ -291,8 +291,10 @@ backup:
   # location: ""
   # Interval between scheduled backups. [duration, e.g. 1h]
   # interval: 1d
-  # Number of scheduled backups to keep; fewer if their disk is nearly full. [integer, 1 to 1000]
+  # Number of scheduled backups to keep; fewer if that makes room for a new one. [integer, 1 to 1000]
   # keep: 7
+  # How scheduled backups hold segments, which an undo needs. `auto` copies them, except from a single node's bucket into a directory. `versions` relies on the bucket's versioning. [auto, copy, versions]
+  # segments: "auto"
 
 series:
   # Retention period of series and alert history, which the `retention` settings do not affect. 0 keeps them forever. [duration, e.g. 1h]

@@ -156,6 +156,17 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'sigyn_backup_short_of_space{job="sigyn", instance="a"}', values: 0x9 1x9}
+    alert_rule_test:
+      - {alertname: SigynBackupShortOfSpace, eval_time: 9m, exp_alerts: []}
+      - alertname: SigynBackupShortOfSpace
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn, instance: a}
+            exp_annotations: {summary: "Older backups were deleted to make room for a new one."}
+
+  - interval: 1m
+    input_series:
       - {series: 'sigyn_merge_failures_total{job="sigyn", instance="a"}', values: 3x19 4x20}
       - {series: 'sigyn_merge_failures_total{job="sigyn", instance="b"}', values: 3x40}
     alert_rule_test:

@@ -203,6 +203,11 @@ groups:
         expr: sigyn_backup_failing == 1
         labels: {severity: warning}
         annotations: {summary: "Scheduled backups fail; the server log has the reason."}
+      # Self-alert: SigynBackupShortOfSpace.
+      - alert: SigynBackupShortOfSpace
+        expr: sigyn_backup_short_of_space == 1
+        labels: {severity: warning}
+        annotations: {summary: "Older backups were deleted to make room for a new one."}
       # Self-alert: SigynCertificateExpiring.
       - alert: SigynCertificateExpiring
         expr: sigyn_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400

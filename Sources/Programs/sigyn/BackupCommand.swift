@@ -3,6 +3,7 @@ import Glibc
 import LogModel
 import ServerConfig
 import ServerSupport
+import SigynServer
 import StoreAdmin
 import StoreTools
 import TenantData
@@ -29,14 +30,18 @@ struct BackupCommand: ParsableCommand {
         commandName: "backup", abstract: "Back up a single node or a cluster, running or stopped.",
         discussion: """
             The backup holds everything that was acknowledged when it began, and is verified by checksum. Only new segments are added; on the \
-            same file system they are hard links. A location that holds backups of a different store is rejected. See docs/how-to/backup.md.
+            same file system they are hard links. \
+            It never deletes a scheduled backup, and rejects the location of a different store. See docs/how-to/backup.md.
             """)
 
     @OptionGroup var store: StoreOptions
     @OptionGroup var target: BackupLocation
 
-    @Option(help: ArgumentHelp("Number of backups to keep, including the new one.", valueName: "number"))
-    var keep = 1
+    @Option(
+        help: ArgumentHelp(
+            "Number of this command's backups to keep, including the new one [1; backup.keep where the server's schedule backs up]. "
+                + "Without it, no backup that was made with it is deleted.", valueName: "number"))
+    var keep: Int?
 
     @Flag(help: "Copy the segments of a single node from its bucket into a directory, too.")
     var segments = false
@@ -48,19 +53,27 @@ struct BackupCommand: ParsableCommand {
     var quick = false
 
     func run() throws {
-        guard keep > 0 else { throw CommandFailure(sentence: "--keep expects a number above 0", isUsage: true) }
+        guard keep ?? 1 > 0 else { throw CommandFailure(sentence: "--keep expects a number above 0", isUsage: true) }
         if segments && versions { throw CommandFailure(sentence: "--segments cannot be combined with --versions", isUsage: true) }
         let (config, location) = (try store.load().config, target.location)
-        let (name, outcome) = try CommandFailure.wrapping {
-            try target.open(config).backUp(keeping: keep, includesSegments: segments, isQuick: quick, usesVersions: versions)
+        let backups = try CommandFailure.wrapping { try target.open(config) }
+        let policy = try CommandFailure.wrapping {
+            try backups.commandPolicy(keep: keep, segments: segments ? .copy : versions ? .versions : nil, isQuick: quick)
         }
+        let (name, outcome) = try CommandFailure.wrapping { try backups.backUp(policy) }
         let content =
             outcome.includesSegments
             ? "\(plural(outcome.segments, "segment")) (\(outcome.added) new, \(outcome.copied) of them copied)"
             : "the names of \(plural(outcome.segments, "segment")), which stay in \(config.storage.store)"
         print("backup \(name): \(content) and \(plural(outcome.logFiles, "WAL file")) are in \(location)")
-        for older in outcome.deleted { print("deleted backup \(older) (--keep \(keep)), and with it any lines that only it still had") }
-        if versions && outcome.includesSegments {
+        for older in outcome.deleted {
+            print("deleted backup \(older) (--keep \(policy.keep)), and with it any lines that only it still had")
+        }
+        if !outcome.untouched.isEmpty {
+            let owner = policy.sharesLocationWithSchedule ? "the server's schedule, or a run with --keep," : "a run with --keep"
+            print("left \(plural(outcome.untouched.count, "earlier backup")) alone, which only \(owner) deletes")
+        }
+        if policy.segments == .versions && outcome.includesSegments {
             StandardError.print("warning: the segments were copied, because they are not in a bucket with versioning enabled")
         }
         if outcome.added > outcome.copied {
@@ -92,7 +105,8 @@ struct RestoreCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restore", abstract: "Recover a lost store from a backup, undo a mistake, or repair damaged segments.",
         discussion: """
-            It first prints its plan: what it brings back, what it does not, and what is pending deletion. To recover, a single node needs \
+            It first prints its plan: what it brings back, what it does not, what is pending deletion, and what the server will contact. \
+            To recover, a single node needs \
             an empty data directory; to undo, stop it and leave its directory in place. A cluster needs an empty prefix and catalog. \
             See docs/how-to/backup.md.
             """)
@@ -108,6 +122,11 @@ struct RestoreCommand: ParsableCommand {
 
     @Option(help: ArgumentHelp("Cancel this pending delete or redaction request, or `all`. Repeatable.", valueName: "id"))
     var cancel: [String] = []
+
+    @Flag(
+        help: "Make a copy that sends nothing, makes no backups and deletes nothing, until `sigyn activate`. The original may keep running."
+    )
+    var passive = false
 
     @Flag(help: "Only print the plan. Servers may keep running.")
     var dryRun = false
@@ -125,17 +144,22 @@ struct RestoreCommand: ParsableCommand {
         if repair && (mode == .undo || dryRun || !cancel.isEmpty) {
             throw CommandFailure(sentence: "--repair cannot be combined with --mode undo, --dry-run or --cancel", isUsage: true)
         }
+        if passive && (repair || mode == .undo) {
+            throw CommandFailure(sentence: "--passive makes a new copy, and cannot be combined with --mode undo or --repair", isUsage: true)
+        }
         let loaded = try store.load()
         if repair { return try repairSegments(loaded.config) }
         try CommandFailure.wrapping {
             var restoring = try source.open(loaded.config).select(at)
             restoring.skipsDamaged = skipDamaged
+            if passive { restoring.storeOfPassiveCopy = loaded.config.storage.store }
             var restore = StoreRestore(
                 restoring, to: loaded, tagKeys: RewriteLedger.tagKeys, report: Self.printNow,
                 warn: { StandardError.print("warning: \($0)") })
             restore.mode = mode
             restore.isDryRun = dryRun
             restore.cancelling = cancel
+            restore.contacts = { OutsideContacts.list(loaded.config, rules: $0) }
             try restore.run()
         }
     }

@@ -12,8 +12,8 @@ struct Sigyn: AsyncParsableCommand {
         version: SigynVersion.line(program: "sigyn"),
         subcommands: [
             InitCommand.self, ServeCommand.self, CheckCommand.self, InspectCommand.self, HashPasswordCommand.self,
-            BackupCommand.self, RestoreCommand.self, MoveCommand.self, CatalogCommand.self, RetentionCommand.self, ImportCommand.self,
-            DoctorCommand.self, SetupLinkCommand.self, DemoCommand.self,
+            BackupCommand.self, RestoreCommand.self, ActivateCommand.self, MoveCommand.self, CatalogCommand.self, RetentionCommand.self,
+            ImportCommand.self, DoctorCommand.self, SetupLinkCommand.self, DemoCommand.self,
         ])
 }
 

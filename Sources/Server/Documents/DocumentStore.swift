@@ -29,14 +29,16 @@ public final class DocumentStore: Sendable {
         subscribers.withLock { $0.append(subscriber) }
     }
 
+    /// Reads the catalog without updating the subscribers. Blocks.
+    public func read() throws(CatalogError) -> RuleState {
+        if let shared { return try shared.rules() }
+        return try SQLiteCatalog.readRules(path: directory + "/catalog.sqlite")
+    }
+
     /// Reads the catalog, and updates the subscribers. Blocks.
     public func reload() throws(CatalogError) {
         try exclusively { () throws(CatalogError) in
-            let path = directory + "/catalog.sqlite"
-            let state =
-                if let shared { try shared.rules() } else {
-                    try SQLiteCatalog.readRules(path: path)
-                }
+            let state = try read()
             for subscriber in subscribers.withLock({ $0 }) { subscriber(state) }
         }
     }

@@ -53,7 +53,7 @@ public final class Ruler: Sendable {
     /// By tenant, what late evaluation and the blindness check read. It is set before ``load(conditions:)``.
     public let data = Mutex<(@Sendable (String) -> RuleData)?>(nil)
     private let query: @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer
-    /// Which groups this server evaluates, of several; nil: it is fenced.
+    /// Which groups this server evaluates, of several; nil: none, because it is fenced or its store is a passive copy.
     private let work: @Sendable () -> SharedWork?
     private let refreshWork: (@Sendable () -> Void)?
     private let context: GroupState.Context

@@ -6,6 +6,7 @@ extension Config {
         public var location = ""
         public var interval = UTCDay.nanoseconds
         public var keep = 7
+        public var segments = "auto"
 
         /// The location, unless it is a bucket or unset.
         public var directory: String? {
@@ -31,6 +32,12 @@ extension SettingsTable {
             meaning: "Interval between scheduled backups."),
         Setting(
             key: "backup.keep", kind: .count(\.backup.keep, in: 1...1000),
-            meaning: "Number of scheduled backups to keep; fewer if their disk is nearly full."),
+            meaning: "Number of scheduled backups to keep; fewer if that makes room for a new one."),
+        Setting(
+            key: "backup.segments",
+            kind: .choice(\.backup.segments, of: ["auto", "copy", "versions"]),
+            meaning: "How scheduled backups hold segments, which an undo needs. `auto` copies "
+                + "them, except from a single node's bucket into a directory. `versions` relies "
+                + "on the bucket's versioning."),
     ]
 }

@@ -11,6 +11,7 @@ import ServerConfig
 import ServerSupport
 import SharedCatalog
 import StoreAdmin
+import StoreTools
 import Synchronization
 import TenantData
 import WorkScheduling
@@ -41,6 +42,9 @@ final class Services: Sendable {
     let senders: Senders
     let outageWatch: OutageWatch
     private let audit: AuditLog
+    /// Whether the store is a ``PassiveCopy``.
+    let isPassive: Bool
+    private let activation: ActivationWatch
 
     /// Opens the store; blocks until the write-ahead log is replayed.
     static func open(_ context: ServerContext) throws(StorageError) -> Services {
@@ -52,17 +56,24 @@ final class Services: Sendable {
         let log = context.log
         (store, cluster) = try Self.openStore(context, clock: clock)
         documents = DocumentStore(directory: config.storage.directory, shared: cluster?.session.catalog)
+        let records: RuleState
+        do throws(CatalogError) { records = try documents.read() } catch { throw StorageError(.cannotOpen, error.message) }
+        let isPassive = records.isPassive
+        self.isPassive = isPassive
+        activation = ActivationWatch(documents: documents, log: log)
         accounts = Accounts(config, documents: documents, clock: clock, log: log)
         searches = SavedSearchTable(store: documents, clock: clock, log: log)
         resolutions = ErrorResolutionTable(store: documents, log: log)
         audit = context.audit
         audit.attach(store)
         tenants = context.tenants
-        backups = ScheduledBackups(config, failures: store.failures, clock: clock, log: log)
+        backups = ScheduledBackups(config, rules: records, failures: store.failures, clock: clock, log: log)
         destruction = DestructionWatch(config, store: store, pool: context.scheduler.pools.reads, clock: clock, log: log)
         tenants.follow { [store, config, destruction, log = context.log] overrides in
             LoadMarkers(config).set(LoadMarkers.overrides, to: overrides.redactsPushes, log: log)
             destruction.follow(overrides)
+            // Without a policy, nothing expires.
+            if isPassive { return }
             store.retention.setPolicy(overrides.retention)
             // The invalid file may be an attempt to correct one of them.
             if overrides.isOutdated { store.retention.suspendWaitingAgeRules() }
@@ -75,7 +86,7 @@ final class Services: Sendable {
         ageRules = AgeRules(store: store, ledger: rewrites) { [tenants] in tenants.limits(of: $0).ageRules }
         deletes = try DeleteRequests(
             config.deletes, store: store, clock: clock, log: log, pool: context.scheduler.pools.state, ageRules: ageRules,
-            mayErase: { [tenants] in tenants.limits(of: $0).limits.deletionMode == "filter-and-delete" },
+            mayErase: { [tenants] in !isPassive && tenants.limits(of: $0).limits.deletionMode == "filter-and-delete" },
             removeQuotations: { [rejections = context.rejections, senders] in
                 rejections.removeMessages(of: $0)
                 senders.activity.removeNames(of: $0)
@@ -112,7 +123,7 @@ final class Services: Sendable {
         let rules = RuleQueries(queryService, context: context, source: completeSource, clock: clock)
         ruler = try Ruler(
             config, tenants: tenants, scheduler: scheduler, log: log, documents: documents, diskPlan: store.diskPlan,
-            work: { [store] in store.cluster.node == store.cluster.work.node ? store.cluster.work : nil },
+            work: { [store] in !isPassive && store.cluster.node == store.cluster.work.node ? store.cluster.work : nil },
             refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
             logs: { CauseQueries(access: .rule(rules, tenant: $0)) })
         ruler.storeResults(log: log) { (entries, tenant) async throws(StorageError) in
@@ -190,14 +201,23 @@ final class Services: Sendable {
 
     /// Begins what runs in the background besides the store's own threads.
     func start() {
-        deleteWorker.start(interval: config.storage.maintenanceInterval)
+        if isPassive {
+            activation.start()
+        } else {
+            deleteWorker.start(interval: config.storage.maintenanceInterval)
+            backups.start { [store] in store.cluster.work.isOurs("backup") }
+        }
         outageWatch.start()
         audit.start()
         usage.start()
         senders.start { [weak self] in self?.notReadyReason != nil || self?.store.failures[.sharedCatalog].isFailing == true }
         destruction.start(deletes)
-        backups.start { [store] in store.cluster.work.isOurs("backup") }
         cluster?.start(store) { [documents] in await documents.follow() }
+    }
+
+    /// Rejects what a passive copy does not do.
+    func requireActive(to action: String) throws(APIError) {
+        if isPassive { throw APIError(409, PassiveCopy.rejection(of: action) + "\n") }
     }
 
     /// Brings what other nodes have changed in the catalog, such as their delete requests.
@@ -221,6 +241,7 @@ final class Services: Sendable {
 
     /// Ends what runs in the background, flushes, and lets the folder go.
     func close() async throws(StorageError) {
+        activation.stop()
         await ruler.stop()
         outageWatch.stop()
         await deleteWorker.stop()

@@ -92,6 +92,7 @@ public struct CatalogRebuild {
         if let local, local.catalog != StoreOwner.localCatalog, owner?.store != local.store {
             throw CatalogError.clusterDirectory(store.directory, catalog: local.catalog)
         }
+        if catalog != nil { try store.verifyPlaceOfPassiveCopy() }
         try store.verifyComplete(catalog, id: local?.store ?? catalog?.lifecycle.storeID, owner: owner)
         // Without a record of their previous place, nothing shows that the segments are lost.
         guard local?.segments == nil, let catalog, !catalog.segments.isEmpty else { return }

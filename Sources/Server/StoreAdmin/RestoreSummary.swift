@@ -4,7 +4,7 @@ import LogRetention
 import StoreTools
 
 /// The plan of a restore, in words.
-struct RestoreSummary {
+public struct RestoreSummary {
     enum Target {
         /// A directory or prefix without lines.
         case empty
@@ -20,12 +20,32 @@ struct RestoreSummary {
     let mode: StoreRestore.Mode
     let target: Target
     var hasSegments = true
+    var isPassive = false
 
     func lines(pending: [PendingDestruction]) -> [String] {
         let purpose = mode == .undo ? "go back before a mistake" : "recover from a loss"
         let steps = broughtBack + kept + leftOut.map { "not brought back: " + $0 }
         return ["plan: \(purpose) with backup \(backup) (mode \(mode.rawValue))"]
             + (steps + requests(pending)).map { "  " + $0 }
+    }
+
+    /// Says what the store sends to once it is active.
+    public static func contactLines(_ contacts: [String]) -> [String] {
+        let unknown =
+            "the receivers and backup location of any other configuration that it runs with"
+        return (contacts + [unknown]).map { "will contact: " + $0 }
+    }
+
+    /// Says whether the store acts as the original does.
+    func roleLines(contacts: [String]) -> [String] {
+        if target == .store { return Self.contactLines(contacts).map { "  " + $0 } }
+        let passive =
+            "passive: it evaluates no rules, sends no notifications, heartbeats or remote writes, "
+            + "makes no backups and deletes nothing, until `sigyn activate`"
+        let active =
+            "active: it takes the original's place, and repeats or resolves its alerts; "
+            + "if the original still runs, restore with --passive"
+        return (isPassive ? [passive] : [active] + Self.contactLines(contacts)).map { "  " + $0 }
     }
 
     private var broughtBack: [String] {
@@ -93,7 +113,8 @@ struct RestoreSummary {
     private func requests(_ pending: [PendingDestruction]) -> [String] {
         let waiting = pending.filter { $0.kind.isRequest || $0.needsAttention }.map { item in
             guard item.kind.isRequest else { return "pending: \(item)" }
-            return "pending: \(item) once the server runs, or restore with --cancel \(item.id)"
+            let start = isPassive ? "once the copy is activated" : "once the server runs"
+            return "pending: \(item) \(start), or restore with --cancel \(item.id)"
         }
         // The list of requests loses them, and a delete cannot be repeated without its query.
         let undone = plan.undone.flatMap { request in

@@ -1,3 +1,4 @@
+import LogCatalog
 import LogModel
 import LogStorage
 import Logging
@@ -5,20 +6,25 @@ import ServerConfig
 import ServerSupport
 import StoreTools
 
-/// Backs the store up to `backup.location` whenever the newest backup there is too old.
+/// Backs the store up to `backup.location` whenever the newest scheduled backup there is too old.
 ///
-/// The location is the only record of the schedule, so restarts and manual backups count.
+/// The location is the only record of the schedule, so it continues across restarts.
 public final class ScheduledBackups: Sendable {
     private static let minute = 60 * Int64.nanosecondsPerSecond
 
     private let config: Config
+    private let writer: BackupWriter
     private let clock: WallClock
     private let log: Logger
     private let failures: FailureRecord
     private let isStopping = Monitor(false)
 
-    public init(_ config: Config, failures: FailureRecord, clock: WallClock, log: Logger) {
+    /// - Parameter rules: as the catalog has them at the start.
+    public init(
+        _ config: Config, rules: RuleState, failures: FailureRecord, clock: WallClock, log: Logger
+    ) {
         self.config = config
+        writer = config.backupWriter(rules: rules)
         self.failures = failures
         self.clock = clock
         self.log = log
@@ -26,11 +32,23 @@ public final class ScheduledBackups: Sendable {
 
     /// - Parameter isResponsible: whether this node makes the cluster's backups at present.
     public func start(isResponsible: @escaping @Sendable () -> Bool) {
-        if config.backup.location.isEmpty { return failures.record(.backup, error: nil) }
-        OwnThread.start { [self] in
-            repeat {
-                failures.record(.backup, error: isResponsible() ? attempt() : nil)
-            } while isStopping.wait(nanoseconds: pause, { $0 ? true : nil }) == nil
+        if config.backup.location.isEmpty { return recordIdle() }
+        let startedAt = clock.monotonic()
+        repeatUntilStopped { [self] in
+            if isResponsible() { attempt(startedAt: startedAt) } else { recordIdle() }
+            return pause
+        }
+        // A backup can take longer than the lease lasts.
+        repeatUntilStopped { [self] in
+            if isResponsible() { extendLease() }
+            return min(config.backup.interval / 2, config.backup.leaseTime / 3)
+        }
+    }
+
+    /// - Parameter step: returns the time until its next call.
+    private func repeatUntilStopped(_ step: @escaping @Sendable () -> Int64) {
+        OwnThread.start { [isStopping] in
+            while isStopping.wait(nanoseconds: step(), { $0 ? true : nil }) == nil {}
         }
     }
 
@@ -47,28 +65,61 @@ public final class ScheduledBackups: Sendable {
         page.gauge(
             "sigyn_backup_failing", "1 if the last scheduled backup failed or is incomplete.",
             failures[.backup].isFailing ? 1 : 0)
+        let quietTime = failures[.backupSpace].quietTime(at: clock.monotonic())
+        page.gauge(
+            "sigyn_backup_short_of_space",
+            "1 if older backups were deleted to make room for the last scheduled one.",
+            quietTime < FailureRecord.Operation.backupSpace.recoveryTime ? 1 : 0)
     }
 
-    /// Returns the error, or nil.
-    private func attempt() -> String? {
+    private func recordIdle() {
+        failures.record(.backup, error: nil)
+        failures.record(.backupSpace, error: nil)
+    }
+
+    private func attempt(startedAt: Int64) {
         do {
             let backups = try StoreBackups(scheduledBy: config, clock: clock)
-            if try !backups.hasBackup(within: config.backup.interval) { try run(backups) }
-            guard let newest = try backups.newest(), !newest.isComplete else { return nil }
-            return "backup \(newest.name) is incomplete: see docs/how-to/backup.md"
+            try backups.verifyAvailable(to: writer)
+            if try !backups.hasScheduledBackup(within: config.backup.interval) { try run(backups) }
+            let newest = try backups.newest()
+            if newest != nil { try backups.extendLease(of: writer, ifUnclaimed: true) }
+            let incomplete = newest.flatMap { $0.isComplete ? nil : $0.name }
+            failures.record(.backupSpace, error: try backups.shortageOfSpace())
+            failures.record(
+                .backup,
+                error: incomplete.map { "backup \($0) is incomplete: see docs/how-to/backup.md" })
+        } catch let error as BackupLocationInUse
+            where !error.isCertain && clock.monotonic() - startedAt < config.backup.leaseTime
+        {
+            // The lease of a server that this one replaces expires within this time.
+            log.info("waiting for the backup location", metadata: ["reason": "\(error)"])
         } catch {
             log.error("backup failed", metadata: ["error": "\(error)"])
-            return "\(error)"
+            failures.record(.backup, error: "\(error)")
+        }
+    }
+
+    private func extendLease() {
+        do {
+            try StoreBackups(scheduledBy: config, clock: clock)
+                .extendLease(of: writer, ifUnclaimed: false)
+        } catch {
+            log.warning(
+                "cannot extend the lease on the backup location, retrying",
+                metadata: ["error": "\(error)"])
         }
     }
 
     private func run(_ backups: StoreBackups) throws {
-        // Twice the server's reserve, so that a backup never causes pushes to be rejected.
-        let reserveBytes = min(config.storage.diskReserve, .max / 2) * 2
-        let (name, outcome) = try backups.backUp(
-            keeping: config.backup.keep, includesSegments: false, isQuick: true,
-            reserveBytes: reserveBytes)
+        let (name, outcome) = try backups.backUp(backups.scheduledPolicy)
         log.info("backup written", metadata: ["name": "\(name)", "deleted": "\(outcome.deleted)"])
+        if let reason = try backups.obstacleToUndo() { log.warning("\(reason)") }
+        if config.backup.segments == BackupPolicy.Segments.versions.rawValue,
+            outcome.includesSegments
+        {
+            log.warning("the segments were copied, because their bucket has no versioning enabled")
+        }
         let warnings: [(Logger.Message, [String])] = [
             ("the backup is incomplete", outcome.problems),
             ("older backups were deleted for lack of space", outcome.deletedForSpace),

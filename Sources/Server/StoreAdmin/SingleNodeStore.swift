@@ -32,6 +32,7 @@ public struct SingleNodeStore: Sendable {
         let (owner, id) = (try StoreOwner.read(directory: directory), catalog?.lifecycle.storeID)
         guard Safeguard.storeIdentity.isEnabled else { return id ?? owner?.store }
         if BackupRepository.isAt(directory: directory) { throw .isBackup(directory) }
+        if catalog != nil { try verifyPlaceOfPassiveCopy() }
         guard let owner else { return id }
         if owner.catalog != StoreOwner.localCatalog && catalog == nil { throw .clusterDirectory(directory, catalog: owner.catalog) }
         if let id, id != owner.store { throw .otherStore("\(catalogPath) belongs to a different store than its directory") }

@@ -47,7 +47,7 @@ public struct StoreAdmin {
         return (known, try reconciler.reconcile(known, .settled(below: .max), now: clock.now()))
     }
 
-    private func commit(_ change: CatalogChange) throws {
+    func commit(_ change: CatalogChange) throws {
         // Opening a SQLite catalog for writing would migrate it under a running server of an earlier release.
         guard try catalog().format >= (shared == nil ? .current : .lifecycle) else {
             throw StorageError(.cannotOpen, "the catalog still has the format of an earlier release: upgrade and start every node first")

@@ -12,10 +12,10 @@ import StoreTools
 
 /// The backups of the store that a configuration names. All calls block.
 public struct StoreBackups {
-    private let config: Config
-    private let repository: BackupRepository
-    private let isInBucket: Bool
-    private let clock: WallClock
+    let config: Config
+    let repository: BackupRepository
+    let isInBucket: Bool
+    let clock: WallClock
 
     /// - Parameters:
     ///   - location: a directory, or `s3://bucket/prefix`.
@@ -80,8 +80,8 @@ public struct StoreBackups {
     }
 
     /// A backup from the future does not count: it would suspend the schedule unnoticed.
-    public func hasBackup(within age: Int64) throws -> Bool {
-        guard let name = try repository.names().complete.last else { return false }
+    public func hasScheduledBackup(within age: Int64) throws -> Bool {
+        guard let name = try repository.newestScheduled()?.name else { return false }
         let now = clock.now()
         return name > Self.name(at: max(0, now - age)) && name <= Self.name(at: now)
     }
@@ -91,28 +91,24 @@ public struct StoreBackups {
         RFC3339.text(time).filter { $0 != "-" && $0 != ":" }
     }
 
-    /// - Parameter includesSegments: also for a single node whose segments are in a bucket.
-    /// - Parameter usesVersions: copies no segments if the store's bucket has versioning enabled.
-    /// - Parameter reserveBytes: see ``Backup/reserveBytes``.
-    public func backUp(
-        keeping: Int, includesSegments: Bool, isQuick: Bool, usesVersions: Bool = false,
-        reserveBytes: Int? = nil
-    ) throws -> (name: String, outcome: Backup.Outcome) {
-        var backup = try backup(
-            includesSegments: includesSegments || usesVersions || isInBucket
-                || repository.hasSegments)
+    public func backUp(_ policy: BackupPolicy) throws -> (name: String, outcome: Backup.Outcome) {
+        var backup = try backup(includesSegments: holdsSegments(under: policy))
         let store = config.storage.store
-        if usesVersions, !store.isEmpty, try originals(in: store).areKept() {
+        if policy.segments == .versions, !store.isEmpty, try originals(in: store).areKept() {
             backup.versionedStore = store
         }
         let now = clock.now()
-        (backup.isQuick, backup.runningSince) = (
-            isQuick, Self.name(at: now - 24 * 3600 * .nanosecondsPerSecond)
-        )
-        backup.reserveBytes = reserveBytes
-        var outcome = try backup.run(name: Self.name(at: now), keeping: keeping)
+        backup.runningSince = Self.name(at: now - 24 * 3600 * .nanosecondsPerSecond)
+        if policy.origin == .schedule {
+            backup.leaseEnd = now.saturatingAdd(config.backup.leaseTime)
+        }
+        var (name, outcome) = try backup.run(policy, now: now) { newest in
+            // Backups are named after their second.
+            if newest == Self.name(at: clock.now()) { OwnThread.sleep(seconds: 1) }
+            return Self.name(at: clock.now())
+        }
         if !isInBucket { outcome.permissionWarnings += giveToServerUser(repository.location) }
-        return (Self.name(at: now), outcome)
+        return (name, outcome)
     }
 
     private func giveToServerUser(_ directory: String) -> [String] {
@@ -122,7 +118,7 @@ public struct StoreBackups {
     private func backup(includesSegments: Bool) throws -> Backup {
         let directory = config.storage.directory
         try RestoreMarker.verifyFinished(in: directory)
-        if config.catalog.store.isEmpty && !config.storage.store.isEmpty && !includesSegments {
+        guard includesSegments else {
             // This needs no access to the bucket.
             _ = try SingleNodeStore.readCatalog(in: directory)
             var backup = Backup(of: BackupSource(directory: directory), into: repository)

@@ -20,6 +20,12 @@ extension StoreRestore {
     }
 
     func restoreNode() throws {
+        if isPassive, try !restoring.hasSegments && backup.segmentCount > 0 {
+            throw StorageError(
+                .cannotOpen,
+                "backup \(backup.name) leaves its segments in the original's bucket, so it cannot "
+                    + "make a passive copy: choose a backup with segments (docs/how-to/backup.md)")
+        }
         if mode == .undo, try !restoring.hasSegments && backup.segmentCount > 0 {
             throw StorageError(
                 .cannotOpen,
@@ -70,6 +76,7 @@ extension StoreRestore {
         let id = backup.snapshot.state.lifecycle.storeID
         var destination = Destination(plan: restoring.plan, storeID: id)
         if config.storage.store.isEmpty { return destination }
+        if isPassive { try verifyUnusedPrefix() }
         if try restoring.hasSegments {
             try examineBucket(&destination)
             return destination
@@ -93,6 +100,23 @@ extension StoreRestore {
         }
         warn("\(problem) has none")
         return destination
+    }
+
+    /// A server takes its prefix from any other, and deletes objects there.
+    private func verifyUnusedPrefix() throws {
+        let store = try SingleNodeStore(config)
+        let backedUp = Set(backup.snapshot.state.segments.map(\.objectName))
+        // An interrupted restore leaves segments, but no owner.
+        let isUnused =
+            try StoreOwner.read(prefix: config.prefixBytes()) == nil
+            && store.objects.list("segments/").allSatisfy {
+                backedUp.contains($0) && SystemDisk().exists(directory + "/" + RestoreMarker.name)
+            }
+        if isUnused { return }
+        throw StorageError(
+            .cannotOpen,
+            "a passive copy must not share \(store.location) with its original: "
+                + "remove storage.store, or set it to an empty prefix")
     }
 
     private func examineBucket(_ destination: inout Destination) throws {

@@ -20,6 +20,8 @@ public struct StoreRestore {
     public var isDryRun = false
     /// The IDs of pending requests, or `all`.
     public var cancelling: [String] = []
+    /// Names what an active server with these records sends to.
+    public var contacts: (RuleState) -> [String] = { _ in [] }
 
     let restoring: Restoring
     let loaded: LoadedConfig
@@ -31,6 +33,7 @@ public struct StoreRestore {
     var config: Config { loaded.config }
     var backup: StoredBackup { restoring.backup }
     var directory: String { config.storage.directory }
+    var isPassive: Bool { restoring.storeOfPassiveCopy != nil }
 
     public init(
         _ restoring: Restoring, to loaded: LoadedConfig, clock: WallClock = .system,
@@ -89,10 +92,19 @@ public struct StoreRestore {
         }
         let summary = RestoreSummary(
             plan: plan, backup: backup.name, mode: mode, target: target,
-            hasSegments: try restoring.hasSegments)
+            hasSegments: try restoring.hasSegments, isPassive: isPassive)
         summary.lines(pending: pending).forEach(report)
         let staysClosed = wasClosed || config.hasAuthentication || AccessRecords.isRequired(config)
         summary.accessLines(of: backup.snapshot.rules, staysClosed: staysClosed).forEach(report)
+        let rules =
+            target == .store
+            ? try SQLiteCatalog.readRules(path: directory + "/catalog.sqlite")
+            : backup.snapshot.rules
+        var contacts = contacts(rules)
+        if target == .usedPrefix {
+            contacts.append("\(config.storage.store), which it takes from any server that uses it")
+        }
+        summary.roleLines(contacts: contacts).forEach(report)
     }
 
     func reportRestored(_ plan: RestorePlan, to place: String) {

@@ -7,11 +7,13 @@ public enum RecordKind: String, CaseIterable, Sendable {
     case dashboard
     case importedRange = "imported_range"
     case ingestedUsage = "ingested_usage"
+    case passiveCopy = "passive_copy"
     case queriedUsage = "queried_usage"
     case receiver
     case redaction
     case resolvedError = "resolved_error"
     case resolvedVariant = "resolved_variant"
+    case restore
     case retentionHistory = "retention_history"
     case rewriteKey = "rewrite_key"
     case rewriteProgress = "rewrite_progress"
@@ -27,11 +29,10 @@ public enum RecordKind: String, CaseIterable, Sendable {
     /// Whether a release that ignored such a record could lose, duplicate or reveal lines.
     public var mustUnderstand: Bool {
         switch self {
-        case .credential, .redaction, .retentionHistory, .rewriteKey: true
+        case .credential, .passiveCopy, .redaction, .retentionHistory, .rewriteKey: true
         case .agentReport, .dashboard, .importedRange, .ingestedUsage, .queriedUsage, .receiver,
-            .resolvedError, .resolvedVariant, .rewriteProgress, .savedSearch, .selfAlerts,
-            .serviceActivity,
-            .session, .silence:
+            .resolvedError, .resolvedVariant, .restore, .rewriteProgress, .savedSearch,
+            .selfAlerts, .serviceActivity, .session, .silence:
             false
         }
     }

@@ -30,9 +30,9 @@ class Shim:
     def shift_clock(self, seconds: int) -> None:
         self._set(0, seconds)
 
-    def fill_disk(self) -> None:
+    def fill_disk(self, spare_bytes: int = 0) -> None:
         """Shrinks the disk to what is in use."""
-        blocks = 0
+        blocks = spare_bytes // BLOCK_BYTES
         for path in self._disk.rglob("*"):
             try:
                 blocks += -(-path.stat().st_size // BLOCK_BYTES) if path.is_file() else 0

@@ -34,16 +34,17 @@ class BackupTests(ProcessTest):
         self.until(lambda: node.metric("sigyn_backup_failing"), equals=0)
         self.assertTrue(self.names())
 
-    def test_a_full_disk_leaves_the_newest_backup(self):
+    def test_a_backup_that_cannot_fit_deletes_none(self):
         backup = {"backup": {"location": "backups", "interval": "1s"}}
         node = self.serve(backup)
         self.until(lambda: len(self.names()) > 2)
         node.stop()
-        newest = max(self.directory.glob("backups/states/*/catalog.sqlite")).parent.name
+        complete = self.directory.glob("backups/states/*/catalog.sqlite")
+        before = sorted(path.parent.name for path in complete)
         reserve = shutil.disk_usage(self.directory).free * 3 // 4
         node = self.serve(backup, settings={"storage.disk_reserve": reserve})
         self.until(lambda: "has no room" in node.log.read_text())
-        self.assertEqual(self.names(), [newest])
+        self.assertEqual(self.names(), before)
 
 
 class RuleTests(ProcessTest):

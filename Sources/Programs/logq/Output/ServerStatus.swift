@@ -19,6 +19,9 @@ struct ServerStatus {
         let build = try Self.optional("/loki/api/v1/status/buildinfo", client)
         add("revision", build?["revision"]?.string)
         let session = try Self.optional("/sigyn/api/v1/session", client)
+        if session?["passive"] == .boolean(true) {
+            add("role", "passive copy: evaluates no rules, and sends and deletes nothing")
+        }
         add("user", session?["name"]?.string)
         add(
             "permissions",

@@ -55,6 +55,14 @@ struct BackupStep {
         _ = try setup.user.acting { try StoreBackups(scheduledBy: config).newest() }
     }
 
+    /// Returns why the backups of this configuration cannot undo a mistake; nil if they can.
+    func obstacleToUndo(_ config: Config) throws -> String? {
+        if config.backup.location.isEmpty {
+            return "without backups, no mistake can be undone; --backup LOCATION schedules them"
+        }
+        return try setup.user.acting { try StoreBackups(scheduledBy: config).obstacleToUndo() }
+    }
+
     /// Only the service's own backup shows that its sandbox and credentials allow one.
     func awaitFirst(_ config: Config, from server: LocalServer) throws {
         if config.backup.location.isEmpty { return }
@@ -66,7 +74,7 @@ struct BackupStep {
                     sentence: "the server is set up, but its backup to \(config.backup.location) "
                         + "has failed: `journalctl -u sigyn` has the cause")
             }
-            return try backups.hasBackup(within: config.backup.interval)
+            return try backups.hasScheduledBackup(within: config.backup.interval)
         }
     }
 

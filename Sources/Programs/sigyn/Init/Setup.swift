@@ -158,6 +158,12 @@ struct Setup {
         let backup = config.backup
         let schedule = "every \(DurationText.prometheus(backup.interval)) to \(backup.location)"
         console.report("backups", backup.location.isEmpty ? "none" : schedule)
+        // With services, the list of what is missing has it.
+        if !installation.hasServices,
+            let obstacle = try BackupStep(setup: self).obstacleToUndo(config)
+        {
+            console.report("undo", obstacle)
+        }
         let earlier = original.config.backup.location
         if !earlier.isEmpty && earlier != backup.location {
             console.report("earlier backups", "stay in \(earlier) until you remove them")

@@ -53,6 +53,13 @@ public struct Receiver: Sendable {
     /// Whether the alerts of a rule share an incident when there are many.
     public var limitsIncidents: Bool { kind.hasIncidents && groupBy == nil }
 
+    /// Its kind, name and host, without secrets.
+    public var publicDescription: String {
+        let text = "the \(kind.title) receiver \(GoQuote.quoted(name))"
+        guard case .text(let url) = url else { return text }
+        return text + " at " + ReceiverURL(url.revealed).host
+    }
+
     public func isFor(_ tenant: String) -> Bool { tenants.isEmpty || tenants.contains(tenant) }
 }
 

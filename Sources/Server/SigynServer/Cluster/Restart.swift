@@ -5,16 +5,23 @@ import ObjectStores
 import ServerSupport
 import Synchronization
 
-/// Replaces the program in its own process, for a node whose WAL a peer has recovered.
+/// Replaces the program in its own process, for a fenced node or an activated copy.
 public enum Restart {
     /// The environment variable that tells the new program of the restart.
     private static let marker = "_SIGYN_RESTARTED"
     private static let isUnderWay = Atomic(false)
 
     static func now(_ log: Logger) {
+        now {
+            log.error("this node was declared dead, and a peer has recovered its WAL: it restarts")
+        }
+    }
+
+    /// - Parameter announce: logs the reason.
+    static func now(announce: () -> Void) {
         // Several threads may learn of it at once.
         if isUnderWay.exchange(true, ordering: .relaxed) { return }
-        log.error("this node was declared dead, and a peer has recovered its WAL: it restarts")
+        announce()
         StandardError.flushBeforeExit()
         // The new program would not know of a stop signal.
         if Signals.restoreDefaults() { _exit(0) }

@@ -15,9 +15,15 @@ struct ProductionDiagnosis {
     let clock: WallClock
 
     var findings: [Doctor.Finding] {
+        if state.isPassive {
+            let text =
+                "this store is a passive copy: it evaluates no rules, sends nothing, makes no "
+                + "backups and deletes nothing until `sigyn activate`"
+            return [Doctor.Finding(grade: .warning, text: text)]
+        }
         let checks = [
             ("authentication", authentication), ("TLS", encryption), ("retention", retention),
-            ("backups", backups), ("alert rules", rules), ("receivers", receivers),
+            ("backups", backups), ("undo", undo), ("alert rules", rules), ("receivers", receivers),
         ]
         return checks.compactMap { topic, check in
             do {
@@ -56,18 +62,32 @@ struct ProductionDiagnosis {
     private func backups() throws -> String? {
         let location = config.backup.location
         if location.isEmpty {
-            return "the server makes none; unless another job does, run `sigyn init --backup DIR`"
+            return "the server makes none, so no mistake can be undone; "
+                + "unless another job does, run `sigyn init --backup DIR`"
         }
         let backups = try StoreBackups(scheduledBy: config, clock: clock)
+        do { try backups.verifyAvailable(to: config.backupWriter(rules: state)) } catch let error
+            as BackupLocationInUse
+        {
+            return error.description
+        }
         let ageMax = config.backup.interval.saturatingMultiply(by: 2)
-        guard try backups.hasBackup(within: ageMax), try backups.newest()?.isComplete == true else {
+        guard try backups.hasScheduledBackup(within: ageMax),
+            try backups.newest()?.isComplete == true
+        else {
             return "\(location) has no recent, complete backup; see the running server's log"
         }
+        if let shortage = try backups.shortageOfSpace() { return shortage }
         guard let directory = config.backup.directory,
             SystemDisk().isSameFileSystem(directory, config.storage.directory)
         else { return nil }
         return "\(location) would be lost with the data's disk; "
             + "for another disk or a bucket, run `sigyn init --backup DIR`"
+    }
+
+    private func undo() throws -> String? {
+        if config.backup.location.isEmpty { return nil }
+        return try StoreBackups(scheduledBy: config, clock: clock).obstacleToUndo()
     }
 
     private func rules() throws -> String? {

@@ -173,6 +173,10 @@ extension HealthAlert {
             "sigyn_backup_failing == 1",
             "Scheduled backups fail; the server log has the reason."),
         HealthAlert(
+            "SigynBackupShortOfSpace", .warning, .check(\.backupSpace),
+            "sigyn_backup_short_of_space == 1",
+            "Older backups were deleted to make room for a new one."),
+        HealthAlert(
             "SigynCertificateExpiring", .warning, .check(\.certificateExpiry),
             "sigyn_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400",
             "The server certificate expires within two weeks."),

@@ -32,6 +32,12 @@ struct HealthReading {
         store.failures.status(of: .backup, after: 0) { "Sigyn's backups fail: \($0)" }
     }
 
+    var backupSpace: HealthStatus {
+        store.failures.status(of: .backupSpace, after: 0, attemptsMin: 1, recurringSeconds: 0) {
+            "Sigyn keeps fewer backups than backup.keep. \($0)"
+        }
+    }
+
     /// Then this node cannot know whether the others evaluate their rules.
     var lacksSharedCatalog: Bool { services.cluster?.problems(store).contains(.catalog) == true }
 

@@ -49,6 +49,7 @@ enum AlertingRoutes {
         },
         Route("/sigyn/api/v1/receivers/*/test", [.post], .admin, toChange: .rules) { call in
             let ((ruler, tenant), name) = (try await ruler(call), try URLEscape.unescaped(path: call.name[...]))
+            try call.ready().requireActive(to: "test a receiver")
             try await ruler.receivers.test(name, tenant: tenant)
             return Reply(.noContent)
         },

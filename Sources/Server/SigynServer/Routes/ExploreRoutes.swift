@@ -98,6 +98,7 @@ enum ExploreRoutes {
         object.bool("manages", call.server.access.isOn && call.scope.mayReadAuditLog)
         object.bool("changesPassword", call.server.access.isManagedUser(identity))
         object.bool("audit", call.server.audit.isOn && call.scope.mayReadAuditLog)
+        if call.services?.isPassive == true { object.bool("passive", true) }
         return .json(object.closed)
     }
 }

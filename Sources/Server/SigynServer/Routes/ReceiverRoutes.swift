@@ -33,6 +33,7 @@ enum ReceiverRoutes {
             return reply(ruler.receivers.list(isCurrent: isCurrent), .ok)
         },
         Route("/sigyn/api/v1/admin/receivers/*/test", [.post], .admin, .open) { call in
+            try call.ready().requireActive(to: "test a receiver")
             try await ruler(call).receivers.test(call.name, tenant: nil)
             return Reply(.noContent)
         },

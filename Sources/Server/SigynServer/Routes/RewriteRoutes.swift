@@ -26,6 +26,7 @@ enum RewriteRoutes {
 
     private static func create(_ call: Call) async throws -> Reply {
         let (services, tenant) = try DeleteRoutes.enabled(call)
+        try services.requireActive(to: "redact lines")
         let redaction = try await redaction(call)
         let earlier = await Blocking.run {
             services.cluster?.session.catalog?.state.node(

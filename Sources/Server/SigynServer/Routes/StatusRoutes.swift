@@ -60,6 +60,7 @@ enum StatusRoutes {
         page.family("sigyn_build_info", .gauge, "Always 1, with the server version as a label.")
         page.sample("sigyn_build_info", 1, ["version": SigynVersion.number])
         page.gauge("sigyn_ready", "1 if the server is ready.", call.server.notReadyReason == nil ? 1 : 0)
+        page.gauge("sigyn_passive", "1 if the store is a passive copy of a backup.", call.services?.isPassive == true ? 1 : 0)
         call.server.metrics.write(to: &page)
         call.server.tenants.write(to: &page)
         call.server.reloadStatus.write(to: &page)

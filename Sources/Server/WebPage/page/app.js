@@ -347,6 +347,7 @@ async function begin() {
         async (response) => {
             app.session = await response.json();
             showHeader();
+            if (app.session.passive) (await later("shell/states"))?.showPassive();
             return app.session;
         },
         () => ({}),

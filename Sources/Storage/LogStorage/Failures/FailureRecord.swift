@@ -6,6 +6,8 @@ import Synchronization
 public final class FailureRecord: Sendable {
     public enum Operation: Hashable, Sendable {
         case push, wal, walDirectory, diskSpace, diskForecast, flush, backup, readiness
+        /// A failure is a scheduled backup that has deleted older ones to make room.
+        case backupSpace
         case maintenance(MaintenanceTask)
         /// Only in a cluster.
         case bucketRead, bucketWrite, sharedCatalog, clock, failover
@@ -19,6 +21,7 @@ public final class FailureRecord: Sendable {
             switch self {
             case .push, .wal, .limits: 30 * .nanosecondsPerSecond
             case .diskForecast, .failover, .retries: FailureRecord.silenceMax
+            case .backupSpace: 3600 * .nanosecondsPerSecond
             default: 0
             }
         }

@@ -6,7 +6,8 @@ import ObjectStores
 
 /// Copies a store into a repository while servers use it, or while none does. Segments are immutable, so only new ones are copied. Blocks.
 ///
-///     try Backup(of: BackupSource(directory: "data"), into: BackupRepository(directory: "/mnt/backup")).run(name: name, keeping: 1)
+///     try Backup(of: BackupSource(directory: "data"), into: BackupRepository(directory: "/mnt/backup"))
+///         .run(BackupPolicy(.command(keep: 7)), now: now) { _ in name }
 public struct Backup {
     public struct Outcome: Equatable, Sendable {
         public var segments = 0
@@ -17,6 +18,8 @@ public struct Backup {
         public var includesSegments = true
         /// Backups beyond the number to keep that were not deleted, because the new one is not known to supersede them.
         public var retained: [String] = []
+        /// The earlier backups that the policy does not allow this one to delete, however many there are.
+        public var untouched: [String] = []
         /// The earlier backups that were deleted.
         public var deleted: [String] = []
         /// Those that were deleted beforehand, to make room.
@@ -38,10 +41,8 @@ public struct Backup {
     public var includesSegments = true
     /// The `s3://bucket/prefix` whose object versions take the place of copies of the segments.
     public var versionedStore: String?
-    /// Compares only the size of the segments that an earlier backup has verified.
-    public var isQuick = false
-    /// The space to leave free in a directory, if necessary by keeping fewer backups; nil disables the check.
-    public var reserveBytes: Int?
+    /// For a scheduled backup, the end of the lease that it begins.
+    public var leaseEnd: Timestamp?
     /// What the caller knows the source to lack.
     public var problems: [String] = []
     /// An unfinished backup in a bucket with this name or a later one may still be running, and is left alone.
@@ -52,37 +53,74 @@ public struct Backup {
 
     public init(of source: BackupSource, into repository: BackupRepository) { (self.source, self.repository) = (source, repository) }
 
-    /// - Parameters:
-    ///   - name: sorts after the names of earlier backups.
-    ///   - keeping: the number of backups that stay, including this one.
-    public func run(name: String, keeping: Int) throws(StorageError) -> Outcome {
+    /// - Parameter naming: gets the newest backup's name, and returns one that sorts after it.
+    public func run(
+        _ policy: BackupPolicy, now: Timestamp, naming: (String?) -> String
+    ) throws(StorageError) -> (name: String, outcome: Outcome) {
+        var manifest = BackupManifest()
+        manifest.origin = policy.origin
         do {
-            let current = try source.snapshot()
+            if try source.snapshot().rules.isPassive { throw StorageError(.cannotOpen, PassiveCopy.rejection(of: "back it up")) }
             try repository.prepare()
-            let lock = try repository.directory.map { try DirectoryLock($0, disk: SystemDisk()) }
+            let lock = try repository.lock()
             defer { lock?.unlock() }
+            let name = naming(try repository.names().complete.last)
             let permissionWarnings = repository.makePrivate()
             var earlier = try earlierBackups(before: name)
+            // After the earlier backups, so that none of them is newer.
+            let current = try source.snapshot()
+            let writer = source.writer(at: current)
+            // A copy has usually diverged from its original too, but needs another remedy.
+            if earlier.last.map({ current.relation(to: $0.snapshot) }) != .otherStore {
+                try repository.verifyAvailable(to: writer, now: now)
+            }
             if let newest = earlier.last { try check(current, against: newest) }
             try repository.claim(for: current.state.lifecycle.storeID, isProven: !earlier.isEmpty)
             for left in try repository.names().unfinished where lock != nil || left < runningSince { try repository.remove(left) }
-            let names = earlier.map(\.name)
-            if let reserveBytes {
-                let segments = includesSegments ? Array(current.state.segments) : []
-                earlier = try repository.makeRoom(for: segments, among: earlier, reserveBytes: reserveBytes)
-            }
+            manifest.deletedForSpace = try makeRoom(for: current, among: earlier, policy)
+            earlier.removeAll { manifest.deletedForSpace.contains($0.name) }
+            try repository.take(for: writer, now: now, until: leaseEnd)
             var outcome: Outcome
-            do { outcome = try write(name, from: current, after: earlier) } catch {
+            do { outcome = try write(name, manifest, from: current, after: earlier, isQuick: policy.isQuick) } catch {
                 // The commit may have succeeded although it reported an error.
                 if try !repository.names().complete.contains(name) { try repository.remove(name) }
                 throw error
             }
             outcome.permissionWarnings = permissionWarnings
-            outcome.deletedForSpace = Set(names).subtracting(earlier.map(\.name)).sorted()
-            let all = earlier + [try repository.load(name)]
-            if outcome.problems.isEmpty { (outcome.retained, outcome.deleted) = try repository.prune(all, keeping: max(1, keeping)) }
-            return outcome
-        } catch { throw StorageError(.unavailable, "cannot complete the backup: \(error)") }
+            outcome.deletedForSpace = manifest.deletedForSpace
+            if outcome.problems.isEmpty { try rotate(earlier + [try repository.load(name)], policy, noting: &outcome) }
+            return (name, outcome)
+        } catch {
+            let count = manifest.deletedForSpace.count
+            let loss = count == 0 ? "" : "; to make room for it, \(plural(count, "older backup")) had been deleted"
+            throw StorageError(.unavailable, "cannot complete the backup: \(error)\(loss)")
+        }
+    }
+
+    /// Deletes the oldest backups if the new one fits its disk only without them, and returns their names.
+    private func makeRoom(for current: CatalogSnapshot, among earlier: [StoredBackup], _ policy: BackupPolicy) throws -> [String] {
+        guard let reserveBytes = policy.reserveBytes, repository.directory != nil else { return [] }
+        let segments = includesSegments && versionedStore == nil ? Array(current.state.segments) : []
+        // The catalog is about as large as the last one. It passes through SQLite's WAL and a scratch file.
+        let catalogBytes = 3 * (earlier.last?.manifest?.files[BackupRepository.catalogFile]?.size ?? 0) + (1 << 20)
+        let demand = BackupRepository.Demand(segments: segments, otherBytes: try source.unflushedBytes(at: current) + catalogBytes)
+        // An incomplete backup replaces no earlier one.
+        let superseded = earlier.last?.isComplete == true ? Array(earlier.chain.dropLast()) : []
+        let deleted = try repository.backupsToDelete(
+            for: demand, among: earlier, candidates: policy.deletable(among: superseded).map(\.name), reserveBytes: reserveBytes)
+        if !deleted.isEmpty { try repository.prune(deleted, of: earlier, sparing: Set(segments.map(\.objectName))) }
+        return deleted
+    }
+
+    /// Deletes the surplus backups that the new one, which is the last of `all`, supersedes.
+    private func rotate(_ all: [StoredBackup], _ policy: BackupPolicy, noting outcome: inout Outcome) throws {
+        let chain = all.chain
+        let unrelated = all.dropLast(chain.count)
+        let deletable = Set(policy.deletable(among: chain).map(\.name))
+        outcome.deleted = policy.surplus(among: chain)
+        outcome.untouched = chain.map(\.name).filter { !deletable.contains($0) }
+        outcome.retained = policy.surplus(among: all).filter { name in unrelated.contains { $0.name == name } }
+        try repository.prune(outcome.deleted, of: all)
     }
 
     private func earlierBackups(before name: String) throws -> [StoredBackup] {
@@ -92,10 +130,7 @@ public struct Backup {
                 .unavailable, "backup \(last) is not older than this one: check the clock; if it was wrong then, rename states/\(last)")
         }
         return try names.map { name in
-            do { return try repository.load(name) } catch {
-                let remedy = "use a new location, or remove \(repository.location)/states/\(name)"
-                throw StorageError(.corrupt, "cannot read backup \(name), so it is not replaced: \(remedy) (\(error))")
-            }
+            do { return try repository.load(name) } catch { throw repository.unreadable(name, error) }
         }
     }
 
@@ -116,11 +151,13 @@ public struct Backup {
     }
 
     /// Copies the WAL before the final read of the catalog: a WAL file that vanishes meanwhile is then in a segment that the catalog names.
-    private func write(_ name: String, from first: CatalogSnapshot, after earlier: [StoredBackup]) throws -> Outcome {
+    private func write(
+        _ name: String, _ manifest: BackupManifest, from first: CatalogSnapshot, after earlier: [StoredBackup], isQuick: Bool
+    ) throws -> Outcome {
         try repository.put([], as: repository.path(name, "started"))
         if let directory = repository.directory { try SystemDisk().makeDirectory(directory + "/segments") }
-        let segments = try segmentBackup(after: earlier)
-        var manifest = BackupManifest()
+        let segments = try segmentBackup(after: earlier, isQuick: isQuick)
+        var manifest = manifest
         manifest.includesSegments = includesSegments && versionedStore == nil
         manifest.versionedStore = versionedStore
         var results: [String: SegmentBackup.Result?] = [:]
@@ -164,7 +201,7 @@ public struct Backup {
         return missing.map { "\($0.objectName) (\($0.extent)) is missing in the store" }
     }
 
-    private func segmentBackup(after earlier: [StoredBackup]) throws -> SegmentBackup {
+    private func segmentBackup(after earlier: [StoredBackup], isQuick: Bool) throws -> SegmentBackup {
         let needed = Set(earlier.flatMap(\.snapshot.state.segments))
         return SegmentBackup(
             source: source.segments, sourceDirectory: source.segmentDirectory, repository: repository,

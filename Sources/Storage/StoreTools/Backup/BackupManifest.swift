@@ -14,6 +14,11 @@ struct BackupManifest {
     var cluster: ClusterPosition?
     /// What the backup lacks because the store did not have it intact.
     var problems: [String] = []
+    var origin: BackupOrigin?
+    /// The earlier backups that were deleted beforehand, to make room.
+    var deletedForSpace: [String] = []
+
+    var isByHand: Bool { origin != nil && origin != .schedule }
 
     init() {}
 
@@ -28,6 +33,9 @@ struct BackupManifest {
             json.set("next_node", cluster.nextNode)
             json.set("wals", cluster.flushedWALs.sorted { $0.key < $1.key }.map { .array([.number("\($0.key)"), .number("\($0.value)")]) })
         }
+        if let origin { json.set("origin", JSONValue.text(origin == .schedule ? "schedule" : "command")) }
+        if case .command(let keep?) = origin { json.set("keep", keep) }
+        json.set("deleted_for_space", deletedForSpace.map { .text($0) })
         json.set("problems", problems.map { .text($0) })
         let sorted = files.sorted { $0.key < $1.key }
         json.set("files", sorted.map { .array([.text($0.key), .number("\($0.value.size)"), .number("\($0.value.crc)")]) })
@@ -47,6 +55,8 @@ struct BackupManifest {
         includesSegments = json["segments"] == .boolean(true)
         versionedStore = json["versions"]?.string
         problems = json.list("problems", \.string) ?? []
+        origin = json["origin"]?.string.map { $0 == "schedule" ? .schedule : .command(keep: json["keep"]?.integer.map { Int($0) }) }
+        deletedForSpace = json.list("deleted_for_space", \.string) ?? []
         guard let entry = json["entry"]?.unsigned else { return }
         guard let epoch = json["epoch"]?.unsigned, let nextNode = json["next_node"]?.unsigned else { throw corrupt }
         var position = ClusterPosition(entry: entry, epoch: epoch, nextNode: nextNode)

@@ -1,39 +1,68 @@
+import Glibc
 import LogCatalog
 import LogModel
 import ObjectStores
 
 extension BackupRepository {
-    /// Deletes the oldest backups until the next one fits its disk, but never the newest.
-    ///
-    /// - Parameter reserveBytes: the space that must stay free afterwards.
-    /// - Returns: the backups that remain.
-    func makeRoom(
-        for segments: [SegmentRecord], among backups: [StoredBackup], reserveBytes: Int
-    ) throws -> [StoredBackup] {
-        guard let directory else { return backups }
-        let present = Set(try store.list("segments/"))
-        let missing = segments.filter { !present.contains($0.objectName) }
-        let newBytes = missing.reduce(0) { $0 + $1.storedBytes }
-        // The store may share this disk, and needs room for merges until the next backup.
-        let storeBytes = segments.reduce(0) { $0 + $1.storedBytes }
-        let marginBytes = min(storeBytes, try FileSystemSpace(at: directory).sizeBytes / 8)
-        func spareBytes() throws -> Int { try SystemDisk().freeBytes(directory) - newBytes }
+    /// What a new backup will write.
+    struct Demand {
+        var segments: [SegmentRecord]
+        /// For its WAL and catalog.
+        var otherBytes: Int
+    }
 
-        var remaining = backups
-        // An incomplete backup replaces no earlier one.
-        if backups.last?.isComplete == true {
-            for count in (1..<backups.count).reversed() {
-                if try spareBytes() - marginBytes >= reserveBytes { break }
-                let deleted = try prune(remaining, keeping: count).deleted
-                remaining.removeAll { deleted.contains($0.name) }
+    /// Returns the oldest backups whose deletion lets a new one fit its disk; usually none.
+    ///
+    /// - Parameters:
+    ///   - backups: all complete ones, oldest first.
+    ///   - candidates: the names of those that may be deleted, oldest first.
+    ///   - reserveBytes: the space that must stay free afterwards.
+    /// - Throws: if not even the deletion of all candidates makes room.
+    func backupsToDelete(
+        for demand: Demand, among backups: [StoredBackup], candidates: [String], reserveBytes: Int
+    ) throws -> [String] {
+        guard let directory else { return [] }
+        let present = Set(try store.list("segments/"))
+        let objects = Dictionary(demand.segments.map { ($0.objectName, $0.objectBytes) }) { $1 }
+        let newBytes =
+            demand.otherBytes + objects.filter { !present.contains($0.key) }.values.reduce(0, +)
+        // The store may share this disk, and needs room for merges until the next backup.
+        let marginBytes = min(
+            objects.values.reduce(0, +) / 2, try FileSystemSpace(at: directory).sizeBytes / 16)
+        let spareBytes = try SystemDisk().freeBytes(directory) - newBytes - marginBytes
+        if spareBytes >= reserveBytes { return [] }
+
+        var users: [String: Int] = objects.mapValues { _ in 1 }
+        for backup in backups { for name in backup.copiedObjects { users[name, default: 0] += 1 } }
+        var freedBytes = 0
+        var chosen: [String] = []
+        for backup in backups where candidates.contains(backup.name) {
+            var released = try files(below: path(backup.name))
+            for name in backup.copiedObjects {
+                users[name, default: 0] -= 1
+                if users[name] == 0 { released.append(name) }
             }
+            freedBytes += released.reduce(0) { $0 + Self.bytesFreed(by: directory + "/" + $1) }
+            chosen.append(backup.name)
+            if spareBytes + freedBytes >= reserveBytes { return chosen }
         }
-        guard try spareBytes() - marginBytes / 2 >= reserveBytes else {
-            throw StorageError(
-                .unavailable,
-                "\(directory) has no room for \(newBytes) more bytes: "
-                    + "free disk space, or set backup.location to another disk")
-        }
-        return remaining
+        let missing = (reserveBytes.saturatingSubtract(spareBytes) >> 20) + 1
+        throw StorageError(
+            .unavailable,
+            "\(directory) has no room for another backup, and no earlier one was deleted for it: "
+                + "free \(missing) MiB, or set backup.location to another disk")
+    }
+
+    /// A file with a second name, such as a hard link to the store's segment, frees nothing.
+    static func bytesFreed(by path: String) -> Int {
+        var info = stat()
+        guard lstat(path, &info) == 0, info.st_nlink == 1 else { return 0 }
+        return min(Int(info.st_size), Int(info.st_blocks) * 512)
+    }
+}
+
+extension Int {
+    fileprivate func saturatingSubtract(_ other: Int) -> Int {
+        Int(Int64(self).saturatingSubtract(Int64(other)))
     }
 }

@@ -8,6 +8,7 @@ import ObjectStores
 ///
 ///     sigyn-backups                                 marks the location
 ///     store                                         the id of the store
+///     writer.json                                   the instance of the store that uses the location
 ///     segments/0000000000000042.seg                 shared by all backups
 ///     states/20261218T052000Z/manifest.json, wal/…  one backup
 ///     states/20261218T052000Z/catalog.sqlite        written last: without it the backup does not exist
@@ -49,6 +50,16 @@ public struct BackupRepository: Sendable {
         try put(Array(Self.markerText.utf8), as: Self.marker)
     }
 
+    /// Waits a while for another backup to end. Returns nil for a bucket, which has no lock.
+    func lock() throws -> FileLock? {
+        guard let directory else { return nil }
+        for _ in 0..<150 {
+            if let lock = try FileLock(directory + "/lock") { return lock }
+            OwnThread.sleep(seconds: 0.2)
+        }
+        throw StorageError(.unavailable, "another backup to \(location) is running: try again when it has ended")
+    }
+
     /// Closes the existing backups to other users, and returns warnings about those that stay open.
     func makePrivate() -> [String] {
         guard let directory else { return [] }
@@ -74,7 +85,7 @@ public struct BackupRepository: Sendable {
     func put(_ bytes: [UInt8], as name: String) throws { try MemoryReader(bytes: bytes, name: name).copy(to: store.overwrite(name)) }
 
     /// Returns the names of all files below a prefix, at any depth.
-    private func files(below prefix: String) throws -> [String] {
+    func files(below prefix: String) throws -> [String] {
         let names = try store.list(prefix)
         guard let directory else { return names }
         return try names.flatMap { name in SystemDisk().isDirectory(directory + "/" + name) ? try files(below: name + "/") : [name] }
@@ -89,10 +100,33 @@ public struct BackupRepository: Sendable {
         return (complete.sorted(), all.subtracting(complete).sorted())
     }
 
+    private func manifest(of backup: String) throws -> BackupManifest? {
+        let name = path(backup, Self.manifestFile)
+        return try store.contains(name) ? BackupManifest(parsing: store.open(name).readAll()) : nil
+    }
+
+    /// Returns the newest backup that is not known to be made by hand.
+    public func newestScheduled() throws -> (name: String, deletedForSpace: [String])? {
+        for name in try names().complete.reversed() {
+            let manifest: BackupManifest?
+            do { manifest = try self.manifest(of: name) } catch {
+                // A backup by hand may have deleted it meanwhile.
+                guard try store.contains(path(name, Self.catalogFile)) else { continue }
+                throw unreadable(name, error)
+            }
+            if manifest?.isByHand != true { return (name, manifest?.deletedForSpace ?? []) }
+        }
+        return nil
+    }
+
+    func unreadable(_ name: String, _ error: any Error) -> StorageError {
+        let remedy = "use a new location, or remove \(location)/states/\(name)"
+        return StorageError(.corrupt, "cannot read backup \(name), so it is not replaced: \(remedy) (\(error))")
+    }
+
     /// Reads the catalog and manifest of a backup, and verifies their checksums.
     public func load(_ name: String) throws -> StoredBackup {
-        let manifestPath = path(name, Self.manifestFile)
-        let manifest = try store.contains(manifestPath) ? BackupManifest(parsing: store.open(manifestPath).readAll()) : nil
+        let manifest = try manifest(of: name)
         let reader = try store.open(path(name, Self.catalogFile))
         if let manifest, try reader.checksum() != manifest.files[Self.catalogFile] {
             throw StorageError(.corrupt, "\(Self.catalogFile) is corrupt (checksum mismatch)")
@@ -143,22 +177,17 @@ public struct BackupRepository: Sendable {
         for name in try store.list(path(backup)) { try store.delete(name) }
     }
 
-    /// Deletes the old backups that the newest one supersedes, then the segments that no remaining backup needs.
+    /// Deletes backups, then the segments that no remaining one needs.
     ///
-    /// - Returns: the backups beyond `keeping` that stay, and the others.
-    func prune(_ all: [StoredBackup], keeping: Int) throws -> (retained: [String], deleted: [String]) {
-        // The newest backup supersedes an unbroken chain of predecessors.
-        let chainStart = all.indices.dropFirst().last { all[$0].snapshot.relation(to: all[$0 - 1].snapshot) != .successor } ?? 0
-        let old = all.dropLast(keeping).map(\.name)
-        let superseded = old.dropFirst(chainStart)
-        for name in superseded { try remove(name) }
-        let kept = all.filter { !superseded.contains($0.name) }
-        let needed = Set(kept.filter { $0.versionedStore == nil }.flatMap { $0.snapshot.state.segments.map(\.objectName) })
+    /// - Parameter spared: the objects that the next backup needs.
+    func prune(_ deleted: [String], of all: [StoredBackup], sparing spared: Set<String> = []) throws {
+        for name in deleted { try remove(name) }
+        let kept = all.filter { !deleted.contains($0.name) }
+        let needed = kept.reduce(into: spared) { $0.formUnion($1.copiedObjects) }
         // A bucket has no lock. In this order, a backup that another process is writing shows before any of its segments does.
         let unneeded = try store.list("segments/").filter { !needed.contains($0) }
         let (complete, unfinished) = try names()
         if unfinished.isEmpty && complete == kept.map(\.name) { for name in unneeded { try store.delete(name) } }
-        return (Array(old.prefix(chainStart)), Array(superseded))
     }
 }
 
@@ -176,4 +205,6 @@ public struct StoredBackup {
     /// See ``Backup/versionedStore``.
     public var versionedStore: String? { manifest?.versionedStore }
     public var segmentCount: Int { snapshot.state.segments.count }
+    /// The objects below the location's `segments/` that it may need.
+    var copiedObjects: Set<String> { versionedStore == nil ? Set(snapshot.state.segments.map(\.objectName)) : [] }
 }

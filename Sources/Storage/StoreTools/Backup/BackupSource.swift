@@ -14,6 +14,19 @@ public struct BackupSource {
     let segmentDirectory: String?
     let snapshot: () throws -> CatalogSnapshot
 
+    func writer(at snapshot: CatalogSnapshot) -> BackupWriter {
+        snapshot.cluster == nil ? BackupWriter(directory: name, rules: snapshot.rules) : BackupWriter(prefix: name, rules: snapshot.rules)
+    }
+
+    /// Returns the size of the WAL files or objects that a backup would copy now.
+    func unflushedBytes(at snapshot: CatalogSnapshot) throws -> Int {
+        let names = try wal.list("wal/").filter(snapshot.isUnflushed)
+        return try OwnThread.map(names, threads: snapshot.cluster == nil ? 1 : 8) { [wal] name in
+            // It may have been flushed meanwhile.
+            do { return try wal.open(name).size() } catch { return try wal.contains(name) ? wal.open(name).size() : 0 }
+        }.reduce(0, +)
+    }
+
     /// A single node.
     ///
     /// - Parameter bucket: holds the segments; nil if they are in the directory.

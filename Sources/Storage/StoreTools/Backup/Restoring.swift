@@ -25,6 +25,8 @@ public struct Restoring {
     public let backup: StoredBackup
     /// Restores what is intact instead of failing. The catalog still names the rest, so that queries do not omit it silently.
     public var skipsDamaged = false
+    /// For a passive copy, the `storage.store` that it is restored with.
+    public var storeOfPassiveCopy: String?
     /// Holds the backup's segments. The caller replaces it for a backup with a ``StoredBackup/versionedStore``.
     public var objects: any ObjectStore
 
@@ -127,10 +129,13 @@ public struct Restoring {
         }
     }
 
-    /// Returns the backup's rules and records without its sessions, which may have been revoked since.
+    /// Returns the backup's rules and records with the marks of this restore, and without its
+    /// sessions, which may have been revoked since.
     public func restoredRules(at now: Timestamp) -> RuleState {
         var rules = backup.snapshot.rules.restored(at: now)
         rules.records = rules.records.filter { $0.key.kind != RecordKind.session.rawValue }
+        rules.markRestored(id: .random(in: 0 ... .max))
+        rules.records[PassiveCopy.key] = storeOfPassiveCopy.map(PassiveCopy.record)
         return rules
     }
 

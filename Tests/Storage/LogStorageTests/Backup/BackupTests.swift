@@ -127,7 +127,11 @@ import Testing
         let again = try StoreTests.open(place, quiet)
         try await Self.push(again, 50..<53)
         try await again.flush()
-        _ = try Backup(of: place.path + "/data", into: target, hasSegments: true).run(name: "3", keeping: 9)
+        let ofCopy = Backup(of: place.path + "/data", into: target, hasSegments: true)
+        let refusal = #expect(throws: StorageError.self) { try ofCopy.run(name: "3", keeping: 9) }
+        #expect(refusal?.message.contains("another server") == true)
+        try store.close()
+        _ = try ofCopy.run(name: "3", keeping: 9)
         #expect(try restored("2").count == 20 && restored("3").count == 13)
     }
 

@@ -9,6 +9,11 @@ extension Backup {
         self.init(of: BackupSource(directory: directory), into: BackupRepository(directory: target))
         includesSegments = hasSegments
     }
+
+    /// Runs as `sigyn backup --keep` does.
+    func run(name: String, keeping: Int) throws(StorageError) -> Outcome {
+        try run(BackupPolicy(.command(keep: keeping)), now: 0) { _ in name }.outcome
+    }
 }
 
 extension Restoring {

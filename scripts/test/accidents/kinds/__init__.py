@@ -6,7 +6,7 @@ from random import Random
 
 from ..deployment import Layout
 from ..round import Round
-from . import backup, catalog, damage, identity, retention, storage
+from . import backup, catalog, damage, identity, retention, schedule, storage
 
 ALL = tuple(Layout)
 SINGLE, CLUSTER = (Layout.LOCAL, Layout.BUCKET), (Layout.S3, Layout.DYNAMODB)
@@ -53,4 +53,7 @@ KINDS = (
     Kind("store lost, backup in a bucket", partial(backup.store_lost, in_bucket=True), "backup", safeguards=("backupLineage",)),
     Kind("flipped bit in a backup", backup.corrupt, "backup", safeguards=("backupVerification",)),
     Kind("flipped bit in a flush after an erasure", catalog.corrupt_flush_after_erasure, "catalog", CLUSTER),
+    Kind("backup by hand after a mistake", schedule.backup_by_hand, "schedule"),
+    Kind("full backup disk", schedule.full_disk, "schedule"),
+    Kind("scratch copy beside the original", schedule.scratch_copy, "schedule"),
 )

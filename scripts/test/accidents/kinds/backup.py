@@ -32,7 +32,7 @@ class Destination:
         # Backups are named after their second.
         time.sleep(max(0, self._last_attempt + 1 - time.monotonic()))
         if self._has_segments:
-            output = self._round.attempt("backup BACKUP --segments", self.location)
+            output = self._round.attempt("backup BACKUP --segments --keep 7", self.location)
         else:
             self._round.note("back up without the segments")
             output = self._round.nodes[0].command("backup", self.location)

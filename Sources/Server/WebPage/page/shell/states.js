@@ -2,7 +2,7 @@
 import {getJSON, send} from "../common/api.js";
 import {countLines} from "../logql/counts.js";
 import {card, el} from "../common/dom.js";
-import {pageLink} from "../common/links.js";
+import {manualLink, pageLink} from "../common/links.js";
 import {translate} from "../logql/plain.js";
 import {parse} from "../logql/query.js";
 import {read} from "../logql/search.js";
@@ -16,6 +16,14 @@ import {lasting, nowNanoseconds, rangeLabel} from "../common/time.js";
 export function alone(...all) {
     card(...all);
     document.body.classList.add("bare");
+}
+
+/// A copy looks like its original, so every page says which of the two this is.
+export function showPassive() {
+    if (document.getElementById("passive")) return;
+    const banner = el("p", {id: "passive", role: "note"}, "This is a passive copy of a backup. It evaluates no rules, notifies nobody and deletes nothing. ",
+        manualLink("How it takes over", "how-to/backup"));
+    document.querySelector("header").prepend(banner);
 }
 
 /// Rejected pushes may be why lines are missing. The paragraph appears once there is one.

@@ -1,0 +1,109 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+
+/// `writer.json` of a backup location: the instance of the store that uses it. It keeps a copy of
+/// the store from replacing the original's backups (docs/format/backup.md).
+struct BackupLease {
+    static let fileName = "writer.json"
+    private static let version: Int64 = 1
+
+    var writer: BackupWriter
+    /// Whether a server's schedule has ever used the location.
+    var hasSchedule = false
+    /// The writer's schedule extends it for as long as the server runs.
+    var until: Timestamp = 0
+
+    var bytes: [UInt8] {
+        var json = JSONMembers()
+        json.set("v", Self.version)
+        json.set("writer", JSONValue.text(writer.id))
+        json.set("machine", JSONValue.text(writer.machine))
+        json.set("directory", JSONValue.text(writer.directory))
+        json.set("schedule", .boolean(hasSchedule))
+        json.set("until", until)
+        return ChecksummedJSON.encode(json.value)
+    }
+}
+
+extension BackupLease {
+    /// A corrupt file proves nothing, so it counts as absent.
+    init?(parsing bytes: [UInt8]) throws {
+        let json: JSONValue
+        do { json = try JSONValue(parsing: bytes) } catch { return nil }
+        guard ChecksummedJSON.isIntact(bytes) else { return nil }
+        guard json["v"]?.integer == Self.version, let id = json["writer"]?.string else {
+            throw StorageError(
+                .cannotOpen, "\(Self.fileName) has a later format: use a newer sigyn")
+        }
+        writer = BackupWriter(
+            id: id, machine: json["machine"]?.string ?? "",
+            directory: json["directory"]?.string ?? "")
+        hasSchedule = json["schedule"] == .boolean(true)
+        until = json["until"]?.integer ?? 0
+    }
+}
+
+/// Another instance of the store uses a backup location.
+public struct BackupLocationInUse: Error, CustomStringConvertible {
+    /// False if the only evidence is a lease, which also a lost server leaves behind.
+    public let isCertain: Bool
+    public let description: String
+}
+
+extension BackupRepository {
+    func lease() throws -> BackupLease? {
+        guard try store.contains(BackupLease.fileName) else { return nil }
+        return try BackupLease(parsing: store.open(BackupLease.fileName).readAll())
+    }
+
+    /// Whether a server's schedule has ever used the location.
+    public var hasSchedule: Bool { get throws { try lease()?.hasSchedule == true } }
+
+    /// Throws ``BackupLocationInUse`` while another writer is known or likely to run.
+    public func verifyAvailable(to writer: BackupWriter, now: Timestamp) throws {
+        guard let lease = try lease(), lease.writer.id != writer.id else { return }
+        let presence = lease.writer.presence
+        guard presence == .running || (presence == .unknown && lease.until > now) else { return }
+        let host = lease.writer.machine.prefix { $0 != "/" }
+        let other =
+            lease.writer.directory.isEmpty ? "a cluster" : "\(lease.writer.directory) on \(host)"
+        let remedy =
+            presence == .running
+            ? "stop that server, or back up this store to a location of its own"
+            : "back up this store to a location of its own; if that server is gone, wait until "
+                + "\(RFC3339.text(lease.until)) or remove \(location)/\(BackupLease.fileName)"
+        throw BackupLocationInUse(
+            isCertain: presence == .running,
+            description: "another server (\(other)) backs up to \(location): \(remedy)")
+    }
+
+    /// Makes this writer the location's, after ``verifyAvailable(to:now:)``.
+    ///
+    /// - Parameter until: nil for a backup by hand, which leaves a schedule's lease as it is.
+    func take(for writer: BackupWriter, now: Timestamp, until: Timestamp?) throws {
+        let old = try lease()
+        if let old, old.writer.id == writer.id,
+            until != nil || old.until > now || old.writer == writer
+        {
+            return
+        }
+        let new = BackupLease(
+            writer: writer, hasSchedule: until != nil || old?.hasSchedule == true, until: until ?? 0
+        )
+        try put(new.bytes, as: BackupLease.fileName)
+    }
+
+    /// Extends the lease of a schedule. It does nothing if the location is another writer's.
+    ///
+    /// - Parameter isUnclaimed: begins a lease instead, if the location has none.
+    public func extendLease(
+        of writer: BackupWriter, until: Timestamp, ifUnclaimed isUnclaimed: Bool
+    )
+        throws
+    {
+        guard try lease()?.writer.id == (isUnclaimed ? nil : writer.id) else { return }
+        let lease = BackupLease(writer: writer, hasSchedule: true, until: until)
+        try put(lease.bytes, as: BackupLease.fileName)
+    }
+}

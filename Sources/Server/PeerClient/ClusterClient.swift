@@ -109,6 +109,19 @@ public final class ClusterClient: Sendable {
         String(decoding: try send(.get, "/cluster/v1/alive?node=\(other.node)", to: other, seconds: timeoutSeconds), as: UTF8.self)
     }
 
+    /// Tells a peer that a node has joined.
+    ///
+    /// - Parameter timeout: in nanoseconds.
+    /// - Returns: false if the peer may be running and was not told. A refused connection counts as a peer that has stopped.
+    public func announceJoin(of node: UInt64, to other: OtherServer, timeout: Int64) -> Bool {
+        if other.format < .lifecycle || other.address.isEmpty { return true }
+        do {
+            let target = "/cluster/v2/joined?node=\(other.node)&peer=\(node)"
+            // An earlier release responds with 404, or with 410 if it has restarted.
+            return [204, 404, 410].contains(try exchange(.post, target, to: other, seconds: max(0.001, Double(timeout) / 1e9)).status)
+        } catch { return (error as? HTTPFailure)?.kind == .unreachable }
+    }
+
     /// Whether all that it acknowledged before is in segments.
     public func flush(_ other: OtherServer) -> Bool {
         (try? send(.post, "/cluster/v1/flush?node=\(other.node)", to: other, seconds: 60)) != nil

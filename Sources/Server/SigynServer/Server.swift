@@ -160,7 +160,7 @@ public struct Server: Sendable {
             let plan = context.descriptors
             let connections = ConnectionCounts(limit: plan.peerConnections, byAddress: 0, rejectedMax: 0, isLimitedByOpenFiles: true)
             listener = try HTTPListener(
-                inner, peerIdentity: { [context] in context.services?.cluster?.session.key?.identity }, connections: connections,
+                inner, peerIdentity: { [context] in context.cluster?.session.key?.identity }, connections: connections,
                 log: context.log, front: HTTPFront(answer: ClusterRoutes(context).answer))
         } catch { throw ServerError("cluster.listen: \(error)") }
         let port: Int

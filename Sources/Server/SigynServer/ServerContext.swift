@@ -45,6 +45,7 @@ final class ServerContext: Sendable {
     private let current = Mutex(Phase.starting)
     private let reloads: Mutex<ReloadStatus>
     private let innerAddress = Mutex("")
+    private let ownCluster = Mutex<Cluster?>(nil)
 
     /// - Throws: ``ConfigError`` when a file that the configuration names cannot be used.
     init(
@@ -77,6 +78,12 @@ final class ServerContext: Sendable {
     var clusterAddress: String {
         get { innerAddress.withLock { $0 } }
         set { innerAddress.withLock { $0 = newValue } }
+    }
+
+    /// Set before the store is open, because peers announce their join during the start too. Nil on a single node.
+    var cluster: Cluster? {
+        get { ownCluster.withLock { $0 } }
+        set { ownCluster.withLock { $0 = newValue } }
     }
 
     var phase: Phase {

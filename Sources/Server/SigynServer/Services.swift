@@ -172,10 +172,12 @@ final class Services: Sendable {
                 return (try open(catalog: ownership.openCatalog, checkOwner: ownership.check, neighbours: .singleNode), nil)
             }
             let cluster = try Cluster(config, address: address, clock: clock, log: log)
+            context.cluster = cluster
             let neighbours = cluster.neighbours(logs: try config.logStore(), keepsLog: config.keepsLog)
-            let store = try open(catalog: cluster.session.join, checkOwner: cluster.session.checkOwner, neighbours: neighbours)
+            let store = try open(catalog: cluster.join, checkOwner: cluster.session.checkOwner, neighbours: neighbours)
             // Until the first heartbeat it would take all rule groups and merges for its own.
             store.cluster.share(among: [store.cluster.node] + store.cluster.neighbours.map(\.node))
+            try cluster.announceJoin(store)
             return (store, cluster)
         } catch { throw error as? StorageError ?? StorageError(.cannotOpen, "\(error)") }
     }

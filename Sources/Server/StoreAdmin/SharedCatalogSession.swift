@@ -15,8 +15,12 @@ import Synchronization
 
 /// One run of this server as a node of a shared catalog: joining, checking that the store is still the same, and leaving. All calls block.
 public final class SharedCatalogSession: Sendable {
+    /// How late a reading of the catalog, which is due with each heartbeat, may end before the catalog is compared with the bucket.
+    private static let readingDelayMax: Int64 = 3 * .nanosecondsPerSecond
+
     /// Where other nodes reach this one.
     public let address: String
+    public let rollbackWatch: RollbackWatch
     private let config: Config
     private let store: SharedStore
     private let log: Logger
@@ -26,6 +30,7 @@ public final class SharedCatalogSession: Sendable {
 
     public init(_ config: Config, address: String, clock: WallClock, log: Logger) throws(CatalogError) {
         (self.address, self.config, self.log) = (address, config, log)
+        rollbackWatch = RollbackWatch(period: config.cluster.heartbeatInterval + Self.readingDelayMax, clock: clock)
         store = try SharedStore(config, clock: clock)
     }
 
@@ -54,6 +59,7 @@ public final class SharedCatalogSession: Sendable {
             self?.log.error("cannot write a checkpoint of the catalog, its journal keeps growing", metadata: ["error": "\(error)"])
         }
         try begin(catalog, firstWAL: firstWAL)
+        if Safeguard.rollbackDetection.isEnabled { rollbackWatch.start() }
         joined.withLock { $0 = (catalog, owner, key) }
         listing.withLock { $0 = examined }
         try upgradeFormat()
@@ -104,7 +110,16 @@ public final class SharedCatalogSession: Sendable {
         log.info("all nodes are upgraded, the storage format is raised; earlier releases can no longer join")
     }
 
-    /// Throws unless the prefix still belongs to this catalog, and the catalog still has what this node has read.
+    /// Reads the catalog for ``rollbackWatch``, without a request to the bucket if the journal is in a table. Call it at each heartbeat.
+    public func renewRollbackWatch() throws(CatalogError) {
+        guard let catalog else { return }
+        try rollbackWatch.renew { () throws(CatalogError) in
+            try catalog.verifyHistory()
+            _ = try catalog.load(after: catalog.state.number)
+        }
+    }
+
+    /// Throws unless the prefix still belongs to this catalog, and the catalog was not rolled back.
     public func checkOwner() throws(CatalogError) {
         // Joining has just checked the same.
         guard !JournalCatalog.isStarting, let (catalog, owner, _) = joined.withLock({ $0 }) else { return }
@@ -113,13 +128,25 @@ public final class SharedCatalogSession: Sendable {
             throw CatalogError(
                 .incompatible, "\(store.location) now belongs to the catalog in \(found.catalog): restart this node with its settings")
         }
-        if Safeguard.rollbackDetection.isEnabled { try catalog.verifyHistory() }
+        if Safeguard.rollbackDetection.isEnabled { try verifyNoRollback(catalog) }
         // Unless the whole bucket is gone, only the file is lost.
         guard found == nil else { return }
         if try store.prefix.list("catalog/checkpoints/").isEmpty {
             throw CatalogError(.corrupt, "\(store.location) was emptied while this node was running: see docs/how-to/recovery.md")
         }
         _ = try owner.claim(prefix: store.prefix)
+    }
+
+    private func verifyNoRollback(_ catalog: JournalCatalog) throws(CatalogError) {
+        try catalog.verifyHistory()
+        // Only the reservations of unknown nodes are listed. Earlier releases do not announce their join.
+        let known = IDReservation.name(catalog.state.nextNode * OtherServer.segmentsMax)
+        let names = try CatalogError.wrapping { try store.objects.list(IDReservation.prefix, after: known) }
+        let highest = max(OtherServer.node(ofSegment: IDReservation.ids(among: names).last ?? 0), rollbackWatch.highestJoined)
+        if highest >= catalog.state.nextNode, try highest >= catalog.load().nextNode {
+            throw .needsRebuild("the shared catalog lacks node \(highest): it was restored or replaced while this node was running")
+        }
+        try rollbackWatch.compareIfDue { () throws(CatalogError) in _ = try CatalogError.wrapping { try store.verifyCurrent(catalog) } }
     }
 
     /// A run that was declared lost has left lines here. Its log goes on elsewhere by number, so that these files would be taken for flushed.

@@ -107,7 +107,7 @@ public struct SharedStore: Sendable {
     }
 
     /// Running nodes change the bucket while it is listed, so only evidence that persists counts.
-    private func verifyCurrent(_ catalog: JournalCatalog) throws -> SegmentListing {
+    func verifyCurrent(_ catalog: JournalCatalog) throws -> SegmentListing {
         let highest = OwnThread.Job { () throws(CatalogError) in try catalog.highestNumber() }
         var evidence: String?
         for _ in 0..<3 {

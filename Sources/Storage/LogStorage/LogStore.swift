@@ -123,7 +123,9 @@ public final class LogStore: Sendable {
         merger = Merger(
             state: state, catalog: catalog, repair: repair, cache: cache, errorIndexer: errorIndexer, budgets: budgets, options: options,
             clock: clock, report: report)
-        let failover = Failover(walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following, report: report)
+        let failover = Failover(
+            walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following,
+            rollback: RollbackCheck(catalog: catalog, following: following, neighbours: neighbours), report: report)
         collector = GarbageCollector(
             segments: stored, walObjects: neighbours.logs, walFiles: keepsLog ? logs : nil, catalog: catalog, repair: repair,
             failover: failover, options: options, report: report)

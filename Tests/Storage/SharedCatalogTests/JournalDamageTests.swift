@@ -105,6 +105,17 @@ import Testing
         expectNeedsRebuild { try running.verifyHistory() }
     }
 
+    @Test(arguments: [1, 5]) func `checkpoints after a rollback do not hide it from a running node`(entries: Int) throws {
+        let running = try write(through: 4)
+        try bytes.delete(Self.name(4))
+        let other = try JournalCatalog.open(journal, bytes, clock: .system, first: nil, checkpointsEvery: 2)
+        for _ in 0..<entries { try other.begin(about: "after the restore") }
+        expectNeedsRebuild {
+            try running.verifyHistory()
+            _ = try running.load()
+        }
+    }
+
     @Test func `a rebuild falls back to the previous checkpoint, and keeps rules, requests and retirements`() throws {
         let catalog = try write(through: 5, checkpointsEvery: 4)
         var (change, rules) = (CatalogChange(), RuleChange())

@@ -39,10 +39,34 @@ final class Cluster: Sendable {
         objects = try CatalogError.wrapping { try config.logStore() }
     }
 
+    /// Joins the catalog, and keeps reading it from then on: the replay of a WAL may take longer than a period of the rollback watch.
+    func join() throws(CatalogError) -> any Catalog {
+        let (catalog, interval) = (try session.join(), config.cluster.heartbeatInterval)
+        repeatUntilStopped(after: interval) { [session, log] in
+            // The heartbeat and the store's maintenance report the same failures.
+            do throws(CatalogError) { try session.renewRollbackWatch() } catch {
+                log.debug("cannot verify the history of the catalog", metadata: ["error": "\(error)"])
+            }
+            return interval
+        }
+        return catalog
+    }
+
+    /// Blocks until a rollback of the catalog can no longer hide this node from its peers. No push may be acknowledged before.
+    func announceJoin(_ store: LogStore) throws(CatalogError) {
+        guard let catalog = session.catalog, Safeguard.rollbackDetection.isEnabled else { return }
+        let announcement = JoinAnnouncement(
+            catalog: catalog, client: client, period: session.rollbackWatch.period, heartbeatInterval: config.cluster.heartbeatInterval,
+            clock: clock, log: log)
+        // A peer at this node's own address is its previous run.
+        try announcement.send(to: store.cluster.neighbours.filter { !$0.isFenced && $0.address != session.address })
+    }
+
     /// For the store.
     func neighbours(logs: any DeletableStore, keepsLog: Bool) -> Neighbours {
         var neighbours = Neighbours(logs: logs, keepsLog: keepsLog, ask: client.rows) { [log] in Restart.now(log) }
         (neighbours.askLog, neighbours.listing) = (client.log, session.takeListing)
+        neighbours.rollbackWatch = session.rollbackWatch
         // A backup does not hold the key, so a restored cluster has a new one.
         neighbours.incarnation = { [session] in session.key?.pin ?? "" }
         return neighbours

@@ -15,21 +15,23 @@ import WorkScheduling
 /// What other servers over the same catalog ask, at an address that no load balancer knows.
 struct ClusterRoutes: Sendable {
     private static let bodyMax = 64 << 20
+    private static var starting: Reply { Reply(APIError(503, "starting")) }
 
     private let context: ServerContext
 
     init(_ context: ServerContext) { self.context = context }
 
     func answer(_ request: RouteRequest) async -> Reply {
-        guard let services = context.services, let key = services.cluster?.session.key else { return Reply(APIError(503, "starting")) }
+        guard let session = context.cluster?.session, let key = session.key else { return Self.starting }
         let isEncrypted = Connection.current?.isEncrypted == true
         let target = request.query.isEmpty ? request.path : request.path + "?" + request.query
-        let isSigned = key.accepts(
-            request.header("Authorization"), request.method.rawValue, target, at: services.clock.now())
+        let isSigned = key.accepts(request.header("Authorization"), request.method.rawValue, target, at: WallClock.system.now())
         guard isSigned else {
             return Reply(
                 APIError(401, "peer authentication failed: nodes need the key from the same bucket, and clocks within five minutes"))
         }
+        if isEncrypted && request.method == .post && request.path == "/cluster/v2/joined" { return noteJoin(request, session) }
+        guard let services = context.services else { return Self.starting }
         guard isEncrypted || request.path.hasPrefix("/cluster/v1/") && services.store.cluster.mayHaveOlderPeers else {
             return Reply(APIError(403, "requests between nodes need TLS"))
         }
@@ -50,6 +52,15 @@ struct ClusterRoutes: Sendable {
         do { return try await work.run { await answer(request, form, services, node: node) } } catch {
             return Reply(APIError(503, "\(error)"))
         }
+    }
+
+    /// The recipient's number does not matter: whichever run is at this address has to know the peer.
+    private func noteJoin(_ request: RouteRequest, _ session: SharedCatalogSession) -> Reply {
+        guard let form = try? FormValues(query: request.query, body: nil), let peer = form["peer"].flatMap({ UInt64($0) }) else {
+            return Reply(APIError(400, "the parameter peer is required"))
+        }
+        session.rollbackWatch.noteJoin(of: peer)
+        return Reply(.noContent)
     }
 
     /// The work is cancelled when the peer disconnects.

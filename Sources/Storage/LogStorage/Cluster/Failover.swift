@@ -10,6 +10,7 @@ struct Failover: Sendable {
     let walObjects: SegmentStore
     let flusher: Flusher
     let following: Following
+    let rollback: RollbackCheck
     let report: @Sendable (StorageEvent) -> Void
     /// One failover at a time, so that their memory does not add up.
     private let turn = Monitor(())
@@ -30,6 +31,8 @@ struct Failover: Sendable {
     private func recover(_ node: UInt64) throws(StorageError) {
         guard let peer = try following.refreshed(peer: node) else { return }
         if peer.keepsLog { throw StorageError(.unavailable, "the WAL of node \(node) is on its own disk") }
+        // The seal would be below the node's real position, where it fences nothing.
+        try rollback.verifyFlushes(ofSilent: peer)
         let (catalog, cluster) = (flusher.catalog, flusher.state.withLock { $0.cluster })
         let wal = BucketLog(objects: walObjects, node: node)
         try wal.seal(behind: peer.flushedLog, by: cluster.node)

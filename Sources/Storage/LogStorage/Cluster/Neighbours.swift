@@ -16,6 +16,8 @@ public struct Neighbours: Sendable {
     public var listing: @Sendable () -> SegmentListing? = { nil }
     /// Returns, once this node has joined, a text that changes when the cluster is restored from a backup.
     public var incarnation: @Sendable () -> String = { "" }
+    /// Tells when a query has to wait for the store's ``OwnerCheck``, which resolves its doubts; nil on a single node.
+    public var rollbackWatch: RollbackWatch?
     /// Another server has taken this one for dead: all that it had is in the catalog, and it has to begin anew.
     public var onTakenOver: @Sendable () -> Void
 

@@ -43,6 +43,7 @@ public struct Tails: Sendable {
 
     private func poll(_ feed: BatchFeed, in cluster: Membership, endedWALs: [UInt64: UInt64]) throws(TailGap) {
         guard var position = feed.position else { return }
+        if state.withLock({ $0.fault != nil }) { throw TailGap(reason: "the catalog was restored or replaced") }
         try position.checkCatalog(successfulReadings: readings.successes, now: clock.monotonic())
         try position.follow(cluster, now: clock.monotonic())
         position.cursors = try OwnThread.map(position.cursors, threads: 32) { [reader] cursor throws(TailGap) in

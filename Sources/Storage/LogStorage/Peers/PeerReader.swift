@@ -9,7 +9,7 @@ import Synchronization
 ///
 /// Why nothing is missing: a node begins in the catalog before its first 204. So the catalog, read after a query came, names all nodes that may
 /// have entries for it, and each is asked after that moment, too. What has left a WAL meanwhile is in segments, and the catalog is read once more
-/// for them. The snapshot then leaves out the entries that its segments have.
+/// for them. The snapshot then leaves out the entries that its segments have. ``RollbackCheck`` covers a catalog that has lost entries.
 final class PeerReader: Sendable {
     private enum Response: Sendable {
         case rows(RowExcerpt)
@@ -48,16 +48,16 @@ final class PeerReader: Sendable {
 
     let readings: CatalogReadings
     private let state: Monitor<StoreState>
-    private let catalog: CatalogWriter
+    private let rollback: RollbackCheck
     private let ask: @Sendable (OtherServer, RowRequest) -> RowExcerpt?
     private let subscriptions: Subscriptions
     private let wholeLogs: WholeLogs
     private let fullest = Mutex<UInt64?>(nil)
 
     init(_ following: Following, _ failover: Failover, neighbours: Neighbours, bytesMax: Int) {
-        (catalog, ask, readings) = (
-            failover.flusher.catalog, neighbours.ask, CatalogReadings { () throws(StorageError) in try following.follow() }
-        )
+        let catalog = failover.flusher.catalog
+        (rollback, ask) = (failover.rollback, neighbours.ask)
+        readings = CatalogReadings { () throws(StorageError) in try following.follow() }
         (state, subscriptions) = (catalog.state, Subscriptions(bytesMax: bytesMax, clock: catalog.clock))
         wholeLogs = WholeLogs(failover, askLog: neighbours.askLog, pool: subscriptions.pool)
     }
@@ -84,6 +84,7 @@ final class PeerReader: Sendable {
             } else {
                 try refresh(&fetch)
             }
+            try rollback.verifyMembership()
         } catch { rows.failure = error }
         rows.logs = fetch.logs
         rows.isLimited = fetch.request.demand.limit != nil && !fetch.logs.isEmpty
@@ -173,10 +174,7 @@ final class PeerReader: Sendable {
     private func verifyFlushes(_ responses: [(node: UInt64, response: Response)]) throws(StorageError) {
         let known = Dictionary(peers.map { ($0.node, $0.flushedLog) }) { $1 }
         for (node, response) in responses where response.flushedLog ?? 0 > known[node] ?? .max {
-            try catalog.verifyOwnership()
-            // This node may never have read the entries that are gone.
-            throw StorageError(
-                wrapping: CatalogError.needsRebuild("the shared catalog lacks a flush of node \(node): it was restored or replaced"))
+            try rollback.reportLostFlush(of: node)
         }
     }
 

@@ -60,6 +60,7 @@ final class WholeLogs: Sendable {
             if try failover.following.refreshed(peer: peer.node) == peer { try failover.takeOver(peer.node) }
             return nil
         }
+        if contents.pieces.isEmpty { try failover.rollback.verifyFlushes(ofSilent: peer) }
         // Its end may have gone before we looked: the catalog has to be read once more in any case.
         return LogExcerpt(flushedLog: .max, pieces: contents.pieces + [LogPiece(end: LogPlace(after: contents.last), records: [])])
     }

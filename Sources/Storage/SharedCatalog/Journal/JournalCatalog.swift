@@ -381,7 +381,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
             held.pending = nil
             return true
         }
-        held.state = try storage.load()
+        held.state = try storage.reload(after: held.state)
         held.pending = nil
         // Only we make changes under this number.
         return held.state.nodes[pending.entry.node].map { $0.sequence >= pending.entry.sequence } ?? false

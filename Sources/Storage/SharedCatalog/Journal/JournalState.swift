@@ -78,6 +78,13 @@ public struct JournalState: Equatable, Sendable {
         return nil
     }
 
+    /// Returns a join or flush that an earlier state has and this one lacks, or nil. A rebuild in between may reset both.
+    func lostChange(of earlier: JournalState) -> String? {
+        guard epoch <= earlier.epoch else { return nil }
+        if nextNode < earlier.nextNode { return "node \(nextNode)" }
+        return nodes.filter { $0.value.log < earlier.nodes[$0.key]?.log ?? 0 }.keys.min().map { "a flush of node \($0)" }
+    }
+
     func allNodesRead(_ level: FormatLevel) -> Bool { nodes.values.allSatisfy { $0.abilities.format >= level.rawValue } }
 
     /// Returns a running node that cannot read a kind of record that must be understood.

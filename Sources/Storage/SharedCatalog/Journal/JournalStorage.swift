@@ -68,7 +68,14 @@ struct JournalStorage: Sendable {
 
     func advance(_ state: JournalState) throws(CatalogError) -> JournalState {
         if let advanced = try applyingNewEntries(to: state) { return advanced }
-        return try load()
+        return try reload(after: state)
+    }
+
+    /// Reads the catalog from its checkpoint, where no chain of entries shows that it continues `earlier`.
+    func reload(after earlier: JournalState) throws(CatalogError) -> JournalState {
+        let state = try load()
+        guard let lost = state.lostChange(of: earlier) else { return state }
+        throw .needsRebuild("the shared catalog no longer has \(lost): it was restored or replaced while this node was running")
     }
 
     /// Returns nil if a checkpoint has replaced some of the entries.
@@ -83,9 +90,16 @@ struct JournalStorage: Sendable {
     func verifyContains(entry id: UInt64, at number: UInt64) throws(CatalogError) {
         let text = number == 0 ? nil : try journal.entries(behind: number - 1).first?.text
         guard let pointer = try journal.pointer() else { throw Self.pointerIsMissing }
-        if pointer.checkpoint >= number { return }
-        if let text, try decode(text, number: number)?.id ?? id == id { return }
+        // A checkpoint of format 1 does not have the id.
+        if pointer.removed >= number || (pointer.checkpoint >= number && (text == nil || id == 0)) { return }
+        if let text, try isEntry(id, text, number: number) { return }
         throw .needsRebuild("the shared catalog no longer has entry \(number): it was restored or replaced while this node was running")
+    }
+
+    /// Needs no request: the name of a large entry ends in its id. An empty entry matches every id.
+    private func isEntry(_ id: UInt64, _ text: [UInt8], number: UInt64) throws(CatalogError) -> Bool {
+        if let name = Self.largeName(in: text) { return name.hasSuffix(JournalEntry.hex(id) + ".json") }
+        return try decode(text, number: number)?.id ?? id == id
     }
 
     static func isCheckpointDue(_ state: JournalState, every minimum: UInt64) -> Bool {

@@ -73,9 +73,8 @@ class RollbackTests(HealthTest):
         roll_back = self.snapshot()
         self.aws.denied = {"reader": TABLE_READS}
         writer.push_line("line").checked("the push")
-        writer.flush()
-        self.until(lambda: not any("/wal/" in name for name in list(self.aws.objects)), "the WAL is deleted")
         writer.stop()
+        self.assertEqual([name for name in list(self.aws.objects) if "/wal/" in name], [])
         roll_back()
         self.aws.denied = {}
         self.assert_query_fails(reader)

@@ -22,7 +22,7 @@ struct RollbackCheck: Sendable {
             // A node may have joined since the query's reading.
             try following.follow()
             guard watch?.isInDoubt(nextNode: catalog.state.withLock { $0.cluster.nextNode }) == true else { return }
-            try catalog.verifyOwnership()
+            try Self.verify(catalog)
             try following.follow()
         }
     }
@@ -46,9 +46,14 @@ struct RollbackCheck: Sendable {
     /// Always throws, and stops this node's work if the bucket confirms the rollback.
     func reportLostFlush(of node: UInt64) throws(StorageError) {
         watch?.requestComparison()
-        try catalog.verifyOwnership()
-        throw StorageError(
-            wrapping: CatalogError.needsRebuild("the shared catalog lacks a flush of node \(node): it was restored or replaced"))
+        try Self.verify(catalog)
+        let error = CatalogError.needsRebuild("the shared catalog lacks a flush of node \(node): it was restored or replaced")
+        throw StorageError(.unavailable, error.message)
+    }
+
+    /// The query that finds a rollback gets the same error as later ones, which fail for the store's fault.
+    private static func verify(_ catalog: CatalogWriter) throws(StorageError) {
+        do throws(StorageError) { try catalog.verifyOwnership() } catch { throw StorageError(.unavailable, error.message) }
     }
 
     /// Returns the highest WAL position of the peer's segments that are ahead of the catalog, or nil.

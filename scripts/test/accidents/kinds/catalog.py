@@ -98,6 +98,8 @@ def restored(round: Round, chance: Random, while_running: bool = False) -> None:
             if chance.random() < 0.5:
                 round.note(f"try to flush {node.name}")
                 node.request("POST", "/flush")
+        round.note("query all nodes, which may fail or warn")
+        round.workload.observe()
         round.await_maintenance(3)
         round.stop(kill=chance.random() < 0.5)
     else:

@@ -1,4 +1,5 @@
-"""After a rollback of the shared catalog, a running node returns every acknowledged line or fails, even if it never read the lost entries."""
+"""After a rollback of the catalog, a running node returns every acknowledged line or fails, even if it never read the lost entries."""
+
 import time
 
 from client import LOKI
@@ -30,7 +31,9 @@ class RollbackTests(HealthTest):
         return roll_back
 
     def assert_query_fails(self, node):
-        self.assert_response(node.send("GET", LOKI + "query_range", query=SELECTOR), 503, "sigyn catalog rebuild")
+        self.assert_response(
+            node.send("GET", LOKI + "query_range", query=SELECTOR), 503, "sigyn catalog rebuild"
+        )
 
     def lose_join(self):
         roll_back = self.snapshot()
@@ -85,7 +88,13 @@ class RollbackTests(HealthTest):
         with reader.suspended():
             roll_back, start = self.snapshot(), time.monotonic()
             joiner = self.launch(name="joiner", **self.variables("joiner"))
-            self.until(lambda: any(request.operation == "PUT" for request in self.aws.requests_since(start, "/ids/")), "it has joined")
+            self.until(
+                lambda: any(
+                    request.operation == "PUT"
+                    for request in self.aws.requests_since(start, "/ids/")
+                ),
+                "it has joined",
+            )
             roll_back()
             self.assertFalse(joiner.await_ready())
         self.assertIn("sigyn catalog rebuild", joiner.last_message())

@@ -29,7 +29,9 @@ public final class RollbackWatch: Sendable {
     /// The highest node that has announced its join, or 0.
     public var highestJoined: UInt64 { state.withLock { $0.highestJoined } }
 
-    public func noteJoin(of node: UInt64) { state.withLock { $0.highestJoined = max($0.highestJoined, node) } }
+    public func noteJoin(of node: UInt64) {
+        state.withLock { $0.highestJoined = max($0.highestJoined, node) }
+    }
 
     /// Begins the first period. The catalog has just been compared with the bucket.
     public func start() { state.withLock { $0.renewed = clock.monotonic() } }
@@ -46,7 +48,8 @@ public final class RollbackWatch: Sendable {
     /// Runs `compare` if a comparison of the catalog with the bucket is due. It stays due until one succeeds.
     public func compareIfDue(_ compare: () throws(CatalogError) -> Void) throws(CatalogError) {
         try turn.withLock { (_) throws(CatalogError) in
-            guard let doubts = withCurrentState({ $0.doubts > $0.resolved ? $0.doubts : nil }) else { return }
+            guard let doubts = withCurrentState({ $0.doubts > $0.resolved ? $0.doubts : nil })
+            else { return }
             try compare()
             state.withLock { $0.resolved = doubts }
         }
@@ -55,13 +58,17 @@ public final class RollbackWatch: Sendable {
     func requestComparison() { state.withLock { $0.doubts += 1 } }
 
     /// Returns whether a catalog that has just been read may lack entries.
-    func isInDoubt(nextNode: UInt64) -> Bool { withCurrentState { $0.doubts > $0.resolved || $0.highestJoined >= nextNode } }
+    func isInDoubt(nextNode: UInt64) -> Bool {
+        withCurrentState { $0.doubts > $0.resolved || $0.highestJoined >= nextNode }
+    }
 
     /// Counts a period without a reading before it calls `body`.
     private func withCurrentState<T: Sendable>(_ body: (inout State) -> T) -> T {
         state.withLock { state in
             let now = clock.monotonic()
-            if let renewed = state.renewed, now - renewed >= period { (state.doubts, state.renewed) = (state.doubts + 1, now) }
+            if let renewed = state.renewed, now - renewed >= period {
+                (state.doubts, state.renewed) = (state.doubts + 1, now)
+            }
             return body(&state)
         }
     }

@@ -30,7 +30,9 @@ import Testing
     @Test func `only a successful comparison ends the doubt after a pause`() throws {
         time.turn(10)
         try watch.renew {}
-        #expect(throws: CatalogError.self) { try watch.compareIfDue { () throws(CatalogError) in throw .changedConcurrently } }
+        #expect(throws: CatalogError.self) {
+            try watch.compareIfDue { () throws(CatalogError) in throw .changedConcurrently }
+        }
         #expect(watch.isInDoubt(nextNode: 2))
         var comparisons = 0
         for _ in 0..<2 { try watch.compareIfDue { comparisons += 1 } }

@@ -53,7 +53,9 @@ import Testing
         }
     }
 
-    @Test(arguments: SeededRandom.seeds(40)) func `a node that has missed the lost entries omits no line silently`(seed: UInt64) async throws {
+    @Test(arguments: SeededRandom.seeds(40)) func `a node that has missed the lost entries omits no line silently`(seed: UInt64)
+        async throws
+    {
         var random = SeededRandom(seed: seed)
         var writers = [try cluster.join(), try cluster.join()]
         let reader = try cluster.join(reaching: random.oneIn(2) ? writers[0].store : nil)

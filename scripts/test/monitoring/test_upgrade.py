@@ -132,11 +132,17 @@ class UpgradeTest(ProcessTest):
         self.check_state(Release("0.5.0", PODS + 1, samples, has_grouping_and_end_markers=False))
 
     def test_the_state_of_0_6_0(self) -> None:
+        self.check_grouped_state("0.6.0")
+
+    def test_the_state_of_0_7_0(self) -> None:
+        self.check_grouped_state("0.7.0")
+
+    def check_grouped_state(self, version: str) -> None:
         # Ten pods have their own incidents, the others share one, and the rule file has one.
         # The receiver with `group_by` has two more.
         incidents = 10 + 1 + 1 + 2
         samples = ("value=2 revision=7", "value=1 revision=6")
-        release = Release("0.6.0", incidents, samples, has_grouping_and_end_markers=True)
+        release = Release(version, incidents, samples, has_grouping_and_end_markers=True)
         node = self.check_state(release)
         query = 'last_over_time({__metric__="load"} | logfmt | unwrap value [1m])'
         for seconds, values in (1, ["2"]), (3, []):

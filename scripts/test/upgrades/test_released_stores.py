@@ -1,6 +1,6 @@
 """Opens stores that a released program has written, and checks that nothing in them is lost.
 
-To write those of a release:  SIGYN_BINARIES=ITS_PROGRAMS RELEASE=0.7.0 pytest -m write_fixtures
+To write those of a release:  SIGYN_BINARIES=ITS_PROGRAMS RELEASE=0.8.0 pytest -m write_fixtures
 
 A directory is named after its release. An archive holds `node1/` (a data directory), `bucket/`, `tables.json` or `backup/`.
 Each data directory is also checked after `sigyn move` has made it a cluster.
@@ -31,7 +31,7 @@ from upgrades import errors, logship, redactions, retention, sharing, state
 from upgrades.streams import Caller
 
 ARCHIVES = Path(ROOT, "Tests/Programs/EndToEndTests/Fixtures")
-RELEASES = ("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0")
+RELEASES = ("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0")
 FIXTURES = {
     "data-directory": Layout.LOCAL, "single-node-bucket": Layout.BUCKET, "catalog-in-bucket": Layout.S3,
     "catalog-in-table": Layout.DYNAMODB, "backup": Layout.LOCAL,

@@ -56,10 +56,29 @@ extension Ruler {
     /// - Throws: ``APIError`` 409 if the rule has changed since it was read, or if its new name is taken.
     public func edit(_ edit: RuleEdit, in view: RuleView, namespace: String, group name: String) async throws(APIError) {
         let key = Key(tenant: view.tenant, namespace: namespace, name: name)
+        try await update { [self] () throws(APIError) in try apply(edit, to: key, in: view) }
+    }
+
+    /// Sets a group, with the settings that its client could not see as they are stored at that moment.
+    public func set(_ partial: PartialRuleGroup, in view: RuleView, namespace: String) async throws(APIError) {
+        let key = Key(tenant: view.tenant, namespace: namespace, name: partial.name)
+        try await update { [self] () throws(APIError) in
+            let group: RuleGroup
+            do throws(RuleMistake) { group = try partial.completed(in: namespace, from: list(view)) } catch {
+                throw APIError(400, "\(error)\n")
+            }
+            // A group whose stored text is invalid has no settings to keep.
+            let expected = isInvalid(key) ? [:] : [key: try storedBody(of: key)]
+            try put(Self.compile(group, in: view), key, in: view, expecting: expected)
+        }
+    }
+
+    /// Runs a change that depends on the stored groups, and repeats it if another node has changed them.
+    private func update(_ change: @escaping @Sendable () throws(APIError) -> Void) async throws(APIError) {
         for attempt in 1...Self.editAttempts {
             guard await documents.follow() else { throw APIError(503, "cannot change a rule: the catalog is unavailable\n") }
             do throws(APIError) {
-                return try await documents.change { [self] () throws(APIError) in try apply(edit, to: key, in: view) }
+                return try await documents.change(change)
             } catch {
                 guard attempt < Self.editAttempts, error.message.hasPrefix(CatalogError.changedConcurrently.message) else { throw error }
             }

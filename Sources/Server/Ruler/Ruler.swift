@@ -385,6 +385,8 @@ public final class Ruler: Sendable {
         install(run, key, body: record.body)
     }
 
+    func isInvalid(_ key: Key) -> Bool { invalid.withLock { $0[key] != nil } }
+
     /// Empty if the catalog has no such group.
     func storedBody(of key: Key) throws(APIError) -> String {
         if let body = groups.withLock({ $0[key]?.body }) { return body }

@@ -142,7 +142,7 @@ class SearchRuleTests(ProcessTest):
         self.until(lambda: self.firing("exported_severity"), equals=["high", "low"])
         self.assertEqual(self.firing("severity") + self.firing("team"), ["page"] * 2 + ["shop"] * 2)
 
-    def test_a_client_of_loki_preserves_the_search_until_it_edits_the_query(self):
+    def test_a_client_of_loki_preserves_the_search_and_can_edit_its_threshold(self):
         rule = {"search": '"a # b"', "measure": "p95(took_ms)", "above": "1.5s", "window": "10m"}
         self.save(rule).checked("save")
         listed = self.server.send("GET", LOKI + "rules/test/g").body
@@ -152,7 +152,7 @@ class SearchRuleTests(ProcessTest):
         edited = listed.replace(b"> 1500", b"> 900")
         self.server.send("POST", LOKI + "rules/test", edited).checked("save")
         found = self.meaning()
-        self.assertEqual((found["isSearch"], found["threshold"], found["unit"]), (False, 900, "ms"))
+        self.assertEqual((found["isSearch"], found["threshold"], found["unit"]), (True, 900, "ms"))
 
     def test_an_alert_of_an_earlier_dialog_has_a_condition(self):
         source = {

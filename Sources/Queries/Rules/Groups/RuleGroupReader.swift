@@ -11,13 +11,16 @@ import Yams
 public struct RuleGroupReader: Sendable {
     private let hasServiceNames: Bool
     private let isPreview: Bool
+    private let editor: SearchEditor?
 
     /// - Parameters:
     ///   - hasServiceNames: whether every stream gets a `service_name` at ingestion.
     ///   - isPreview: whether a threshold may be `auto`.
-    public init(hasServiceNames: Bool = true, isPreview: Bool = false) {
+    ///   - editor: for a client that gets search rules as their compiled `expr`.
+    public init(hasServiceNames: Bool = true, isPreview: Bool = false, editor: SearchEditor? = nil) {
         self.hasServiceNames = hasServiceNames
         self.isPreview = isPreview
+        self.editor = editor
     }
 
     /// One group, as the API takes it. Keys that nobody knows are left out.
@@ -205,15 +208,29 @@ public struct RuleGroupReader: Sendable {
 
     /// Compiles the keys of a search rule into its expression, and returns their warnings.
     private func readCondition(_ fields: inout YAMLFields, into rule: inout Rule) throws(RuleMistake) -> [String] {
-        guard fields.fields["search"] != nil || fields.fields["measure"] != nil else { return [] }
-        guard rule.expression.isEmpty else { throw RuleMistake("only one of 'expr' and 'search' must be set") }
-        let compiled = try CompiledCondition(try AlertCondition(&fields), hasServiceNames: hasServiceNames)
-        let threshold = compiled.condition.threshold
-        if threshold == nil && rule.kind == .alert && !compiled.isMetric || threshold?.isAutomatic == true && !isPreview {
-            throw RuleMistake("'above' or 'below' must be set to a threshold, such as 10, 2% or 1.5s")
+        guard fields.fields["search"] != nil || fields.fields["measure"] != nil else {
+            try editor?.apply(to: &rule, self)
+            return commentAgrees(with: rule) ? [] : ["the comment `# sigyn-search` does not match the LogQL, which alone is evaluated"]
         }
+        guard rule.expression.isEmpty else { throw RuleMistake("only one of 'expr' and 'search' must be set") }
+        let compiled = try compile(try AlertCondition(&fields), as: rule.kind)
         rule.setCondition(compiled)
         return compiled.warnings
+    }
+
+    private func commentAgrees(with rule: Rule) -> Bool {
+        guard let comment = SearchComment(in: rule.expression) else { return true }
+        let compiled = rule.searchCondition.flatMap { try? compile($0, as: rule.kind) }
+        return compiled.map { comment.isHash(of: $0.expression) } ?? false
+    }
+
+    func compile(_ condition: AlertCondition, as kind: Rule.Kind) throws(RuleMistake) -> CompiledCondition {
+        let compiled = try CompiledCondition(condition, hasServiceNames: hasServiceNames)
+        let threshold = compiled.condition.threshold
+        if threshold == nil && kind == .alert && !compiled.isMetric || threshold?.isAutomatic == true && !isPreview {
+            throw RuleMistake("'above' or 'below' must be set to a threshold, such as 10, 2% or 1.5s")
+        }
+        return compiled
     }
 
     private func rule(_ fields: inout YAMLFields) throws(RuleMistake) -> Rule {

@@ -6,7 +6,7 @@ import PlainSearch
 ///
 /// A client can write any comment, so only the expression decides what a rule reads.
 extension Rule {
-    private static let searchPrefix = "# sigyn-search "
+    static let searchPrefix = "# sigyn-search "
     /// The alert dialog wrote this one up to 0.6.0.
     private static let sourcePrefix = "# sigyn-source "
 
@@ -22,6 +22,9 @@ extension Rule {
 
     /// What a client that compiles the expression itself has stored with it.
     public var source: JSONValue? { comment(Self.sourcePrefix) }
+
+    /// Whether it has the comment of a ``source``, which an edit may have invalidated.
+    var hasSourceComment: Bool { split(Self.sourcePrefix) != nil }
 
     /// The expression without the comment.
     public var bareExpression: String {

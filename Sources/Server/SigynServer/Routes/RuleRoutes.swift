@@ -12,8 +12,17 @@ import WorkScheduling
 
 /// Rules, as Grafana's alerting pages, lokitool and Terraform ask for them.
 enum RuleRoutes {
+    /// The two prefixes of Loki's rule API.
+    private enum API: String, CaseIterable {
+        case full = "/loki/api/v1/rules"
+        /// Grafana's. It lists only Loki's keys, and a save keeps the others.
+        case lokiKeys = "/api/prom/rules"
+
+        func listed(_ group: RuleGroup) -> RuleGroup { self == .full ? group : group.withLokiKeys }
+    }
+
     static let all =
-        ["/loki/api/v1/rules", "/api/prom/rules"].flatMap(management).auditingChanges(as: .rule)
+        API.allCases.flatMap(management).auditingChanges(as: .rule)
         .refusingTenants { $0.status == 401 ? $0 : noTenant() }
         + state("/prometheus").refusingTenants { error in
             switch error.status {
@@ -36,28 +45,29 @@ enum RuleRoutes {
     private static let noGroups = APIError(404, "no rule groups found\n")
     private static let noGroup = APIError(404, "group does not exist\n")
 
-    private static func management(_ prefix: String) -> [Route] {
-        [
-            Route(prefix, [.get], .admin) { call in try await groups(call, tenant(call), namespace: nil) },
+    private static func management(_ api: API) -> [Route] {
+        let prefix = api.rawValue
+        return [
+            Route(prefix, [.get], .admin) { call in try await groups(call, api, tenant(call), namespace: nil) },
             Route(prefix + "/*", [.get, .post, .delete], .admin, toChange: .rules) { call in
                 let names = try names(call)
                 // A slash in a name cannot be told from one between two.
-                if names.count == 2 { return call.request.method == .post ? .methodNotAllowed : try await group(call, names) }
+                if names.count == 2 { return call.request.method == .post ? .methodNotAllowed : try await group(call, api, names) }
                 guard names.count == 1 else { return .notFound }
                 let tenant = try tenant(call)
                 switch call.request.method {
-                case .post: return try await set(call, tenant, names[0])
+                case .post: return try await set(call, api, tenant, names[0])
                 case .delete:
                     guard try await ruler(call).remove(in: call.ruleView(tenant), namespace: names[0], name: nil) else {
                         throw APIError(404, "group namespace does not exist\n")
                     }
                     return accepted
-                default: return try await groups(call, tenant, namespace: names[0])
+                default: return try await groups(call, api, tenant, namespace: names[0])
                 }
             },
             Route(prefix + "/*/*", [.get, .delete], .admin, toChange: .rules) { call in
                 let names = try names(call)
-                return names.count == 2 ? try await group(call, names) : .notFound
+                return names.count == 2 ? try await group(call, api, names) : .notFound
             },
         ]
     }
@@ -90,33 +100,42 @@ enum RuleRoutes {
         return ruler
     }
 
-    private static func groups(_ call: Call, _ tenant: String, namespace: String?) async throws -> Reply {
+    private static func groups(_ call: Call, _ api: API, _ tenant: String, namespace: String?) async throws -> Reply {
         let found = try await ruler(call).list(call.ruleView(tenant), namespace: namespace)
         if found.isEmpty { throw noGroups }
-        return yaml(RuleGroup.yaml(found))
+        return yaml(RuleGroup.yaml(found.map { ($0.name, $0.groups.map(api.listed)) }))
     }
 
-    private static func group(_ call: Call, _ names: [String]) async throws -> Reply {
+    private static func group(_ call: Call, _ api: API, _ names: [String]) async throws -> Reply {
         let (ruler, view) = (try await ruler(call), call.ruleView(try tenant(call)))
         if call.request.method == .delete {
             _ = try await ruler.remove(in: view, namespace: names[0], name: names[1])
             return accepted
         }
         guard let group = ruler.group(view, namespace: names[0], name: names[1]) else { throw noGroup }
-        return yaml(group.yaml)
+        return yaml(api.listed(group).yaml)
     }
 
-    private static func set(_ call: Call, _ tenant: String, _ namespace: String) async throws -> Reply {
+    private static func set(_ call: Call, _ api: API, _ tenant: String, _ namespace: String) async throws -> Reply {
         // A form's body is read as parameters: nothing is left of it.
         if FormValues.isForm(contentType: call.request.headers[.contentType]) {
             throw APIError(400, "group 0: Groupname must not be empty; send the group as application/yaml, not as a form\n")
         }
-        let group = try call.ruleGroup(Array(call.body.readableBytesView))
+        let (ruler, view, body) = (try await ruler(call), call.ruleView(tenant), Array(call.body.readableBytesView))
+        let stored = ruler.list(view).flatMap(\.groups).flatMap(\.rules)
+        let editor = SearchEditor(stored: stored, allowsPlainRules: api == .full)
+        let group = try call.ruleGroup(body, editor: editor)
         call.trace.update { facts in
             facts.object = group.name
             facts.queries = group.expressions
         }
-        try await ruler(call).set(group, in: call.ruleView(tenant), namespace: namespace)
+        switch api {
+        case .full: try await ruler.set(group, in: view, namespace: namespace)
+        case .lokiKeys:
+            let partial: PartialRuleGroup
+            do throws(RuleMistake) { partial = try PartialRuleGroup(group, yaml: body) } catch { throw APIError(400, "\(error)\n") }
+            try await ruler.set(partial, in: view, namespace: namespace)
+        }
         return accepted
     }
 
@@ -156,9 +175,9 @@ extension Call {
     var hasServiceNames: Bool { !scope.limits.push.discoverServiceName.isEmpty }
 
     /// Reads a group that is to be stored.
-    func ruleGroup(_ yaml: [UInt8]) throws(APIError) -> RuleGroup {
+    func ruleGroup(_ yaml: [UInt8], editor: SearchEditor? = nil) throws(APIError) -> RuleGroup {
         let group: RuleGroup
-        do throws(RuleMistake) { group = try RuleGroupReader(hasServiceNames: hasServiceNames).group(yaml).group } catch {
+        do throws(RuleMistake) { group = try RuleGroupReader(hasServiceNames: hasServiceNames, editor: editor).group(yaml).group } catch {
             throw APIError(400, "\(error)\n")
         }
         // A node of 0.6.0 would evaluate none of the group's rules.

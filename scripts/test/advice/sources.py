@@ -54,6 +54,8 @@ EXEMPT = {
     "--mode undo": "erasure.test_restore follows the plan of a restore, and its refusal",
     "--mode undo --at": "erasure.test_restore follows the plan of a restore",
     "or restore with --cancel": "erasure.test_restore follows the plan of a restore",
+    "`sigyn activate`": "backups.test_passive runs the command",
+    "restore with --passive": "backups.test_passive follows the plan of a restore",
     "was made without --segments": "names the origin of a backup",
 }
 

@@ -175,7 +175,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         module("ChangeStatistics", .cold, uses: ["LogModel"]),
         module("LineRules", .warm, uses: ["CRedaction", "LogModel", "Settings"]),
         module("LineStages", .hot, uses: ["CShims", "LineReading", "LogModel", "LogQL"]),
-        module("PlainSearch", .cold, uses: ["LogModel", "LogQL"]),
+        module("PlainSearch", .cold, uses: ["LogEngine", "LogModel", "LogQL"]),
         module("LogQL", .warm, uses: ["LogModel"]),
         module("GoTemplate", .warm, uses: ["LogModel"], exclude: ["README.md"]),
         .target(name: "CRedaction"),

@@ -66,7 +66,7 @@ struct OutputOptions: ParsableArguments {
         fields = listing.columns.joined(separator: ",")
     }
 
-    func printer(forward: Bool, zone: TimezoneOptions) throws(CommandFailure) -> ResultPrinter {
+    func printer(forward: Bool, zone: TimezoneOptions, isLocal: Bool = false) throws(CommandFailure) -> ResultPrinter {
         guard (0...1000).contains(labelsLength) else {
             throw CommandFailure(sentence: "--labels-length expects 0 to 1000, not \(labelsLength)")
         }
@@ -78,7 +78,7 @@ struct OutputOptions: ParsableArguments {
                 throw CommandFailure(
                     sentence: "--fields expects names such as status,path, with --output table, csv or jsonl and no label flags")
             }
-            printer.columns = FieldColumns(chosenFields.map { ($0, PlainSearch.fieldName($0)) })
+            printer.columns = FieldColumns(chosenFields, hasServiceNames: !isLocal)
         } else if output == nil {
             printer.drawsRanges = printer.terminal.isTerminal
             printer.summarizesRows = printer.terminal.isTerminal && format == .raw

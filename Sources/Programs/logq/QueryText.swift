@@ -21,9 +21,12 @@ enum QueryText {
         }
     }
 
-    /// The same for the lines of stdin, where a pipeline needs no selector.
-    static func localLogQL(_ text: String, fields: [String]) throws(CommandFailure) -> String {
-        guard PlainSearch.isPlain(text) && (!PlainSearch.startsWithStage(text) || PlainSearch.hasCommands(text)) else {
+    /// The same for files and stdin.
+    ///
+    /// - Parameter isLogcli: a pipeline of Loki's stages is LogQL without a selector, and gets no parser.
+    static func localLogQL(_ text: String, fields: [String], isLogcli: Bool = false) throws(CommandFailure) -> String {
+        let isPipeline = isLogcli && PlainSearch.startsWithStage(text) && !PlainSearch.hasCommands(text)
+        guard PlainSearch.isPlain(text), !isPipeline || log(#"{any="any"} "# + text)?.wholeRangeStage != nil else {
             return fields.isEmpty ? text : PlainSearch.extractingFields(from: text)
         }
         do { return try PlainSearch(parsing: text, hasServiceNames: false).logQL(extracting: fields) } catch {

@@ -7,10 +7,6 @@ struct Alternative: Sendable {
 
     /// After these keys, a `:` is never text.
     static let conditionKeys: Set = ["level", "service", "service_name", "status"]
-    /// What `service` stands for where streams get no service name.
-    private static let serviceNames = ["service_name", "service", "job", "app"]
-    /// Elasticsearch has the exact value of a text field under this name.
-    private static let keywordSuffix = ".keyword"
 
     var conditions: [Condition] = []
     var isNegated: Bool
@@ -52,7 +48,7 @@ struct Alternative: Sendable {
             return
         }
         let operation = typed == .notEqual ? .equal : typed == .notMatches ? .matches : typed ?? .equal
-        let names = Self.names(of: key, hasServiceNames: hasServiceNames)
+        let names = try FieldName(checking: key, hasServiceNames: hasServiceNames).testedLabels
         if let range = atom.range {
             conditions = try names.map { (name) throws(SyntaxError) in try Self.condition(name, in: range, atom.text) }
         }
@@ -93,25 +89,17 @@ struct Alternative: Sendable {
         let unescaped = isQuoted || !value.contains("\\") ? value : value.replacing(/\\(\W)/) { $0.1 }
         if unescaped != value { meanings.append(Condition(name: name, value.contains("\\*") ? .exact : .equal, unescaped)) }
         let pieces = isQuoted ? [value[...]] : unescaped.split(separator: "*")
-        if ["message", "msg"].contains(name.split(separator: "_").last), !key.hasSuffix(keywordSuffix), !pieces.joined().isEmpty {
+        if ["message", "msg"].contains(name.split(separator: "_").last), !key.hasSuffix(FieldName.keywordSuffix), !pieces.joined().isEmpty {
             let pattern = "(?is).*" + pieces.map(LogQLText.escaped).joined(separator: ".*") + ".*"
             meanings.append(Condition(name: name, .matches, pattern))
         }
         return meanings.compactMap(\.self)
     }
 
-    /// The label names that a key stands for. `@` marks a field elsewhere, and is a part of keys such as `@timestamp`.
-    private static func names(of key: String, hasServiceNames: Bool) -> [String] {
-        if key == "service" { return hasServiceNames ? [PlainSearch.serviceName] : serviceNames }
-        let name = PlainSearch.fieldName(key)
-        if key.hasSuffix(keywordSuffix) { return [PlainSearch.fieldName(String(key.dropLast(keywordSuffix.count))), name] }
-        return key.hasPrefix("@") && key.count > 1 ? [PlainSearch.fieldName(String(key.dropFirst())), name] : [name]
-    }
-
     private static func condition(_ name: String, in range: [TermScanner.Limit], _ text: String) throws(SyntaxError) -> Condition {
         var bounds: [Condition.Bound] = []
         for limit in range where limit.value != "*" {
-            guard let literal = Quantity.literal(limit.value) else {
+            guard let literal = Quantity(limit.value)?.literal else {
                 throw SyntaxError(.query, "invalid range \(text): expected numbers, durations or sizes, as in status:[500 TO 599]")
             }
             bounds.append(Condition.Bound(operation: limit.operation, literal: literal))

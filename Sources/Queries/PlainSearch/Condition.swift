@@ -1,3 +1,4 @@
+import LogEngine
 import LogModel
 import LogQL
 
@@ -81,7 +82,7 @@ extension Condition {
     /// - Parameter operation: not a negative one.
     init?(name: String, _ operation: Operator, _ value: String) {
         if operation.isOrdering {
-            guard let literal = Quantity.literal(value) else { return nil }
+            guard let literal = Quantity(value)?.literal else { return nil }
             self.init(test: .order(name: name, [Bound(operation: operation, literal: literal)]), readsFields: true)
         } else if value.isEmpty {
             self.init(test: .value(Matcher(name, .matches, ".+")), isNegated: true, readsFields: true)
@@ -95,10 +96,10 @@ extension Condition {
     /// `duration_ms>1000` for `duration_ms>1s`; nil unless it compares such a name with durations.
     var inNamedUnit: Condition? {
         guard case .order(let name, let bounds) = test, let each = ValueUnit(inName: name).nanosecondsEach,
-            bounds.contains(where: { Quantity($0.literal) == .duration })
+            bounds.contains(where: { Quantity($0.literal)?.kind == .duration })
         else { return nil }
         let converted = bounds.map { bound in
-            let number = DurationText.parse(bound.literal).map { GoNumber.plain(Double($0) / each) }
+            let number = Quantity(bound.literal).flatMap { $0.kind == .duration ? GoNumber.plain($0.measured.number / each) : nil }
             return Bound(operation: bound.operation, literal: number ?? bound.literal)
         }
         return Condition(test: .order(name: name, converted), readsFields: readsFields)

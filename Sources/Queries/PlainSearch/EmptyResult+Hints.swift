@@ -1,3 +1,4 @@
+import LogEngine
 import LogModel
 import LogQL
 
@@ -21,10 +22,14 @@ extension EmptyResultDiagnosis {
             // Corrections are terms, which cannot stand among commands.
             return Hint(remark: try await hint(for: bare, after: query).remark)
         }
-        guard case .expression(.leaf(let alternative)) = term.content, !alternative.isNegated else { return Hint() }
+        guard case .expression(.leaf(let alternative)) = term.content else { return Hint() }
+        if alternative.isNegated {
+            guard term.text.hasPrefix("-") else { return Hint() }
+            return try await hint(forText: term.text, being: "an exclusion", after: query) ?? Hint()
+        }
         guard let (key, names) = alternative.field else { return try await hint(forWord: term.text, after: query) }
-        if let hint = try await hint(forText: term.text, after: query) { return hint }
-        let name = names[0]
+        if let hint = try await hint(forText: term.text, being: "a condition", after: query) { return hint }
+        let name = try await firstPresent(of: names, after: query)
         let spelled = TextSearch.spelling(ofName: name)
         var values = try await sampledValues(of: name, "\(query) | search \(spelled)=~\".+\"")
         if values.isEmpty {
@@ -53,22 +58,30 @@ extension EmptyResultDiagnosis {
         return Hint(remark: remark, corrections: corrections)
     }
 
-    /// Nil unless lines contain the condition as text, as in `GET /search?q=1&page=2`.
-    private func hint(forText condition: String, after query: String) async throws -> Hint? {
+    /// The first of the names that a line has, or else the first of all.
+    private func firstPresent(of names: [String], after query: String) async throws -> String {
+        for name in names where names.count > 1 {
+            if try await hasLines("\(query) | search \(TextSearch.spelling(ofName: name))=~\".+\"") { return name }
+        }
+        return names[0]
+    }
+
+    /// Nil unless lines contain the term as text, as in `GET /search?q=1&page=2` and `exit code -1`.
+    private func hint(forText condition: String, being meaning: String, after query: String) async throws -> Hint? {
         if condition.contains(where: { $0 == "\"" || $0 == "\\" }) { return nil }
         let pattern = GoQuote.quoted("(?i)" + LogQLText.escaped(condition))
         guard try await hasLines("\(query) | search \(pattern)") else { return nil }
-        return Hint(remark: "It is a condition, and lines have it only as text.", corrections: ["\"\(condition)\""])
+        return Hint(remark: "It is \(meaning), and lines have it only as text.", corrections: ["\"\(condition)\""])
     }
 
     /// Nil unless a comparison is of another kind than all values, as `took>1` is with `250ms`.
     private static func hint(forUnitOf term: PlainSearch.Term, _ alternative: Alternative, values: [String]) -> Hint? {
         guard case .order(_, let bounds)? = alternative.conditions.first?.test, let typed = Quantity(bounds[0].literal),
             let example = values.first(where: { Quantity($0) != nil && $0 != "0" }), let stored = Quantity(example),
-            !values.contains(where: { Quantity($0) == typed && $0 != "0" })
+            !values.contains(where: { Quantity($0)?.measured.isComparable(with: typed.measured) == true && $0 != "0" })
         else { return nil }
-        let remark = "It compares a \(typed), but the values are \(stored)s such as `\(example)`."
-        let units = typed != .number || bounds.count > 1 ? [] : stored == .duration ? ["s", "ms"] : ["kb", "mb"]
+        let remark = "It compares a \(typed.kind), but the values are \(stored.kind)s such as `\(example)`."
+        let units = typed.kind != .number || bounds.count > 1 ? [] : ["s", "ms"]
         return Hint(remark: remark, corrections: units.map { term.text + $0 })
     }
 

@@ -215,8 +215,8 @@ struct ExpressionParser {
         let isCombined = isNegated || atom.isNegated || scanner.hasKeyword
         ahead = scanner
         ahead.skipSpaces()
-        if let warning = ForeignTerm.warning(
-            for: atom, isCombined: isCombined, next: ahead.current)
+        if let warning = ForeignTerm.warning(for: atom, isCombined: isCombined, next: ahead.current)
+            ?? atom.warningOfBound(before: ahead)
         {
             warnings.append(warning)
         }
@@ -225,6 +225,25 @@ struct ExpressionParser {
 }
 
 extension TermScanner.Atom {
+    /// Nil unless it is a comparison that is read as a word, or without the unit after it.
+    fileprivate func warningOfBound(before rest: TermScanner) -> String? {
+        guard let (key, operation) = comparison, operation?.isOrdering == true else { return nil }
+        let bound = values[0]
+        guard Quantity(bound) != nil else {
+            let isLevel = key == "level"
+            guard isLevel ? LevelClass(named: bound) == nil : bound.first?.isNumber == true else {
+                return nil
+            }
+            let expected = isLevel ? "a level such as warn" : "a number, a duration or a size"
+            return "`\(text)` is taken literally: compare with \(expected), or else use quotes"
+        }
+        var rest = rest
+        guard let unit = rest.atom(isInGroup: true), !unit.isNegated,
+            unit.text.allSatisfy(\.isLetter), Quantity(bound + " " + unit.text) != nil
+        else { return nil }
+        return "`\(unit.text)` is searched for as a word: write `\(text + unit.text)` for a unit"
+    }
+
     fileprivate var hasStrayParenthesis: Bool {
         if isQuoted || values.count != 1 { return false }
         let isRegex = comparison?.operation == .matches || comparison?.operation == .notMatches

@@ -1,3 +1,5 @@
+import LogQL
+
 extension PlainSearch {
     /// What `| limit`, `| sort @timestamp` and `| fields` request. LogQL cannot say it, so the
     /// client that lists the lines applies it.
@@ -5,7 +7,10 @@ extension PlainSearch {
         public var limit: Int?
         public var isOldestFirst: Bool?
         /// Empty for whole lines.
-        public var columns: [String] = []
+        public var fields: [FieldName] = []
+
+        /// The names of the fields, for titles and for `--fields`.
+        public var columns: [String] { fields.map(\.title) }
     }
 
     /// The column that has the whole line.
@@ -18,13 +23,26 @@ extension PlainSearch {
             case .limit(let count): listing.limit = min(count, listing.limit ?? .max)
             case .order(let isOldestFirst): listing.isOldestFirst = isOldestFirst
             case .columns(let names, let replacesEarlier):
-                let kept = replacesEarlier ? [] : listing.columns
-                listing.columns = kept + names.filter { !kept.contains($0) }
+                let kept = replacesEarlier ? [] : listing.fields
+                listing.fields = kept + names.filter { !kept.map(\.label).contains($0.label) }
             case .filter, .parse, .sort: break
             }
         }
-        if listing.columns == [Self.lineField] { listing.columns = [] }
+        if listing.columns == [Self.lineField] { listing.fields = [] }
         return listing
+    }
+
+    /// The fields of `sort` and `fields`, which have no effect on `stats`.
+    func listedFields() throws(SyntaxError) -> [FieldName] {
+        var names = listing.fields.filter { $0.label != Self.lineField }
+        for content in terms.map(\.content) {
+            if case .command(.sort(let keys)) = content { names += keys.map(\.field) }
+            guard case .stages(let text) = content else { continue }
+            for case .sort(let keys) in try Self.stages(text) {
+                names += keys.map { FieldName($0.name, hasServiceNames: hasServiceNames) }
+            }
+        }
+        return names
     }
 
     /// Whether a pipeline has commands of Logs Insights, and so is not LogQL.

@@ -8,24 +8,28 @@ extension PlainSearch {
     static let patternStages =
         "| fingerprint | label_format \(patternField)=\"{{.\(ErrorLabel.title)}}\""
 
-    private static let usualLabels = [serviceName, "job", "app"]
-    /// Every line has them without a parser.
-    private static let builtInFields = ["level", lineField]
+    static let usualServiceLabels = [serviceName, "job", "app"]
 
     /// Returns the log query. It depends on neither the stored lines nor the time range.
     ///
     /// - Parameter fields: are extracted even if no term names them.
     public func logQL(extracting fields: [String] = []) throws(SyntaxError) -> String {
-        try logQL(
-            of: terms,
-            reading: (fields + listing.columns).filter { !Self.builtInFields.contains($0) })
+        let extracted = terms.flatMap(\.extractedFields)
+        let names = fields.map {
+            FieldName($0, hasServiceNames: hasServiceNames, extracted: extracted)
+        }
+        return try logQL(of: terms, reading: names + listing.fields)
     }
 
+    /// - Parameter names: those that are read after the query.
+    /// - Parameter tested: the labels that later conditions test.
     /// - Parameter extractsFields: all of them, whichever are read.
-    func logQL(of terms: [Term], reading fields: [String] = [], extractsFields: Bool = false)
-        throws(SyntaxError) -> String
-    {
-        var draft = Draft(extractsFields: extractsFields)
+    func logQL(
+        of terms: [Term], reading names: [FieldName] = [], testing tested: [String] = [],
+        extractsFields: Bool = false
+    ) throws(SyntaxError) -> String {
+        var draft = Draft(in: self, extractsFields: extractsFields)
+        let fields = names.flatMap(\.parsedLabels) + tested
         for term in terms { try draft.add(term.content) }
         let errorLabels = draft.addErrorLabels(among: fields + draft.fields)
         draft.fields += fields.filter { !errorLabels.contains($0) }
@@ -48,7 +52,7 @@ extension PlainSearch {
         let selector = LogQuery(matchers: draft.matchers).description
         let parts = [
             [selector], draft.storedFilters, draft.errorStages, draft.patterns, parsing,
-            draft.stages, draft.sorting,
+            draft.stages, (names + draft.sortedFields).stages.map(\.description), draft.sorting,
         ]
         let query = parts.joined().joined(separator: " ")
         do throws(SyntaxError) { _ = try Query(parsing: query) } catch {
@@ -59,7 +63,7 @@ extension PlainSearch {
 
     /// Returns it as filters that can follow another query, and the fields that these read.
     func filters() throws(SyntaxError) -> (stages: [Stage], fields: [String]) {
-        var draft = Draft(extractsFields: false)
+        var draft = Draft(in: self, extractsFields: false)
         for term in terms { try draft.add(term.content) }
         guard draft.stages.isEmpty && draft.patterns.isEmpty else {
             throw SyntaxError(
@@ -84,12 +88,14 @@ extension PlainSearch {
 
     /// The label that names a stream's service.
     public static func serviceLabel(among labels: [String]) -> String {
-        usualLabels.first(where: labels.contains) ?? labels.first ?? serviceName
+        usualServiceLabels.first(where: labels.contains) ?? labels.first ?? serviceName
     }
 }
 
 /// The parts of the query, by their place in it.
 private struct Draft {
+    private let hasServiceNames: Bool
+    private let extractedFields: [String]
     var extractsFields: Bool
     /// Those that are read by name.
     var fields: [String] = []
@@ -106,6 +112,13 @@ private struct Draft {
     var hasParser = false
     /// The last `sort` of Logs Insights, which may be typed before a filter.
     var sorting: [String] = []
+    var sortedFields: [FieldName] = []
+
+    init(in search: PlainSearch, extractsFields: Bool) {
+        hasServiceNames = search.hasServiceNames
+        extractedFields = search.terms.flatMap(\.extractedFields)
+        self.extractsFields = extractsFields
+    }
 
     mutating func add(_ content: PlainSearch.Content) throws(SyntaxError) {
         switch content {
@@ -126,18 +139,46 @@ private struct Draft {
         case .command(let command):
             try add(command)
         case .stages(let text):
-            stages += exchange(&sorting, with: []) + [text]
-            let parsed = try PlainSearch.stages(text)
-            hasParser = hasParser || parsed.contains(where: \.isParser)
-            if hasParser { return }
-            for stage in parsed where stage.readsFields {
-                if case .sort(let keys) = stage {
-                    fields += keys.map(\.name)
-                } else {
-                    extractsFields = true
-                }
+            stages += exchange(&sortedFields, with: []).stages.map(\.description)
+            stages += exchange(&sorting, with: [])
+            try add(pipeline: text)
+        }
+    }
+
+    /// A pipeline that makes labels of its own is LogQL to the letter.
+    private mutating func add(pipeline text: String) throws(SyntaxError) {
+        let parsed = try PlainSearch.stages(text)
+        hasParser = hasParser || parsed.contains(where: \.isParser)
+        if hasParser { return stages.append(text) }
+        var resolved: [Stage] = []
+        var resolvesNames = true
+        for stage in parsed {
+            switch stage {
+            case .sort(let keys) where resolvesNames:
+                let labels = resolve(keys.map(\.name), after: &resolved)
+                resolved.append(
+                    .sort(
+                        zip(labels, keys).map { SortKey(name: $0, isDescending: $1.isDescending) }))
+            case .distinct(let names) where resolvesNames:
+                let labels = resolve(names, after: &resolved)
+                resolved.append(.distinct(labels))
+            default:
+                if case .labelFormat = stage { resolvesNames = false }
+                extractsFields = extractsFields || stage.readsFields
+                resolved.append(stage)
             }
         }
+        stages += resolved == parsed ? [text] : resolved.map(\.description)
+    }
+
+    /// Returns the labels of the names, and adds the stages that fill them.
+    private mutating func resolve(_ keys: [String], after earlier: inout [Stage]) -> [String] {
+        let names = keys.map {
+            FieldName($0, hasServiceNames: hasServiceNames, extracted: extractedFields)
+        }
+        fields += names.flatMap(\.parsedLabels)
+        earlier += names.stages
+        return names.map(\.label)
     }
 
     private mutating func add(_ command: InsightsCommand) throws(SyntaxError) {
@@ -152,9 +193,12 @@ private struct Draft {
         case .parse(let regex, _):
             patterns.append(Stage.regexp(regex).description)
         case .sort(let keys):
-            if !hasParser { fields += keys.map(\.name) }
-            sorting = [Stage.sort(keys).description]
+            sortedFields = keys.map(\.field)
+            if !hasParser { fields += sortedFields.flatMap(\.parsedLabels) }
+            let resolved = keys.map { SortKey(name: $0.field.label, isDescending: $0.isDescending) }
+            sorting = [Stage.sort(resolved).description]
         case .order:
+            sortedFields = []
             sorting = []
         case .columns, .limit:
             break

@@ -1,24 +1,37 @@
+import LogEngine
 import LogModel
+import LogQL
 
-/// The number, duration or size in a comparison such as `size<10kb`.
-enum Quantity {
-    case number, duration, size
+/// The number, duration or size in a comparison such as `size<10kb`, read as a field's value is.
+struct Quantity {
+    let measured: MeasuredValue
+    /// The number, seconds or bytes.
+    let amount: Double
+    private let text: String
 
     /// Nil for other text.
     init?(_ text: String) {
-        guard Self.literal(text) != nil else { return nil }
-        self = text.last?.isNumber == true ? .number : text.lowercased().hasSuffix("b") ? .size : .duration
+        measured = MeasuredValue(reading: text)
+        guard let amount = measured.amount else { return nil }
+        self.amount = amount
+        self.text = text
     }
 
-    /// Returns it as LogQL spells it; nil for other text.
-    static func literal(_ text: String) -> String? {
+    var kind: MeasuredValue.Kind { measured.kind }
+
+    var unit: StatsUnit { kind == .duration ? .seconds : kind == .size ? .bytes : .number }
+
+    /// As LogQL spells it, which is as it was typed where that is possible.
+    var literal: String {
+        if kind == .size { return ByteSizeText.literal(UInt64(amount)) }
         // LogQL takes a leading zero for the start of an octal number.
-        let text = text.replacing(/^(-?)0+(?=[0-9])/) { $0.1 }
-        if text.wholeMatch(of: /-?(?:[0-9]*+\.)?[0-9]++(?:e-?[0-9]++)?/) != nil { return text }
-        if !text.hasPrefix("+"), DurationText.parse(text) != nil { return text }
-        guard text.lowercased().hasSuffix("b"), let bytes = try? ByteSizeText.parse(text) else { return nil }
-        // The units of LogQL are case-sensitive.
-        return ByteSizeText.literal(bytes)
+        let text = text.trimmingPrefix("+").replacing(/^(-?)0+(?=[0-9])/) { $0.1 }
+        if kind == .number {
+            let isLogQL = text.wholeMatch(of: /-?(?:[0-9]*+\.)?[0-9]++(?:e-?[0-9]++)?/) != nil
+            return isLogQL ? String(text) : GoNumber.plain(amount)
+        }
+        if DurationText.parse(String(text)) != nil { return String(text) }
+        return DurationText.go(Int64(exactly: measured.number) ?? .max)
     }
 
     /// Returns a regular expression for a decimal number with any trailing zeros; nil for other text.

@@ -102,7 +102,7 @@ struct TermParser {
         guard var parser = InsightsParser(rest[...], hasServiceNames: expressions.hasServiceNames),
             (try? PlainSearch.stages(rest)) == nil
         else { return nil }
-        parser.isInReports = InsightsName.selectsReports(scanner.text(0..<scanner.scalars.count))
+        parser.extractedFields = found.flatMap(\.extractedFields)
         let command = try parser.command()
         expressions.warnings += parser.warnings
         scanner.position +=

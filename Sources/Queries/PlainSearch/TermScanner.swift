@@ -104,12 +104,21 @@ struct TermScanner {
         return ["AND", "OR", "NOT", "and", "or", "not", "&&", "||"].contains { take(operator: $0) }
     }
 
-    /// Consumes a `-` that negates, unlike that of `-5` or `--force`.
+    /// Consumes a `-` that negates, unlike that of `--force` or `code: -5`.
     mutating func takeMinus() -> Bool {
         guard current == "-", let next = scalar(at: position + 1) else { return false }
-        if next == "-" || next == ")" || next.isDigit || next.properties.isWhitespace { return false }
+        if next == "-" || next == ")" || next.properties.isWhitespace { return false }
+        if next.isDigit && isAtValue { return false }
         position += 1
         return true
+    }
+
+    /// Whether a quantity comes next, after a sign that asks for a value.
+    private var isAtValue: Bool {
+        let previous = scalars[..<position].last { !$0.properties.isWhitespace }
+        guard let previous, ":=<>".unicodeScalars.contains(previous) else { return false }
+        var ahead = self
+        return Quantity(ahead.word(isInGroup: true)) != nil
     }
 
     /// - Parameter isInGroup: a closing parenthesis ends the atom, unless the atom has opened it.

@@ -108,6 +108,16 @@ def texts(web):
 
 
 @test
+def units(web):
+    """sizes and the units in names are shown as the server and logq show them"""
+    view = web.view(web.demo().url)
+    for count, expected in [(1000, "1000 B"), (2048, "2 KiB"), (1_500_000, "1.43 MiB")]:
+        assert values(view, "charts/units", "withUnit", [count, "bytes"]) == expected
+    for unwrap, unit in [("responseTime", "ms"), ("quantity(took_us)", "µs"), ("bytes(size)", "bytes"), ("duration(took_ms)", "s")]:
+        assert values(view, "charts/units", "unitOfQuery", ['max_over_time({a="b"} | unwrap %s [1m])' % unwrap]) == unit
+
+
+@test
 def mistakes(web):
     """the place of a mistake is found, also where the server names no line"""
     view = web.view(web.demo().url)

@@ -18,6 +18,16 @@ def typed(view):
 
 
 @test
+def missing_fields(web):
+    """`sort` and `fields` warn of a field that no line has"""
+    view = opened(web, "errored | sort tok desc")
+    view.page.locator("#notice", has_text="no matching line has the field `tok`").wait_for()
+    view.ask("errored -404 | fields pid, level, tak")
+    view.page.locator("#notice", has_text="no listed line has the field `tak`").wait_for()
+    assert "pid" not in view.page.inner_text("#notice")
+
+
+@test
 def plain_stays_plain(web):
     """B3: typed text stays editable with one chip per term, also after clicks and a reload; its LogQL is shown on request"""
     view = opened(web, "res.status>=500 errored")

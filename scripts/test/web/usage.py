@@ -48,7 +48,7 @@ def usage(web):
     loaded(view)
     assert {row[0]: row[2] for row in cells(view, "By tenant")} == {"north": "1,500", "south": "900"}
     (tenant, today, share, *_), = cells(view, "Quotas")
-    assert tenant == "north" and today.endswith("of 100 KB") and 80 <= int(share[:-1]) < 100, (today, share)
+    assert tenant == "north" and today.endswith("of 100 KiB") and 80 <= int(share[:-1]) < 100, (today, share)
     page.get_by_role("button", name="Daily figures of south").click()
     page.locator("dialog tbody td").first.wait_for()
     assert view.texts("dialog tbody td:nth-child(2)")[:6] == ["100", "140", "180", "220", "260", "0"]

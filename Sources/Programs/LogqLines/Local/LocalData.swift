@@ -82,7 +82,8 @@ package struct LocalData {
             let most = min(limit ?? .max, spool.count)
             guard most > 0 else { return }
             let request = LogQueryRequest(query: log, time: range, limit: most, direction: .forward)
-            let result = try answer { try await $0.runLog(request, over: $1).0 }
+            let (result, statistics) = try answer { try await $0.runLog(request, over: $1) }
+            printer.queryWarnings = statistics.warnings
             if case .streams(let runs) = result, log.sortKeys != nil {
                 return try printer.print(LogRow.inOrder(runs))
             }
@@ -92,10 +93,14 @@ package struct LocalData {
             let request = MetricQueryRequest(
                 query: metric, start: range.start, end: range.end,
                 step: step ?? max(1, seconds / Self.defaultSteps) * .nanosecondsPerSecond)
-            try printer.print(try answer { try await $0.run(QueryPlan(request), over: $1).0 })
+            let (result, statistics) = try answer { try await $0.run(QueryPlan(request), over: $1) }
+            printer.queryWarnings = statistics.warnings
+            try printer.print(result)
         case .metric(let metric):
             let request = InstantQueryRequest(query: metric, time: range.end)
-            try printer.print(try answer { try await $0.runInstant(request, over: $1).0 })
+            let (result, statistics) = try answer { try await $0.runInstant(request, over: $1) }
+            printer.queryWarnings = statistics.warnings
+            try printer.print(result)
         }
     }
 

@@ -1,5 +1,6 @@
 import LogModel
 import LokiAPI
+import PlainSearch
 
 /// Prints chosen fields, after the time, as a table, as CSV or as JSON lines.
 package struct FieldColumns {
@@ -9,29 +10,36 @@ package struct FieldColumns {
     private static let widthMax = 48
 
     private let titles: [String]
-    private let names: [String]
+    /// For each column, the labels of which the first that a row has is shown.
+    private let labels: [[String]]
     private var widths: [Int] = []
     private var hasHeader = false
+    /// The columns for which no row has had a value; nil before the first row.
+    private var emptyColumns: [Int]?
 
-    /// - Parameter fields: each as it was typed, and as the parsers name it.
-    package init(_ fields: [(title: String, name: String)]) {
-        titles = fields.map(\.title)
-        names = fields.map(\.name)
+    /// - Parameter hasServiceNames: false for files and pipes.
+    package init(_ keys: [String], hasServiceNames: Bool = true) {
+        titles = keys
+        // A series of a metric query may have a label `service` or `level` of its own.
+        labels = keys.map { FieldName($0, hasServiceNames: hasServiceNames).labels + [$0] }
     }
 
     /// Nil where the row lacks the field.
-    package func values(of row: LogRow) -> [String?] {
-        let labels = row.allLabels
-        return names.map { name in
-            switch name {
-            case Self.lineName: String(decoding: row.entry.line, as: UTF8.self)
-            case "level": labels["detected_level"] ?? labels[name]
-            default: labels[name]
-            }
+    package mutating func values(of row: LogRow) -> [String?] {
+        var values = values(of: row.allLabels)
+        for column in titles.indices where titles[column] == Self.lineName {
+            values[column] = String(decoding: row.entry.line, as: UTF8.self)
         }
+        emptyColumns = (emptyColumns ?? Array(titles.indices)).filter { values[$0] == nil }
+        return values
     }
 
-    func values(of labels: Labels) -> [String?] { names.map { labels[$0] } }
+    func values(of all: Labels) -> [String?] { labels.map { $0.lazy.compactMap { all[$0] }.first } }
+
+    /// About the fields that none of the rows so far has had.
+    package var warnings: [String] {
+        (emptyColumns ?? []).map { "no listed line has the field `\(titles[$0])`" }
+    }
 
     /// Call it again for more rows. A table's columns only ever widen.
     ///

@@ -19,6 +19,11 @@ package struct ResultPrinter {
     package var out = OutputBuffer()
     /// Lines or samples printed.
     package var count = 0
+    /// Those of a local query.
+    var queryWarnings: [String] = []
+
+    /// What to tell the user about the result so far.
+    package var warnings: [String] { queryWarnings + (columns?.warnings ?? []) }
 
     package init(format: OutputFormat, time: TimeOutput, forward: Bool, terminal: Terminal) {
         self.format = format
@@ -46,8 +51,10 @@ package struct ResultPrinter {
     package mutating func print(_ rows: [LogRow], isContext: Bool = false) throws(CommandFailure) {
         try refuseChart("log lines")
         defer { count += rows.count }
-        if let values = columns.map({ columns in rows.map { (time: $0.entry.time, values: columns.values(of: $0)) } }) {
-            columns?.print(values, as: format, time: time, to: &out)
+        if var chosen = columns {
+            let values = rows.map { (time: $0.entry.time, values: chosen.values(of: $0)) }
+            chosen.print(values, as: format, time: time, to: &out)
+            columns = chosen
             return
         }
         if format == .csv && count == 0 && !rows.isEmpty { out.write(CSVRow.text(["timestamp", "labels", "line"])) }

@@ -67,7 +67,13 @@ struct FlagSpellings {
         let value = String(cluster.dropFirst(1 + letters.count))
         if letters.isEmpty && Int(value) != nil {
             if isTail { return try add("-n", value: value) }
-            throw CommandFailure(sentence: "ambiguous \(cluster): use -n \(value) or -C \(value)")
+            throw CommandFailure(
+                sentence: "ambiguous \(cluster): use -n \(value) or -C \(value), "
+                    + "or NOT \(value) to exclude the number")
+        }
+        // No flag looks like `-10.0.0.7` or `-/health`, but `-20f` and `-1h` may be meant as one.
+        if isSearch, letters.isEmpty, value.wholeMatch(of: /.|\d++[a-z]{1,2}/) == nil {
+            return rewritten.append("NOT " + value)
         }
         // journalctl's -e and -xe show the newest lines, which is the default.
         let lacksPattern = letters.last != "e" || rest.first?.hasPrefix("-") != false

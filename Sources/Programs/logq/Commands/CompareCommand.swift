@@ -45,7 +45,7 @@ struct CompareCommand: ParsableCommand {
         let baseEnd = try baseTo.map { try TimeArguments.time($0, flag: "--base-to", zone: zone) } ?? baseStart.map { _ in range.start }
         let client = try server.client()
         let covered = QueryText.rangeWithBaseline(range, start: baseStart, end: baseEnd)
-        server.warn(PlainSearch.warnings(for: query))
+        server.warn(PlainSearch.warnings(for: query) + PlainSearch.warnings(for: others ?? ""))
         let query = try QueryText.logQL(query, in: covered, client: client)
         let others = try others.map { try QueryText.logQL($0, in: covered, client: client) }
         let found = try answered { () throws(LokiClientError) in

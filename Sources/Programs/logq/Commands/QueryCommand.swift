@@ -78,7 +78,7 @@ struct QueryCommand: ParsableCommand {
             translated.query = try QueryText.logQL(query, in: range, fields: shown.chosenFields, isLive: tail, client: try server.client())
             if link { StandardError.print(PageLink.text(try server.settings(), query: query, range: tail ? nil : range)) }
         } else {
-            translated.query = try QueryText.localLogQL(query, fields: shown.chosenFields)
+            translated.query = try QueryText.localLogQL(query, fields: shown.chosenFields, isLogcli: true)
         }
         server.warn(PlainSearch.warnings(for: query))
         if printsLogQL { return OutputBuffer.print(translated.query + "\n") }
@@ -121,7 +121,7 @@ struct QueryCommand: ParsableCommand {
             throw CommandFailure(
                 sentence: "--parallel would change the result of sort, distinct and in, which need the whole range: remove it")
         }
-        var printer = try shown.printer(forward: forward || stdin || tail, zone: times.zone)
+        var printer = try shown.printer(forward: forward || stdin || tail, zone: times.zone, isLocal: stdin)
         if let range {
             if tail {
                 try Follower(query: query, start: range.start, limit: limit ?? 30, delaySeconds: delayFor, server: server).run(&printer)
@@ -140,6 +140,7 @@ struct QueryCommand: ParsableCommand {
             if stats { StandardError.print("\(cost)") }
         }
         printer.out.flush()
+        server.warn(printer.warnings)
         if printer.count == 0 { throw NothingFound() }
     }
 

@@ -53,8 +53,10 @@ struct Follower {
                 }
             }
             isComplete = isComplete || message.endsHistory
+            let isFirst = printer.count == 0
             try printer.print(progress.received(message.streams))
             printer.out.flush()
+            if isFirst { server.warn(printer.warnings) }
             let dropped = message.dropped.count + message.droppedUnnamed
             if dropped > 0 {
                 let first = message.dropped.first.map { ", the first of \($0.labels) at \(printer.time.nanoseconds($0.time))" }

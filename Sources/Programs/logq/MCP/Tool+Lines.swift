@@ -134,7 +134,7 @@ private struct LineList {
     private let zone: TimeOutput
     private let lineBytes: Int
     private let fields: [String]
-    private let columns: FieldColumns
+    private var columns: FieldColumns
     private var streams: [Labels] = []
     private var cutCount = 0
     private(set) var lines: [JSONValue] = []
@@ -143,7 +143,7 @@ private struct LineList {
         zone = call.zone
         lineBytes = call.count("line_bytes")
         self.fields = fields
-        columns = FieldColumns(fields.map { ($0, PlainSearch.fieldName($0)) })
+        columns = FieldColumns(fields)
     }
 
     static func id(of row: LogRow) -> String? { row.entry.id.map { EntryCursor(time: row.entry.time, id: $0).description } }
@@ -166,6 +166,7 @@ private struct LineList {
     func finish(_ result: inout ToolResult) {
         result.set("streams", .array(streams.map(Self.selector)))
         result.set("lines", .array(lines))
+        result.warn(columns.warnings)
         if cutCount > 0 { result.omit("parts of \(cutCount) lines: raise `line_bytes`") }
     }
 
@@ -193,7 +194,7 @@ private struct LineList {
         return members
     }
 
-    private func values(of row: LogRow) -> JSONValue {
+    private mutating func values(of row: LogRow) -> JSONValue {
         // All of them together take about the room of the longest line.
         let bytesMax = min(lineBytes, ToolResult.rowBytesMax / 2 / fields.count)
         return .members(

@@ -52,7 +52,7 @@ extension Tool {
 
     private static func runFields(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
         let range = try call.range()
-        if let field = call.text("field") { return try countValues(of: PlainSearch.fieldName(field), in: range, call) }
+        if let field = call.text("field") { return try countValues(of: field, in: range, call) }
         let limit = call.count("limit")
         let query = QueryText.withFields(try call.logQL(in: range), typed: call.text("query") ?? "")
         let fields = try answered { () throws(LokiClientError) in
@@ -72,8 +72,10 @@ extension Tool {
 
     private static func countValues(of field: String, in range: TimeRange, _ call: ToolCall) throws(CommandFailure) -> ToolResult {
         let limit = call.count("limit")
-        let name = field == "level" ? "detected_level" : field
-        let lines = try call.logQL(in: range, fields: [name])
+        let resolved = FieldName(field, hasServiceNames: true)
+        let name = resolved.label
+        var lines = try call.logQL(in: range, fields: [field])
+        if !PlainSearch.isPlain(call.text("query") ?? "") { lines += resolved.stages.map { "\n\($0)" }.joined() }
         let length = max(1, range.end.saturatingSubtract(range.start) / .nanosecondsPerMillisecond)
         // The line feed ends a comment.
         let counts = "count_over_time(\(lines)\n| drop __error__, __error_details__ | \(name)!=\"\" [\(length)ms])"
@@ -84,7 +86,7 @@ extension Tool {
             JSONValue.members([("value", .shortened($0.labels[name] ?? "")), ("lines", .sample($0.value))])
         }
         var result = call.result(for: range, logQL: query)
-        result.warn(answer.warnings)
+        result.warn(answer.warnings + (rows.isEmpty ? ["no matching line has the field `\(name)`"] : []))
         result.set("values", rows: rows, limit: limit, isComplete: false, remedy: "raise `limit`")
         return result
     }

@@ -81,7 +81,7 @@ struct ToolCall {
         result.set("from", time(range.start))
         result.set("to", time(range.end))
         if let logQL { result.set("logql", text: logQL) }
-        result.warn(PlainSearch.warnings(for: text("query") ?? ""))
+        result.warn(["query", "baseline_query"].compactMap(text).flatMap(PlainSearch.warnings(for:)))
         return result
     }
 

@@ -83,9 +83,6 @@ struct StatsResponse {
         let translation = try Self.translate(search)
         let data = try LocalData(LocalQuery(translation.logQL, input: input))
         try self.init(translation, data, step: step)
-        // Without a field of that name, `service` is the program that wrote the file.
-        guard let column = groupNames.firstIndex(of: "service"), totals.allSatisfy({ $0.group[column].isEmpty }) else { return }
-        self = try StatsResponse(Self.translate(search, hasServiceNames: true), data, step: step)
     }
 
     /// Runs the search over `--stdin`.
@@ -97,8 +94,8 @@ struct StatsResponse {
 
     private typealias Translation = (logQL: String, clause: StatsClause, warnings: [String])
 
-    private static func translate(_ search: StatsSearch, hasServiceNames: Bool = false) throws -> Translation {
-        do { return try search.translated(hasServiceNames: hasServiceNames) } catch { throw CommandFailure(sentence: "\(error)") }
+    private static func translate(_ search: StatsSearch) throws -> Translation {
+        do { return try search.translated(hasServiceNames: false) } catch { throw CommandFailure(sentence: "\(error)") }
     }
 
     private init(_ translation: Translation, _ data: LocalData, step: Int64?) throws {

@@ -31,7 +31,7 @@ extension SearchCommand {
         if reverse && !paths.contains(where: Operands.isDirectory) {
             server.warn(["-r does not reverse files: pipe the lines to `tac`"])
         }
-        var printer = try shown.printer(forward: true, zone: times.zone)
+        var printer = try shown.printer(forward: true, zone: times.zone, isLocal: true)
         printer.summarizesRows = false
         if let search = StatsSearch(text) {
             try reject(lineFlags + limitFlags, with: "`stats`")
@@ -52,6 +52,7 @@ extension SearchCommand {
         } else {
             try printLines(of: query, input: input, with: &printer)
         }
+        server.warn(printer.warnings)
         guard printer.count == 0 else { return }
         server.warn(emptyNotes(for: text))
         throw NothingFound()

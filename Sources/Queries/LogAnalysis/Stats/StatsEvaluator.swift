@@ -36,6 +36,7 @@ struct StatsEvaluator {
         }
         scans.warnOfMissingValues()
         try await UnmetConditions(request: request, context: context).explain(scans.unmetConditions)
+        try await warnOfAssumedUnits()
         if request.hasUnknownZone {
             let zone = GoQuote.quoted(request.clause.timeZone)
             context.warn("steps are in UTC, because tzdata on the server lacks the zone \(zone)")
@@ -59,6 +60,25 @@ struct StatsEvaluator {
             )
         }
         return limit
+    }
+
+    /// `@duration` has the unit of Lambda's `duration_ms`, which a field `duration` may not have.
+    private func warnOfAssumedUnits() async throws(QueryError) {
+        for name in FieldName.withAssumedUnits {
+            guard let stage = name.stages.last, request.query.stages.contains(stage) else {
+                continue
+            }
+            var scan = StatsScan(groups: [], buckets: nil)
+            scan.fields = [StatsScan.Field(name.fallbacks[0], .sums)]
+            let groups = try await StatsGroups(
+                scan, of: request.query, in: request.time, steps: nil, exactSamplesMax: 0, context)
+            guard groups.count > 0, case let tally = groups.tally(of: 0), tally.unit == .number,
+                tally.count(of: .number) > 0
+            else { continue }
+            context.warn(
+                "`\(name.key)` reads the field `\(name.fallbacks[0])` as `\(name.label)`: "
+                    + "write `\(name.fallbacks[0])` if its numbers have another unit")
+        }
     }
 
     private func revealing(_ names: [String]) -> [Stage] {

@@ -186,9 +186,7 @@ final class StatsRows {
             return Rank(number: number, isMissing: number == nil, group: group)
         case .group(let index):
             let value = quantity(index, of: group)
-            return Rank(
-                number: value.kind == .text ? nil : value.number, isMissing: value.kind == .absent,
-                group: group)
+            return Rank(number: value.amount, isMissing: value.kind == .absent, group: group)
         }
     }
 

@@ -1,6 +1,7 @@
 import LogEngine
 import LogModel
 import LogQL
+import PlainSearch
 
 /// Warns if the condition of a measure cannot hold, since an error rate of 0 % looks like good news.
 struct UnmetConditions {
@@ -14,12 +15,14 @@ struct UnmetConditions {
     func explain(_ stages: [Stage]) async throws(QueryError) {
         var checked = Set<String>()
         for case .search(let search) in stages where checked.count < Self.fieldsMax {
-            guard let (name, filter) = Self.onlyField(of: search), checked.insert(name).inserted
+            guard let tests = Self.fieldTests(of: search), let (name, filter) = tests.first,
+                checked.insert(name).inserted
             else { continue }
             var hasField = search
-            hasField.alternatives = [search.alternatives[0]]
-            hasField.alternatives[0].test = .field(
-                name: name, .string(Matcher(name, .matches, ".+")))
+            for (index, test) in tests.enumerated() {
+                hasField.alternatives[index].test = .field(
+                    name: test.name, .string(Matcher(test.name, .matches, ".+")))
+            }
             let tally = try await tally(of: name, after: .search(hasField))
             if tally.lines == 0 {
                 context.warn("no matching line has the field `\(name)`")
@@ -45,15 +48,17 @@ struct UnmetConditions {
         return groups.count == 0 ? ValueTally() : groups.tally(of: 0)
     }
 
-    /// Nil unless every alternative needs a value of the same field.
-    private static func onlyField(of search: TextSearch) -> (name: String, filter: LabelFilter)? {
-        guard case .field(let name, let filter) = search.alternatives[0].test else { return nil }
+    /// Nil unless every alternative needs a value of a field that was typed.
+    private static func fieldTests(of search: TextSearch) -> [(name: String, filter: LabelFilter)]?
+    {
+        var tests: [(name: String, filter: LabelFilter)] = []
         for alternative in search.alternatives {
-            guard case .field(name, _) = alternative.test, !alternative.isNegative else {
-                return nil
-            }
+            guard case .field(let name, let filter) = alternative.test, !alternative.isNegative,
+                !RequestTerm.wrote(alternative)
+            else { return nil }
+            tests.append((name, filter))
         }
-        return (name, filter)
+        return tests
     }
 
     /// `duration_ms>1s` is a test of numbers and one of durations.
@@ -67,7 +72,8 @@ struct UnmetConditions {
 
     private static func unit(of filter: LabelFilter) -> StatsUnit? {
         switch filter {
-        case .number: .number
+        // Zero needs no unit.
+        case .number(_, _, let bound): bound == 0 ? nil : .number
         case .duration: .seconds
         case .bytes: .bytes
         case .and(let lowerBound, _): unit(of: lowerBound)

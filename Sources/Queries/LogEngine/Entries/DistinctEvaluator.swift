@@ -36,7 +36,14 @@ struct DistinctEvaluator {
                 local: { snapshot async throws(QueryError) in try merge(try await rows(of: snapshot, in: round), into: &all) },
                 receive: { try merge(try FirstRows(&$0, isForward: isForward, context: context), into: &all) })
         }
+        if all.count == 1 && all.count < limit ?? .max { warnIfAllMissing(in: all) }
         return all
+    }
+
+    /// Lines that have none of the fields count as one. Their key has only the lengths of its empty values.
+    private func warnIfAllMissing(in only: FirstRows) {
+        guard only.keys.texts.withBytes(0, { $0.count }) == fields.count - 1 else { return }
+        for field in fields { context.warn("no matching line has the field `\(field)`") }
     }
 
     /// Of one snapshot. An ID needs the whole row, so a slice is read twice if its first scan does not have that.

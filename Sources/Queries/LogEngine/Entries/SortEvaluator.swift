@@ -45,7 +45,18 @@ struct SortEvaluator {
                 local: { snapshot async throws(QueryError) in take(try await entries(of: snapshot, in: round)) },
                 receive: { take(try LogFindings(&$0, hasRanks: true, context: context)) })
         }
+        warnOfMissingFields(in: all)
         return all
+    }
+
+    /// Lines without a field come last, so the result speaks for all lines only about the first field.
+    private func warnOfMissingFields(in result: LogFindings) {
+        guard let keys = request.query.sortKeys, !result.entries.isEmpty else { return }
+        for (index, key) in keys.enumerated() {
+            if result.entries.contains(where: { SortRank.hasValues(in: $0.rank, of: keys)[index] }) { continue }
+            let isOfAll = index == 0 || result.entries.count < request.limit
+            context.warn("no \(isOfAll ? "matching" : "listed") line has the field `\(key.name)`")
+        }
     }
 
     /// The same of one snapshot.

@@ -37,7 +37,7 @@ struct CutoffTest: LabelValueTest {
         // Rows without the field come last.
         guard let value, !value.isEmpty else { return .fails }
         if let quantity {
-            guard let own = SortRank.quantity(value) else { return .fails }
+            guard let own = MeasuredValue(reading: value).amount else { return .fails }
             return (isDescending ? own < quantity : own > quantity) ? .fails : .open
         }
         var own: [UInt8] = []
@@ -48,13 +48,11 @@ struct CutoffTest: LabelValueTest {
 
     /// Nil unless the cutoff is a quantity, and the text is nothing or a unit.
     func numberTest(unit: [UInt8]) -> NumberTest? {
-        guard let quantity, !unit.contains(where: { Bytes.isDigit($0) || $0 == UInt8(ascii: ".") }),
-            let factor = ([UInt8(ascii: "1")] + unit).withUnsafeBytes(SortRank.quantity), factor > 0
-        else { return nil }
+        guard let quantity, let unit = unit.withUnsafeBytes({ QuantityUnit($0) }) else { return nil }
+        let limit = (unit.kind == .duration ? quantity * 1e9 : quantity) / unit.factor
+        guard limit.isFinite else { return nil }
         // Durations are cut to whole nanoseconds, and sizes to whole bytes.
-        let isDuration = unit.withUnsafeBytes { ValueText.unit($0) != nil || ValueText.joiningTimeUnit($0) != nil }
-        let limit = quantity / factor
-        let margin = (unit.isEmpty ? 0 : (isDuration ? 2e-9 : 2) / factor) + limit.magnitude / 1e9
+        let margin = (unit.kind == .number ? 0 : 2 / unit.factor) + limit.magnitude / 1e9
         let (below, above): (ValueVerdict, ValueVerdict) = isDescending ? (.fails, .open) : (.open, .fails)
         return NumberTest(limit: limit, margin: margin, most: .infinity, below: below, above: above) { digits, scale in
             guard let number = ValueText.number(digits, scale) else { return .open }

@@ -9,8 +9,6 @@ struct FilterTest: LabelValueTest {
     private(set) var candidatePrefixes: HexPrefixes?
     private let filter: LabelFilter
     private let test: LabelTest
-    /// In a `search`, a value of another kind fails, where a filter would set an error.
-    private let isSearch: Bool
     /// `=` and `!=` are compared directly, which saves the reference counting of `test` for each value.
     private var isEquality = false
     private var isNegative = false
@@ -18,10 +16,10 @@ struct FilterTest: LabelValueTest {
 
     init?(_ filter: LabelFilter, isSearch: Bool = false) {
         var names = RowNames()
-        guard let test = try? LabelTest(filter, names: &names) else { return nil }
+        let compiled = isSearch ? try? LabelTest(searching: filter, names: &names) : try? LabelTest(filter, names: &names)
+        guard let test = compiled else { return nil }
         self.filter = filter
         self.test = test
-        self.isSearch = isSearch
         candidates = filter.listedValues
         if !candidates.isEmpty {
             candidatePrefixes = candidates.reduce(into: HexPrefixes()) { prefixes, value in value.withUnsafeBytes { prefixes.insert($0) } }
@@ -54,10 +52,7 @@ struct FilterTest: LabelValueTest {
 
     func verdict(ofParsed value: UnsafeRawBufferPointer) -> ValueVerdict {
         guard isEquality else {
-            guard case .address(_, let negated, let pattern) = test else {
-                let verdict = test.verdict(value)
-                return verdict == .open && isSearch && !test.finds(value) ? .fails : verdict
-            }
+            guard case .address(_, let negated, let pattern) = test else { return test.verdict(value) }
             return AddressScanner.contains(value, pattern) != negated ? .passes : .fails
         }
         let isEqual = value.count == compared.count && compared.withUnsafeBytes { ByteOrder.areEqual($0, value) }

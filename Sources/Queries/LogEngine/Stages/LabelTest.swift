@@ -11,6 +11,8 @@ indirect enum LabelTest: Sendable {
     case number(name: Int32, LabelFilter.Comparison, Double)
     case duration(name: Int32, LabelFilter.Comparison, Int64)
     case bytes(name: Int32, LabelFilter.Comparison, UInt64)
+    /// A comparison in a `search` stage.
+    case quantity(name: Int32, QuantityTest)
     case address(name: Int32, negated: Bool, IPPattern)
     /// `a="1" or a="2" or …`
     case oneOf(name: Int32, ValueSet)
@@ -62,6 +64,17 @@ indirect enum LabelTest: Sendable {
         }
     }
 
+    /// Compiles a test of a `search` stage, whose comparisons read a ``MeasuredValue``.
+    init(searching filter: LabelFilter, names: inout RowNames) throws(QueryError) {
+        if case .and(let lower, let upper) = filter {
+            self = .and(try LabelTest(searching: lower, names: &names), try LabelTest(searching: upper, names: &names))
+        } else if let test = QuantityTest(filter) {
+            self = .quantity(name: names.number(filter.names[0]), test)
+        } else {
+            self = try LabelTest(filter, names: &names)
+        }
+    }
+
     /// Compiles the first alternative, or a run of equalities on one label as a set.
     private static func popAlternative(_ rest: inout ArraySlice<LabelFilter>, _ names: inout RowNames) throws(QueryError) -> LabelTest {
         let name = rest.first?.storedName
@@ -79,7 +92,7 @@ indirect enum LabelTest: Sendable {
     /// Whether ``verdict(_:)`` can say more than "open".
     var isDecidedByValue: Bool {
         switch self {
-        case .string, .oneOf, .number, .duration, .bytes: true
+        case .string, .oneOf, .number, .duration, .bytes, .quantity: true
         case .and(let left, let right), .or(let left, let right): left.isDecidedByValue && right.isDecidedByValue
         case .error, .address: false
         }
@@ -90,7 +103,7 @@ indirect enum LabelTest: Sendable {
         case .string(_, let test), .error(let test): test.alwaysHolds
         case .and(let left, let right): left.alwaysPasses && right.alwaysPasses
         case .or(let left, _): left.alwaysPasses
-        case .oneOf, .number, .duration, .bytes, .address: false
+        case .oneOf, .number, .duration, .bytes, .quantity, .address: false
         }
     }
 
@@ -105,6 +118,7 @@ indirect enum LabelTest: Sendable {
         switch self {
         case .string(_, let test): return test.holds(value ?? Self.nothing) ? .passes : .fails
         case .oneOf(_, let set): return set.verdict(value)
+        case .quantity(_, let test): return test.holds(value ?? Self.nothing) ? .passes : .fails
         case .number(_, let comparison, let literal): return compare(comparison, literal) { bytes in ValueText.number(bytes) }
         case .duration(_, let comparison, let literal): return compare(comparison, literal) { bytes in ValueText.duration(bytes) }
         case .bytes(_, let comparison, let literal): return compare(comparison, literal) { bytes in ValueText.byteSize(bytes) }
@@ -137,6 +151,7 @@ indirect enum LabelTest: Sendable {
             ) { digits, scale in
                 comparison.verdict(ValueText.duration(digits, scale, unit: unit), literal)
             }
+        case .quantity(_, let test): return test.numberTest(before: text)
         case .string(_, let test):
             guard let verdict = test.holdsUnlessEmpty.map({ $0 ? ValueVerdict.passes : .fails }) else { return nil }
             return NumberTest(limit: -1, margin: 0, most: .infinity, below: verdict, above: verdict) { _, _ in verdict }
@@ -145,16 +160,13 @@ indirect enum LabelTest: Sendable {
     }
 
     /// Whether the value passes in a `search` stage.
-    func finds(_ value: UnsafeRawBufferPointer) -> Bool {
-        let strict = verdict(value)
-        guard strict == .open, let joined = ValueText.joiningTimeUnit(value) else { return strict == .passes }
-        return joined.withUnsafeBytes { verdict($0) } == .passes
-    }
+    func finds(_ value: UnsafeRawBufferPointer) -> Bool { verdict(value) == .passes }
 
     func passes(_ labels: inout RowLabels) -> Bool {
         switch self {
         case .string(let name, let test): return labels.withValue(name) { test.holds($0) } ?? test.holds(Self.nothing)
         case .oneOf(let name, let set): return labels.withValue(name, set.contains) ?? false
+        case .quantity(let name, let test): return labels.withValue(name) { test.holds($0) } ?? false
         case .error(let test): return labels.error.map { Array($0.utf8).withUnsafeBytes { test.holds($0) } } ?? test.holds(Self.nothing)
         case .number(let name, let comparison, let value):
             return compare(name, &labels, comparison, value) { bytes in ValueText.number(bytes) }

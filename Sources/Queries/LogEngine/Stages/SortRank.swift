@@ -1,4 +1,5 @@
 import LogModel
+import LogQL
 
 /// The values of a row's sort fields as bytes whose order is that of the rows.
 ///
@@ -11,16 +12,15 @@ enum SortRank {
 
     /// From here on, a Double does not hold every integer.
     private static let exactMax = Double(1 << 53)
-    private static let quantityBytesMax = 40
+    /// Those of a quantity and its rounding error.
+    private static let quantityBytes = 10
     private static let signBit: UInt64 = 1 << 63
-    /// The letters of units and exponents, both signs for micro, and separators of digits.
-    private static let unitBytes = Array("numshdwykgtpebiµμ _,".utf8)
 
     static func append(_ value: UnsafeRawBufferPointer, isDescending: Bool, to rank: inout [UInt8]) {
         let start = rank.count + 1
         if value.isEmpty {
             rank.append(Kind.missing.rawValue)
-        } else if let number = quantity(value) {
+        } else if let number = MeasuredValue(reading: value).amount {
             rank.append(Kind.quantity.rawValue)
             // Adding zero turns -0 into 0.
             let bits = (number + 0).bitPattern
@@ -48,40 +48,19 @@ enum SortRank {
         return Double(bitPattern: bits & signBit == 0 ? ~bits : bits & ~signBit)
     }
 
-    /// A finite number, the seconds of a duration, or the bytes of a size; nil for any other text.
-    static func quantity(_ value: UnsafeRawBufferPointer) -> Double? {
-        guard mayBeQuantity(value) else { return nil }
-        if let last = value.last, Bytes.isDigit(last) || last == UInt8(ascii: "."), case .success(let number) = ValueText.number(value) {
-            return number.isFinite ? number : nil
-        }
-        if let nanoseconds = ValueText.spacedDuration(value) { return Double(nanoseconds) / 1e9 }
-        if case .success(let nanoseconds) = ValueText.duration(value) { return Double(nanoseconds) / 1e9 }
-        if case .success(let bytes) = ValueText.byteSize(value) { return Double(bytes) }
-        return DurationText.parse(String(decoding: value, as: UTF8.self)).map { Double($0) / 1e9 }
-    }
-
-    /// Rules out times, addresses and most IDs, for each of which the parsers would build an error message.
-    private static func mayBeQuantity(_ value: UnsafeRawBufferPointer) -> Bool {
-        guard let first = value.first, value.count <= quantityBytesMax else { return false }
-        let isSigned = first == UInt8(ascii: "-") || first == UInt8(ascii: "+")
-        var hasPoint = false
-        var previous: UInt8?
-        for byte in value.dropFirst(isSigned ? 1 : 0) {
-            defer { previous = byte }
-            if Bytes.isDigit(byte) { continue }
-            switch byte {
-            case UInt8(ascii: "."):
-                if hasPoint { return false }
-                hasPoint = true
-            case UInt8(ascii: "-"), UInt8(ascii: "+"):
-                if previous != UInt8(ascii: "e") && previous != UInt8(ascii: "E") { return false }
-            default:
-                let lowercased = byte &- UInt8(ascii: "A") < 26 ? byte | 0x20 : byte
-                guard previous != nil, unitBytes.contains(lowercased) else { return false }
-                hasPoint = false
+    /// Whether each field of a rank has a value.
+    static func hasValues(in rank: [UInt8], of keys: [SortKey]) -> [Bool] {
+        var rest = rank[...]
+        return keys.map { key in
+            switch rest.popFirst().flatMap(Kind.init) {
+            case .quantity?: rest = rest.dropFirst(quantityBytes)
+            case .text?:
+                let end = [UInt8](repeating: key.isDescending ? .max : 0, count: 2)
+                rest = rest[(rest.firstRange(of: end)?.upperBound ?? rest.endIndex)...]
+            case .missing?, nil: return false
             }
+            return true
         }
-        return true
     }
 
     /// What tells apart long integers, such as nanosecond timestamps, that round to one Double. It has a bias, so that it is not negative.

@@ -47,7 +47,7 @@ struct TextSearchStage: PipelineStage {
         let hiddenName: Int32
 
         init(_ name: String, _ filter: LabelFilter, names: inout RowNames) throws(QueryError) {
-            test = try LabelTest(filter, names: &names)
+            test = try LabelTest(searching: filter, names: &names)
             self.name = names.number(name)
             hiddenName = names.extracted(self.name)
         }

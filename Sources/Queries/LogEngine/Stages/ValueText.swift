@@ -22,7 +22,7 @@ package enum ValueText {
 
     /// `-12.5`, as nearly all numbers in logs are. So many digits are exact in a Double, as is the power of ten, so their quotient is the
     /// nearest one.
-    private static func plainNumber(_ bytes: UnsafeRawBufferPointer) -> Double? {
+    static func plainNumber(_ bytes: UnsafeRawBufferPointer) -> Double? {
         guard let first = bytes.first, bytes.count <= 17 else { return nil }
         var (digits, decimals, value) = (0, -1, 0)
         for byte in first == UInt8(ascii: "-") ? bytes.dropFirst() : bytes[...] {
@@ -76,21 +76,6 @@ package enum ValueText {
         do throws(DurationText.Fault) { return .success(try DurationText.parseGo(bytes: Array(text.utf8))) } catch {
             return .failure(ValueFault(details: error.description))
         }
-    }
-
-    /// `0.027ms` for `0.027 ms`, which `search`, `sort` and `stats` read, unlike Go. Nil for any other
-    /// text, and for `5 m`, which may be a length or a size.
-    static func joiningTimeUnit(_ text: UnsafeRawBufferPointer) -> [UInt8]? {
-        guard text.last == UInt8(ascii: "s"), let space = text.lastIndex(of: UInt8(ascii: " ")) else { return nil }
-        guard unit(UnsafeRawBufferPointer(rebasing: text[(space + 1)...])) != nil else { return nil }
-        var joined = Array(text)
-        joined.remove(at: space)
-        return joined
-    }
-
-    static func spacedDuration(_ text: UnsafeRawBufferPointer) -> Int64? {
-        guard case .success(let value) = joiningTimeUnit(text)?.withUnsafeBytes(duration) else { return nil }
-        return value
     }
 
     /// `3.932ms`, as nearly all durations in logs are: one number, one unit. It computes as ``DurationText/parseGo(_:)`` does.

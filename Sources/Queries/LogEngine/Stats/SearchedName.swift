@@ -14,7 +14,7 @@ package struct SearchedName {
             var tests: [LabelTest] = []
             for alternative in search.alternatives where !alternative.isNegative {
                 guard case .field(name, let filter) = alternative.test else { continue }
-                tests.append(try LabelTest(filter, names: &names))
+                tests.append(try LabelTest(searching: filter, names: &names))
             }
             if !tests.isEmpty { stages.append((tests, tests.count < search.alternatives.count)) }
         }

@@ -93,7 +93,7 @@ struct FilterParser {
         if sign.isOrdering {
             let invalid = scanner.expected("a number, a duration or a size")
             let bound = String(try value().trimmingPrefix("+"))
-            guard Quantity.literal(bound) != nil else { throw invalid }
+            guard Quantity(bound) != nil else { throw invalid }
             return try test(key, sign, [bound])
         }
         let equality =
@@ -184,12 +184,15 @@ struct FilterParser {
     }
 
     private mutating func subnets(of key: String) throws(SyntaxError) -> SearchExpression {
-        let name = PlainSearch.fieldName(String(key.trimmingPrefix("@")))
+        let names = try FieldName(checking: key, hasServiceNames: hasServiceNames).testedLabels
         try scanner.require(",")
-        let invalid = scanner.expected(#"IPv4 networks; for IPv6, write `| \#(name) = ip("…")`"#)
+        let invalid = scanner.expected(
+            #"IPv4 networks; for IPv6, write `| \#(names[0]) = ip("…")`"#)
         let texts = scanner.text(upTo: ")").split { $0.isWhitespace || ",\"'".contains($0) }
-        let conditions = texts.compactMap { Condition(name: name, subnet: String($0)) }
-        guard !texts.isEmpty && conditions.count == texts.count else { throw invalid }
+        let conditions = names.flatMap { name in
+            texts.compactMap { Condition(name: name, subnet: String($0)) }
+        }
+        guard !texts.isEmpty && conditions.count == names.count * texts.count else { throw invalid }
         return .leaf(Alternative(anyOf: conditions))
     }
 
@@ -233,10 +236,9 @@ struct FilterParser {
         _ key: String, _ sign: Condition.Operator, _ values: [String]
     ) throws(SyntaxError) -> SearchExpression {
         // In CloudWatch, `service` can only be a field.
-        let other =
-            key == "service" ? "@service" : try InsightsName.label(for: key, inReports: true)
+        let names = key == "service" ? [key, "@service"] : [key]
         var parts: [SearchExpression] = []
-        for name in [key, other].compactMap(\.self) {
+        for name in names {
             for value in values {
                 let atom = TermScanner.Atom(comparison: (name, sign), values: [value])
                 parts.append(.leaf(try Alternative(atom, hasServiceNames: hasServiceNames)))

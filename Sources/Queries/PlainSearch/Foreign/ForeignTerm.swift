@@ -128,6 +128,12 @@ enum ForeignTerm {
 
     private static func respelledOperator(_ term: String) -> String? {
         if let keyword = operators[term] { return keyword }
+        // Phones and word processors replace `-` by a dash.
+        if let sign = term.first, "!–—−".contains(sign), let next = term.dropFirst().first,
+            next.isLetter || next.isNumber || "\"/".contains(next)
+        {
+            return "-" + String(term.dropFirst())
+        }
         // A long list must not cost a regular expression for each of its terms.
         guard term.contains(where: "+!<,|".contains) || term.contains("..") || term.contains(":=")
         else { return nil }

@@ -6,9 +6,9 @@ enum InsightsCommand: Sendable {
     case filter(SearchExpression)
     /// A regular expression with these named groups.
     case parse(String, names: [String])
-    case sort([SortKey])
+    case sort([(field: FieldName, isDescending: Bool)])
     case order(isOldestFirst: Bool)
-    case columns([String], replacesEarlier: Bool)
+    case columns([FieldName], replacesEarlier: Bool)
     case limit(Int)
 }
 
@@ -20,7 +20,8 @@ struct InsightsParser {
     private(set) var warnings: [String] = []
     private let name: String
     private let hasServiceNames: Bool
-    var isInReports = false
+    /// Those of the terms before it.
+    var extractedFields: [String] = []
 
     /// Nil unless the text starts with `|` and a command. A command needs no `|` if it
     /// cannot be taken for words such as `limit exceeded`.
@@ -97,19 +98,18 @@ struct InsightsParser {
         return .limit(Int(count))
     }
 
-    private func label(for name: String) throws(SyntaxError) -> String {
-        try InsightsName.label(for: name, inReports: isInReports)
-            ?? PlainSearch.fieldName(String(name.trimmingPrefix("@")))
+    private func field(_ key: String) throws(SyntaxError) -> FieldName {
+        try FieldName(checking: key, hasServiceNames: hasServiceNames, extracted: extractedFields)
     }
 
     private mutating func columns() throws(SyntaxError) -> InsightsCommand {
-        var columns: [String] = []
+        var columns: [FieldName] = []
         repeat {
             let key = try scanner.name("a field")
             if key == InsightsName.line {
-                columns.append(PlainSearch.lineField)
+                columns.append(try field(PlainSearch.lineField))
             } else if !InsightsName.times.contains(key) {
-                columns.append(try label(for: key))
+                columns.append(try field(key))
             }
         } while scanner.take(",")
         guard scanner.isAtStageEnd else {
@@ -119,7 +119,7 @@ struct InsightsParser {
     }
 
     private mutating func sort() throws(SyntaxError) -> InsightsCommand {
-        var keys: [SortKey] = []
+        var keys: [(field: FieldName, isDescending: Bool)] = []
         _ = scanner.take("by")
         repeat {
             let key = try scanner.name("a field, as in `sort took desc`")
@@ -128,7 +128,7 @@ struct InsightsParser {
                 if keys.isEmpty { return .order(isOldestFirst: !isDescending) }
                 throw SyntaxError(.query, "invalid `sort`: expected either fields or `\(key)`")
             }
-            keys.append(SortKey(name: try label(for: key), isDescending: isDescending))
+            keys.append((try field(key), isDescending))
         } while scanner.take(",")
         return .sort(keys)
     }
@@ -146,7 +146,9 @@ struct InsightsParser {
         }
         try scanner.require("as")
         var names: [String] = []
-        repeat { names.append(try label(for: try scanner.name("a name"))) } while scanner.take(",")
+        repeat {
+            names.append(FieldName.bareName(of: try scanner.name("a name")))
+        } while scanner.take(",")
         try ExtractTerm.checkNames(names)
         let texts = glob.split(separator: "*", omittingEmptySubsequences: false)
         guard texts.count == names.count + 1 else { throw scanner.expected("a name for each `*`") }

@@ -6,14 +6,17 @@ public struct RowSearch {
     private let lines: String
     private let logQL: String
     private let clause: StatsClause
+    private let fields: [FieldName]
     /// A term cannot follow a stage.
     private let takesTerms: Bool
     /// The levels that some row spells in another way. A term on `level` finds all spellings.
     private var respelledLevels: Set<LevelClass> = []
 
     /// - Parameter rows: the group values of all rows.
-    public init(lines: String, logQL: String, clause: StatsClause, rows: [[String]]) {
+    public init(_ typed: TypedClause, logQL: String, clause: StatsClause, rows: [[String]]) {
+        let lines = typed.lines
         self.lines = lines
+        fields = typed.fields
         self.logQL = logQL
         self.clause = clause
         let search = PlainSearch.isPlain(lines) ? try? PlainSearch(parsing: lines) : nil
@@ -34,7 +37,7 @@ public struct RowSearch {
             guard let bucket, field == clause.buckets?.field else {
                 return usesTerms ? term(field, value) : stage(field, value)
             }
-            let name = usesTerms ? field : TextSearch.spelling(ofName: field)
+            let name = usesTerms ? key(of: field) ?? field : TextSearch.spelling(ofName: field)
             let (lower, upper) = ("\(name)>=\(bucket.from)", "\(name)<\(bucket.to)")
             return usesTerms ? "\(lower) \(upper)" : "| search \(lower) and \(upper)"
         }
@@ -53,7 +56,14 @@ public struct RowSearch {
             field == LevelClass.label
             && respelledLevels.contains(LevelClass(named: value) ?? .unknown)
         let escaped = value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"")
-        return "\(needsLabel ? field : PlainSearch.termName(ofLabel: field))==\"\(escaped)\""
+        let name = key(of: field) ?? (needsLabel ? field : PlainSearch.termName(ofLabel: field))
+        return "\(name)==\"\(escaped)\""
+    }
+
+    /// The name as it was typed, if its values can also come from other labels.
+    private func key(of label: String) -> String? {
+        let key = fields.first { $0.label == label && $0.labels.count > 1 }?.key
+        return key?.wholeMatch(of: /[\w.@-]++/) == nil ? nil : key
     }
 
     private static func isPrintable(_ value: String) -> Bool {

@@ -22,12 +22,13 @@ struct StatsParser {
     /// The usual spelling of the function that was read last.
     var lastCall = ""
     private(set) var hasColumns = false
-    private let isInReports: Bool
+    private let extractedFields: [String]
     /// What `sort` may call the steps.
     private var timeNames = ["time"] + InsightsName.times
 
-    init(_ text: Substring, after lines: String, hasServiceNames: Bool) {
-        isInReports = InsightsName.selectsReports(lines)
+    /// - Parameter extractedFields: those that the search before it has named.
+    init(_ text: Substring, extractedFields: [String], hasServiceNames: Bool) {
+        self.extractedFields = extractedFields
         scanner = StatsScanner(text)
         self.hasServiceNames = hasServiceNames
     }
@@ -52,12 +53,11 @@ struct StatsParser {
     }
 
     /// The label that a name stands for.
-    func field(_ name: String) throws(SyntaxError) -> String {
-        if let label = try InsightsName.label(for: name, inReports: isInReports) { return label }
-        if name == "pattern" { return PlainSearch.patternField }
-        if name == "service" && hasServiceNames { return PlainSearch.serviceName }
-        return name == "level"
-            ? LevelClass.label : PlainSearch.fieldName(String(name.trimmingPrefix("@")))
+    mutating func field(_ key: String) throws(SyntaxError) -> String {
+        let name = try FieldName(
+            checking: key, hasServiceNames: hasServiceNames, extracted: extractedFields)
+        typed.fields.append(name)
+        return name.label
     }
 
     private var names: [String] { result.groups.map(\.name) + result.measures.map(\.name) }
@@ -147,8 +147,8 @@ struct StatsParser {
     }
 
     private mutating func buckets() throws(SyntaxError) -> StatsClause.Buckets {
-        var buckets = StatsClause.Buckets(
-            field: try field(try scanner.name("a field, as in bucket(took)")))
+        let key = try scanner.name("a field, as in bucket(took)")
+        var buckets = StatsClause.Buckets(field: try field(key))
         if scanner.take(",") {
             let invalid = scanner.expected(
                 "a width of at least 0.000001, such as 100, 250ms or 1MB")

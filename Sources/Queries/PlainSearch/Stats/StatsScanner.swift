@@ -78,18 +78,10 @@ struct StatsScanner {
     mutating func quantity() -> (value: Double, unit: StatsUnit)? {
         guard rest.first?.isNumber == true || rest.first == "." else { return nil }
         let text = String(rest.prefix { $0.isWordCharacter || $0 == "." })
-        guard let kind = Quantity(text) else { return nil }
+        guard let quantity = Quantity(text) else { return nil }
         skip(text)
-        switch kind {
-        case .duration: return DurationText.parse(text).map { (Double($0) / 1e9, .seconds) }
-        case .size: return (try? ByteSizeText.parse(text)).map { (Double($0), .bytes) }
-        case .number:
-            let isPercent = take("%")
-            guard let value = Double(isPercent ? text + "e-2" : text), value.isFinite else {
-                return nil
-            }
-            return (value, isPercent ? .ratio : .number)
-        }
+        guard quantity.unit == .number && take("%") else { return (quantity.amount, quantity.unit) }
+        return Quantity(text + "e-2").map { ($0.amount, .ratio) }
     }
 
     /// Consumes a duration of whole milliseconds.

@@ -26,7 +26,7 @@ public struct StatsSearch: Sendable {
     public func parsed(hasServiceNames: Bool) throws(SyntaxError) -> (
         clause: StatsClause, typed: TypedClause
     ) {
-        var parser = StatsParser(rest, after: lines, hasServiceNames: hasServiceNames)
+        var parser = StatsParser(rest, extractedFields: [], hasServiceNames: hasServiceNames)
         let clause = try parser.clause()
         parser.typed.lines = lines
         return (clause, parser.typed)
@@ -58,33 +58,45 @@ public struct StatsSearch: Sendable {
     /// Returns the log query, and the clause with the names that its fields have there.
     ///
     /// - Parameter hasServiceNames: whether every stream gets a `service_name` at ingestion.
-    public func translated(hasServiceNames: Bool) throws(SyntaxError) -> (
-        logQL: String, clause: StatsClause, warnings: [String]
-    ) {
-        var parser = StatsParser(rest, after: lines, hasServiceNames: hasServiceNames)
+    /// - Parameter countsListedFields: adds a measure for each field of `sort` and `fields`, so
+    ///   that a missing one gets its warning.
+    public func translated(
+        hasServiceNames: Bool, countsListedFields: Bool = false
+    ) throws(SyntaxError) -> (logQL: String, clause: StatsClause, warnings: [String]) {
+        let search =
+            PlainSearch.isPlain(lines)
+            ? try PlainSearch(parsing: lines, hasServiceNames: hasServiceNames) : nil
+        let extracted = search?.terms.flatMap(\.extractedFields) ?? []
+        var parser = StatsParser(rest, extractedFields: extracted, hasServiceNames: hasServiceNames)
         var clause = try parser.clause()
-        // Without a parser, counts by service or level need not read the lines.
-        let parsed =
-            clause.fields.filter { $0 != "service_name" && $0 != LevelClass.label }
-            + parser.testedFields
-        guard PlainSearch.isPlain(lines) else {
-            var logQL =
-                parsed.allSatisfy { $0 == PlainSearch.patternField }
-                ? lines : PlainSearch.extractingFields(from: lines)
-            if parsed.contains(PlainSearch.patternField) {
-                logQL += "\n" + PlainSearch.patternStages
-            }
-            return (logQL, clause, parser.warnings)
+        var names = parser.typed.fields
+        guard let search else {
+            return (logQL(reading: names, testing: parser.testedFields), clause, parser.warnings)
         }
-        let search = try PlainSearch(parsing: lines, hasServiceNames: hasServiceNames)
         if search.listing.limit != nil {
             parser.warnings.append(
                 "all matching lines are counted: remove `limit`, or put it after `stats`")
         }
-        clause.extractedFields = search.terms.flatMap(\.extractedFields)
+        for name in countsListedFields ? try search.listedFields() : [] {
+            var count = StatsAggregate(.count)
+            count.field = name.label
+            clause.measures.append(.init(name: "count(\(name.key))", .aggregate(count)))
+            names.append(name)
+        }
+        clause.extractedFields = extracted
         return (
-            try search.logQL(of: search.terms, reading: parsed), clause,
-            search.warnings + parser.warnings
+            try search.logQL(of: search.terms, reading: names, testing: parser.testedFields),
+            clause, search.warnings + parser.warnings
         )
+    }
+
+    /// Returns lines that were typed as LogQL, with the stages that these fields need.
+    private func logQL(reading names: [FieldName], testing tested: [String]) -> String {
+        // Without a parser, counts by service or level need not read the lines.
+        let parsed = names.flatMap(\.parsedLabels) + tested
+        let needsParser = parsed.contains { $0 != PlainSearch.patternField }
+        var parts = [needsParser ? PlainSearch.extractingFields(from: lines) : lines]
+        if parsed.contains(PlainSearch.patternField) { parts.append(PlainSearch.patternStages) }
+        return (parts + names.stages.map(\.description)).joined(separator: "\n")
     }
 }

@@ -9,6 +9,8 @@ public struct TypedClause: Sendable {
     public var compares: [String] = []
     public var sort = ""
     public var limit = ""
+    /// Those of the groups and the functions.
+    public var fields: [FieldName] = []
 
     /// The whole search.
     public var text: String {

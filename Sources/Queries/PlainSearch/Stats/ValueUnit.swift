@@ -76,13 +76,13 @@ public enum ValueUnit: String, Sendable {
 
     /// Reads `10`, `-2%`, `250ms` or `1.5 MiB` as a number, a fraction, seconds or bytes.
     public static func quantity(_ text: String) -> (value: Double, unit: ValueUnit)? {
-        let joined = text.replacing(/\s+(?=[^\d\s])/, with: "").replacing("min", with: "m")
+        let joined = text.replacing(/\s+(?=[^\d\s])/, with: "")
         var scanner = StatsScanner(joined[...])
         let sign: Double = scanner.take("-") ? -1 : 1
         if let (value, unit) = scanner.quantity(), scanner.rest.isEmpty {
             return (sign * value, ValueUnit(unit))
         }
-        return Double(text).flatMap { $0.isFinite ? ($0, .number) : nil }
+        return Quantity(joined).map { ($0.amount, ValueUnit($0.unit)) }
     }
 
     /// Writes a value so that ``quantity(_:)`` reads it.

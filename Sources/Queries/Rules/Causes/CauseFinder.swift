@@ -160,7 +160,7 @@ public struct CauseFinder: Sendable {
     }
 
     private static func number(_ text: String) -> Double {
-        Double(text) ?? ValueUnit.quantity(text)?.value ?? 0
+        ValueUnit.quantity(text)?.value ?? 0
     }
 
     // MARK: steps

@@ -15,6 +15,8 @@ public struct AlertPreview {
     /// It has the suggested threshold in the place of `auto` once the curve is loaded.
     public private(set) var group: RuleGroup
     public var warnings: [String] = []
+    /// The `stats` query that shows the rule's unit and its missing fields; nil if it needs none.
+    public private(set) var table: (clause: StatsClause, logQL: String)?
     private let hasServiceNames: Bool
     private let compiled: CompiledCondition?
     private var meaning: RuleMeaning
@@ -31,13 +33,13 @@ public struct AlertPreview {
         compiled = try group.rules[0].searchCondition.map { condition throws(RuleMistake) in
             try CompiledCondition(condition, hasServiceNames: hasServiceNames)
         }
-    }
-
-    /// The `stats` query that shows the rule's unit and its missing fields; nil if it needs none.
-    public var table: (clause: StatsClause, logQL: String)? {
-        guard let table = compiled?.table else { return nil }
-        let hasConditions = table.clause.aggregates.contains { !$0.condition.isEmpty }
-        return hasConditions || !table.clause.fields.isEmpty ? table : nil
+        guard let compiled, !compiled.isMetric else { return }
+        do throws(SyntaxError) {
+            let (logQL, clause, _) = try compiled.condition.table.translated(
+                hasServiceNames: hasServiceNames, countsListedFields: true)
+            let hasConditions = clause.aggregates.contains { !$0.condition.isEmpty }
+            if hasConditions || !clause.fields.isEmpty { table = (clause, logQL) }
+        } catch { throw RuleMistake(error.message) }
     }
 
     /// Takes the unit that the ``table`` has found in the lines.

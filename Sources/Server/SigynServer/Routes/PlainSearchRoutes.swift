@@ -59,7 +59,7 @@ enum PlainSearchRoutes {
         var members: [(name: String, value: JSONValue)] = []
         if let limit = listing.limit { members.append(("limit", .number("\(limit)"))) }
         if let isOldestFirst = listing.isOldestFirst { members.append(("order", .text(isOldestFirst ? "oldest" : "newest"))) }
-        if !listing.columns.isEmpty { members.append(("columns", .array(listing.columns.map { .text($0) }))) }
+        if !listing.columns.isEmpty { members.append(("columns", .array(listing.fields.map { .text($0.label) }))) }
         return members
     }
 

@@ -70,7 +70,7 @@ enum StatsRoutes {
         let search =
             form["searches"] == "true"
             ? RowSearch(
-                lines: typed.lines, logQL: logQL, clause: clause.readingElements(of: result.arrays),
+                typed, logQL: logQL, clause: clause.readingElements(of: result.arrays),
                 rows: groups) : nil
         return .json(
             Array(

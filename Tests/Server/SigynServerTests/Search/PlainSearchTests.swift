@@ -74,6 +74,9 @@ import Testing
         "service=shop status!=(200,404)": "json", "offset<08 offset:[007 TO 09]": "logfmt", "took>01s": "json",
         "at (Handler.java:7": "fatal", "(at (Handler.java:7) see)": "fatal", "is:error and timed": "json",
         "service=(shop) status!=(200)": "json",
+        "service=shop -502": "ok", "service=shop -\(trace)": "json", "service=shop -/items/59": "ok", "service=shop (-502 -200)": "",
+        "-502 OR timed service=shop": "json ok", "offset>-1": "logfmt", "offset:[-9 TO 9]": "logfmt", "offset:(-7 OR 7)": "logfmt",
+        "size>4999": "logfmt", "size>4Ki": "logfmt", "took>0": "json ok", "took>0.01min took<0.5d": "json",
     ]
 
     private func harness() async throws -> RouteHarness {
@@ -268,7 +271,8 @@ import Testing
             "a or b": "OR", "NOT user: ann lee": "user:VALUE", "http.status!=200,404": "http.status!=(200,404)",
             "status:!200": "status!=200", "a OR !b": "-b", "user:(not bob)": "user=A AND NOT user=B", "NOT a : 1 b": "NAME:VALUE",
             "a!=1, 2": "a=(A,B)", "a!=1&&b=2": "a!=1 && b=2", "a NOT IN (1,2)": "NAME=(A,B)",
-            "a in (1,2)": "NAME=(A,B)", "a LIKE b%": "NAME=A*",
+            "a in (1,2)": "NAME=(A,B)", "a LIKE b%": "NAME=A*", "GET !404": "-404", "GET –health": "-health",
+            "size>1.5 MB": "size>1.5MB",
         ]
         for (text, remedy) in remedies {
             #expect(try await translate(text, "", harness)["warnings"]?.text.contains("write `\(remedy)`") == true, "\(text)")

@@ -49,6 +49,7 @@ export function withUnit(value, unit = "") {
 export function unitInName(name) {
     const words = `_${name}`.replace(/[.-]|(?<=[a-z])(?=[A-Z])/g, "_").toLowerCase();
     if (words.includes("_per_")) return "";
+    if (name === "responseTime") return "ms";
     return Object.entries(suffixes).find(([, suffix]) => suffix.test(words))?.[0] ?? "";
 }
 
@@ -63,6 +64,7 @@ export function unitOfQuery(query) {
     if (changesUnit) return "";
     if (code.includes("bytes_rate (")) return "Bps";
     if (code.includes("bytes_over_time (")) return "bytes";
-    if (code.includes("unwrap duration (")) return "s";
-    return unitInName(/unwrap (\w+)/.exec(code)?.[1] ?? "");
+    const [, conversion, name = ""] = /unwrap (?:(\w+) \( )?(\w+)/.exec(code) ?? [];
+    if (conversion?.startsWith("duration")) return "s";
+    return conversion === "bytes" ? conversion : unitInName(name);
 }

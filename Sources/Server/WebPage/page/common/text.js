@@ -81,11 +81,11 @@ export const levelOrder = ["unknown", "trace", "debug", "info", "warn", "error",
 /// One of `levelOrder`, whatever the program called it.
 export const levelClass = (name) => levels.get(String(name ?? "").toLowerCase()) ?? "unknown";
 
-const units = ["B", "KB", "MB", "GB", "TB", "PB"];
+const units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 export function bytes(count) {
     let unit = 0;
-    while (count >= 1000 && unit < units.length - 1) { count /= 1024; unit++; }
-    return `${unit && count < 10 ? count.toFixed(1) : Math.round(count)} ${units[unit]}`;
+    while (count >= 1024 && unit < units.length - 1) { count /= 1024; unit++; }
+    return `${unit && count < 100 ? Number(count.toPrecision(3)) : Math.round(count)} ${units[unit]}`;
 }
 
 const grouped = new Intl.NumberFormat("en-US", {maximumFractionDigits: 2});

@@ -8,14 +8,13 @@ import { quote } from "../logql/query.js";
  *     and `unit` is empty if it is unknown
  */
 
-/** The fields of ALB, CloudFront, nginx, pino and API Gateway. */
+/** The fields of ALB, CloudFront, nginx and API Gateway. */
 const knownUnits = new Map(
     Object.entries({
         target_s: "s",
         time_taken: "s",
         request_time: "s",
         rt: "s",
-        responseTime: "ms",
         responseLatency: "ms",
     }),
 );

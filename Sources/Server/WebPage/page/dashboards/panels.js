@@ -3,10 +3,10 @@ import {aggregate} from "../common/api.js";
 import {el} from "../common/dom.js";
 import {noDataAdvice} from "../common/links.js";
 import {stepFor} from "../charts/histogram.js";
-import {makeRow} from "../lines/line.js";
+import {makeRow, missingFields} from "../lines/line.js";
 import {gridOf, instantOf, loadSeries, plot, topSeries} from "../charts/plot.js";
 import {wholeRangeStages, withIntervals} from "../logql/query.js";
-import {cursorOf, read} from "../logql/search.js";
+import {cursorOf, stream} from "../logql/search.js";
 import {loadStyles} from "../common/styles.js";
 import {appendText, short} from "../common/text.js";
 import {parseDuration} from "../common/timeinput.js";
@@ -129,7 +129,14 @@ async function timeseries(panel, context) {
 async function logs(panel, context) {
     const {targets: [target], columns: chosen, forward} = panel;
     const {from, to, zone, signal} = context, query = linesOf(target.expr)?.query ?? target.expr;
-    const entries = await read({query, from, to, forward, limit: Math.min(panel.limit ?? linesMax + 1, linesMax + 1)}, signal);
+    /** @type {import("../logql/search.js").Entry[]} */
+    const entries = [];
+    /** @type {string[]} */
+    let warnings = [];
+    await stream({query, from, to, forward, limit: Math.min(panel.limit ?? linesMax + 1, linesMax + 1)}, signal, (batch, status) => {
+        entries.push(...batch);
+        warnings = status.warnings;
+    });
     if (!entries.length) return noData(panel);
     const columns = chosen ?? (new Set(entries.map(({labels}) => labels.service_name)).size > 1 ? ["service_name"] : []);
     const rows = entries.slice(0, linesMax).map((entry) => {
@@ -140,7 +147,8 @@ async function logs(panel, context) {
     const grid = el("div", {role: "grid", "aria-label": "Lines", tabindex: "0"}, rows);
     grid.style.setProperty("--template", `12ch 5ch ${"minmax(0, 16ch) ".repeat(columns.length)}minmax(0, 1fr)`);
     const end = wholeRangeStages(query).sort ? "first" : forward ? "oldest" : "newest";
-    return [grid, entries.length > linesMax ? el("p", {}, `The ${end} ${linesMax} lines; click the title for all.`) : ""];
+    const notes = [...warnings, ...missingFields(entries, chosen)].map((text) => el("p", {}, text));
+    return [grid, entries.length > linesMax ? el("p", {}, `The ${end} ${linesMax} lines; click the title for all.`) : "", ...notes];
 }
 
 /** @type {Record<string, Renderer>} */

@@ -18,6 +18,10 @@ export function valueOf(entry, name) {
     return entry.fields.get(name) ?? "";
 }
 
+/** @type {(entries: import("../logql/search.js").Entry[], columns?: string[]) => string[]} a warning for each empty column */
+export const missingFields = (entries, columns = []) =>
+    columns.filter((name) => entries.length && !entries.some((entry) => valueOf(entry, name))).map((name) => `no listed line has the field \`${name}\``);
+
 /// The fields of a line, and those inside Docker's wrapper: `[{title, pairs, sources}]`, with the sources that `withField` takes.
 export function layersOf(entry) {
     const object = readObject(entry.text), inner = readWrapped(object);

@@ -5,6 +5,7 @@ import { wholeRangeStages } from "../logql/query.js";
 import { cursorOf, firstPage, laterPage, Search } from "../logql/search.js";
 import { address, sortKey, states } from "../common/state.js";
 import { bytes, number, plural } from "../common/text.js";
+import { missingFields } from "./line.js";
 
 /** @typedef {import("../logql/search.js").Entry} Entry */
 
@@ -18,6 +19,8 @@ export class Pager {
     total = null;
     /** @type {number | undefined} that of `| limit` */
     limit;
+    /** @type {string[] | undefined} those of `| fields` */
+    columns;
     #pageSize = singlePage;
     #counted = 0;
     #isInterrupted = false;
@@ -98,7 +101,8 @@ export class Pager {
                     if (!isLast) onBatch();
                 });
             search.isDone ||= isSinglePage;
-            notice([...search.warnings].join("\n"));
+            const missing = missingFields(this.list.entries, this.columns);
+            notice([...search.warnings, ...missing].join("\n"));
             if (this.hasFirstPage) return;
             this.hasFirstPage = true;
             say(`${plural(this.list.count, "line")} shown`);

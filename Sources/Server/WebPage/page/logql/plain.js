@@ -24,7 +24,7 @@ export async function translate(text, {from, to}, {isID, signal, fields, diagnos
 }
 
 /** @param {Translation} search a row always has its level and line */
-export const columnsOf = ({columns}) => columns?.filter((name) => name !== "__line__" && name !== "level");
+export const columnsOf = ({columns}) => columns?.filter((name) => name !== "__line__" && name !== "detected_level");
 
 /** @param {string} text */
 export const phrase = (text) => `"${text.replace(/[\\"]/g, "\\$&")}"`;

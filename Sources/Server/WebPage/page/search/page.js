@@ -319,7 +319,8 @@ export class SearchPage {
             toast("Live tail needs a log query");
         }
         state.order = search.order ?? state.order;
-        state.columns = columnsOf(search) ?? state.columns;
+        this.pager.columns = columnsOf(search);
+        state.columns = this.pager.columns ?? state.columns;
         this.pager.limit = search.limit;
         this.accept(search, isMetric ? "chart" : state.live ? "lines" : state.tab, context);
         if (!isMetric && !state.live) return this.#lines(context);

@@ -2,9 +2,10 @@ import LogModel
 import LogQL
 import LogScan
 
-/// A field's value as `stats` reads it. The unit of a column is known only after the scan.
-package struct MeasuredValue {
-    package enum Kind {
+/// A value as `search`, `sort`, `stats` and search rules read it (docs/reference/stats.md).
+/// Only Loki's label filters and conversions use ``ValueText`` instead.
+package struct MeasuredValue: Sendable {
+    package enum Kind: Sendable {
         case absent, text, number, duration, size
     }
 
@@ -17,22 +18,18 @@ package struct MeasuredValue {
         self.number = number
     }
 
-    /// What does not start like a number is text, without the cost of an error.
-    package init(reading text: UnsafeRawBufferPointer) {
-        kind = text.isEmpty ? .absent : .text
-        guard let first = text.first, let last = text.last else { return }
-        guard Bytes.isDigit(first) || text.count > 1 && "+-.".utf8.contains(first) else { return }
-        if Bytes.isDigit(last) {
-            guard case .success(let value) = ValueText.number(text), value.isFinite else { return }
-            self = MeasuredValue(.number, value)
-        } else if last | 0x20 == UInt8(ascii: "b") {
-            guard case .success(let value) = ValueText.byteSize(text) else { return }
-            self = MeasuredValue(.size, Double(value))
-        } else if let value = ValueText.spacedDuration(text) {
-            self = MeasuredValue(.duration, Double(value))
-        } else if case .success(let value) = ValueText.duration(text) {
-            self = MeasuredValue(.duration, Double(value))
+    /// The number, seconds or bytes, by which values are ordered; nil unless it is a quantity.
+    package var amount: Double? {
+        switch kind {
+        case .absent, .text: nil
+        case .number, .size: number
+        case .duration: number / 1e9
         }
+    }
+
+    /// Whether one column of `stats` can have both.
+    package func isComparable(with other: MeasuredValue) -> Bool {
+        fits(.number) && other.fits(.number) || fits(.seconds) && other.fits(.seconds)
     }
 
     /// A bare number is a size among sizes, but only 0 is also a duration.
@@ -84,22 +81,8 @@ struct QuantityMeasure: RowMeasure {
     let isTemplate = false
 
     func values(of operands: [[ScaledInteger]], units: [[UInt8]]) -> [Double]? {
-        let (numbers, suffix) = (operands[0], units[0])
-        guard let last = suffix.last else {
-            return numbers.map { ValueText.number($0.digits, $0.scale) ?? .nan }
-        }
-        if last | 0x20 == UInt8(ascii: "b") {
-            guard let unit = ValueText.byteUnit(suffix) else { return nil }
-            return numbers.map { number in
-                let bytes = ValueText.byteSize(number.digits, number.scale, unit: unit)
-                return bytes.map { MeasuredValue(.size, $0).sample } ?? .nan
-            }
-        }
-        guard let unit = suffix.withUnsafeBytes({ ValueText.unit($0) }) else { return nil }
-        return numbers.map { number in
-            let nanoseconds = ValueText.duration(number.digits, number.scale, unit: unit)
-            return nanoseconds.map { MeasuredValue(.duration, Double($0)).sample } ?? .nan
-        }
+        guard let unit = units[0].withUnsafeBytes({ QuantityUnit($0) }) else { return nil }
+        return operands[0].map { unit.value($0.digits, $0.scale)?.sample ?? .nan }
     }
 
     func value(of text: UnsafeRawBufferPointer) -> Double { MeasuredValue(reading: text).sample }

@@ -96,6 +96,11 @@ def test_service_is_the_name_of_the_service_in_sort_and_fields(logs: Logs) -> No
     )
 
 
+def test_a_sort_by_a_label_mentions_the_field_that_it_hides(logs: Logs) -> None:
+    logs.server.push([(time.time_ns(), {"service_name": "edge", "host": "a"}, "host=b")])
+    assert "`host_extracted`" in logs.logq("query", "host=b | sort host").stderr
+
+
 def test_an_assumed_unit_is_reported(logs: Logs) -> None:
     assert logs.stats("service=pay | stats max(@duration)")["warnings"] == []
     [warning] = logs.stats("service=events | stats max(@duration)")["warnings"]

@@ -46,6 +46,7 @@ struct SortEvaluator {
                 receive: { take(try LogFindings(&$0, hasRanks: true, context: context)) })
         }
         warnOfMissingFields(in: all)
+        warnOfHiddenFields(in: all)
         return all
     }
 
@@ -56,6 +57,19 @@ struct SortEvaluator {
             if result.entries.contains(where: { SortRank.hasValues(in: $0.rank, of: keys)[index] }) { continue }
             let isOfAll = index == 0 || result.entries.count < request.limit
             context.warn("no \(isOfAll ? "matching" : "listed") line has the field `\(key.name)`")
+        }
+    }
+
+    /// A condition also tests the field that a label or metadata hides, but `sort` reads only one value.
+    private func warnOfHiddenFields(in result: LogFindings) {
+        guard let keys = request.query.sortKeys, !result.entries.isEmpty else { return }
+        let first = result.line(0)
+        let sources = [first.labels, first.entry.structuredMetadata, first.entry.parsed]
+        for name in keys.map(\.name) {
+            let hiddenName = name + "_extracted"
+            let hidden = sources.compactMap { $0[hiddenName] }
+            guard !hidden.isEmpty, !sources.contains(where: { $0[name] == hidden[0] }) else { continue }
+            context.warn("`sort` reads the label or metadata `\(name)`: the field of that name is `\(hiddenName)`")
         }
     }
 

@@ -80,6 +80,9 @@ enum ForeignTerm {
         if atom.text.hasPrefix("extract:") {
             return #"`extract:` needs quotes and a name, as in extract:"duration: <took> ms""#
         }
+        if atom.text == "|" && next?.properties.isLowercase == true {
+            return "`|` is taken literally, since no stage follows it: remove it, or use quotes"
+        }
         // Most searches need not compile the expressions.
         let hasSigns =
             atom.text.contains(where: "*?~^%/\\{[($@".contains) || atom.text.hasPrefix("_")
@@ -122,7 +125,7 @@ enum ForeignTerm {
 
     private static func isOperatorInList(_ value: String) -> Bool {
         let hasSign = value.first == "-" || value.first == "!"
-        let isNegated = hasSign && value.dropFirst().first?.isLetter == true
+        let isNegated = hasSign && value.count > 1 && Quantity(value) == nil
         return isNegated || value == "and" || value == "not" || value == "&&"
     }
 
@@ -135,7 +138,7 @@ enum ForeignTerm {
             return "-" + String(term.dropFirst())
         }
         // A long list must not cost a regular expression for each of its terms.
-        guard term.contains(where: "+!<,|".contains) || term.contains("..") || term.contains(":=")
+        guard term.contains(where: "+!<>,|".contains) || term.contains("..") || term.contains(":=")
         else { return nil }
         if let match = term.wholeMatch(of: /([+!])([^\W\d].*+)/) {
             return (match.1 == "!" ? "-" : "") + String(match.2)
@@ -143,6 +146,9 @@ enum ForeignTerm {
         let comparison = /([\w.@-]++)(:=|:!=?|<>|!==?|[:=])(.++)/
         guard let (_, key, sign, value) = term.wholeMatch(of: comparison)?.output else {
             return nil
+        }
+        if sign == "=", let bound = value.wholeMatch(of: /([<>])(\d.*+)/) {
+            return "\(key)\(bound.1)=\(bound.2)"
         }
         if sign == ":=" { return "\(key)=\(value)" }
         if [":!", ":!=", "<>", "!=="].contains(sign) { return "\(key)!=\(value)" }

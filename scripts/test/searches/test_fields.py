@@ -16,7 +16,7 @@ REPORTS = [
     for n, ms in enumerate([1500, 9000, 40, 2200])
 ]
 EVENTS = [
-    json.dumps({"@mt": text, "duration": took, "service": "inner"})
+    json.dumps({"@mt": text, "duration": took, "service": "inner", "offset": took})
     for text, took in [("b", 5), ("c", 70), ("a", 9)]
 ]
 # A value, a larger one, and a bound between them.
@@ -77,7 +77,7 @@ def test_the_usual_search_finds_the_slowest_invocation(logs: Logs) -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "value"), [("@mt", "c"), ("@duration", "70"), ("@service", "inner")]
+    ("name", "value"), [("@mt", "c"), ("@duration", "70"), ("@service", "inner"), ("offset", "70")]
 )
 def test_a_name_is_the_same_field_everywhere(logs: Logs, name: str, value: str) -> None:
     search = f"service=events {name}=* | sort {name} desc | fields {name} | limit 1"

@@ -36,7 +36,7 @@ extension Parser {
     private mutating func sortKeys() throws(SyntaxError) -> [SortKey] {
         var keys: [SortKey] = []
         repeat {
-            let name = try identifier()
+            let name = try fieldName()
             let isDescending = take(name: "desc")
             if !isDescending { _ = take(name: "asc") }
             if case .identifier = current { throw unexpected(["asc", "desc", ","]) }

@@ -23,7 +23,7 @@ public struct Subquery: Equatable, Sendable {
 
 extension SortKey: CustomStringConvertible {
     /// `took desc`
-    public var description: String { isDescending ? name + " desc" : name }
+    public var description: String { name.asLabelName + (isDescending ? " desc" : "") }
 }
 
 extension Stage {

@@ -74,7 +74,7 @@ export class Results {
 
     #chooseColumns(entries) {
         const services = new Set(entries.slice(0, 500).map((entry) => entry.labels.service_name));
-        const sorted = sortKey()?.name ?? wholeRangeStages(states.search.query).sort?.words[1].text;
+        const sorted = sortKey()?.name ?? wholeRangeStages(states.search.query).sort?.label.match(/^sort (?:field\(")?([^\s,"]+)/)?.[1];
         this.columns = states.search.columns ?? [...new Set([services.size > 1 && "service_name", sorted].filter(Boolean))];
         this.#template(entries);
     }

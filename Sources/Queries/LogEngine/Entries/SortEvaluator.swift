@@ -45,7 +45,32 @@ struct SortEvaluator {
                 local: { snapshot async throws(QueryError) in take(try await entries(of: snapshot, in: round)) },
                 receive: { take(try LogFindings(&$0, hasRanks: true, context: context)) })
         }
+        warnOfMissingFields(in: all)
+        warnOfHiddenFields(in: all)
         return all
+    }
+
+    /// Lines without a field come last, so the result speaks for all lines only about the first field.
+    private func warnOfMissingFields(in result: LogFindings) {
+        guard let keys = request.query.sortKeys, !result.entries.isEmpty else { return }
+        for (index, key) in keys.enumerated() {
+            if result.entries.contains(where: { SortRank.hasValues(in: $0.rank, of: keys)[index] }) { continue }
+            let isOfAll = index == 0 || result.entries.count < request.limit
+            context.warn("no \(isOfAll ? "matching" : "listed") line has the field `\(key.name)`")
+        }
+    }
+
+    /// A condition also tests the field that a label or metadata hides, but `sort` reads only one value.
+    private func warnOfHiddenFields(in result: LogFindings) {
+        guard let keys = request.query.sortKeys, !result.entries.isEmpty else { return }
+        let first = result.line(0)
+        let sources = [first.labels, first.entry.structuredMetadata, first.entry.parsed]
+        for name in keys.map(\.name) {
+            let hiddenName = name + "_extracted"
+            let hidden = sources.compactMap { $0[hiddenName] }
+            guard !hidden.isEmpty, !sources.contains(where: { $0[name] == hidden[0] }) else { continue }
+            context.warn("`sort` reads the label or metadata `\(name)`: the field of that name is `\(hiddenName)`")
+        }
     }
 
     /// The same of one snapshot.

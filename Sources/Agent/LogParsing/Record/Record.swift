@@ -14,6 +14,8 @@ public struct Record: Sendable {
     public var time: Timestamp = 0
     /// The time that the source gave it, which no other line of the source has; ``time`` may become another.
     public var givenTime: Timestamp = 0
+    /// Its own time is unknown as long as ``time`` equals this one.
+    public var assumedTime: AssumedTime?
     /// When it was written, if ``givenTime`` is only its read time.
     public var window = WriteWindow()
     /// Whether it is an event of CloudWatch Logs with an ID.
@@ -56,6 +58,7 @@ public struct Record: Sendable {
         if !tenant.isEmpty { tenant = "" }
         self.time = time
         givenTime = time
+        assumedTime = nil
         isIdentifiedEvent = false
         if window != WriteWindow() { window = WriteWindow() }
         (isFromSyslog, hasZonelessTime, hasDefaultPriority) = (false, false, false)

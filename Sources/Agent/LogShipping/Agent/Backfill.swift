@@ -16,6 +16,7 @@ public final class Backfill {
         public var failure: String?
         /// Nil if detection is off, or the file has an AWS format.
         public var detected: DetectionCounts?
+        public var untimed = UntimedCounts()
     }
 
     private let reader: ObjectReader
@@ -85,6 +86,9 @@ public final class Backfill {
         }
         begin(path, time: modified, labels: labels.labels)
         reader.lines.earlierRuns = (history?.runs ?? [])[...]
+        _ = reader.lines.flow.pipeline.withDetection {
+            $0.times.secondaryTimes = history?.usesSecondaryTimes == false ? .ignored : .beforeFirstTimestamp
+        }
         let before = (joined: reader.lines.flow.pipeline.joinedCount, givenTimes: reader.lines.flow.givenTimeCount)
         var buffer = [UInt8](repeating: 0, count: 256 << 10)
         do {
@@ -109,6 +113,7 @@ public final class Backfill {
         let counts = reader.lines.counts
         (report.lines, report.records, report.unparsed, report.dropped) = (counts.lines, counts.records, counts.unparsed, counts.dropped)
         report.records -= reader.lines.flow.pipeline.joinedCount - before.joined
+        report.untimed = exchange(&reader.lines.flow.untimed, with: UntimedCounts())
         let detected = reader.lines.flow.pipeline.withDetection { exchange(&$0.counts, with: DetectionCounts()) }
         if let detected, detected.entries > 0 { report.detected = detected }
         if let history, !reader.lines.format.isOfAWS, reader.lines.flow.givenTimeCount > before.givenTimes || hasTimesOfDay(detected) {

@@ -11,6 +11,8 @@ struct BackfillHistory {
     }
 
     private(set) var runs: [Run] = []
+    /// False if a release before 0.8 has read the file, whose lines must keep their times.
+    private(set) var usesSecondaryTimes = true
     private let directory: String
     private let statePath: String
     private let path: String
@@ -32,6 +34,7 @@ struct BackfillHistory {
         guard let count = state["head_bytes"]?.integer, (0...Int64(head.count)).contains(count),
             state["head_crc32c"]?.integer == Int64(CRC32C.checksum(Array(head.prefix(Int(count)))))
         else { return }
+        usesSecondaryTimes = state["secondary_times"] == .boolean(true)
         for run in state["runs"]?.array ?? [] {
             guard let lines = run[0]?.integer, let time = run[1]?.integer, lines > runs.last?.lines ?? 0 else {
                 throw ConfigError("\(statePath) is corrupt; remove it to \(remedy)")
@@ -46,7 +49,7 @@ struct BackfillHistory {
         let list = (runs + [run]).map { JSONValue.array([.number("\($0.lines)"), .number("\($0.time)")]) }
         let members: [(name: String, value: JSONValue)] = [
             ("path", .text(path)), ("head_bytes", .number("\(head.count)")), ("head_crc32c", .number("\(CRC32C.checksum(head))")),
-            ("runs", .array(list)),
+            ("runs", .array(list)), ("secondary_times", .boolean(usesSecondaryTimes)),
         ]
         try disk.makeDirectory(directory)
         try disk.writeWhole(StateFile.bytes(version: 1, members), to: statePath)

@@ -11,6 +11,8 @@ package final class LocalReader {
 
     /// The limit of a line without detection.
     package static let rawLineBytesMax = 64 << 20
+    /// A longer line is cut. No server limits these lines, and a search must see their ends.
+    package static let lineBytesMax = 16 << 20
     private static let slowQueryMark = Array("\n# ".utf8)
 
     private let reader: ObjectReader
@@ -27,6 +29,7 @@ package final class LocalReader {
     ) throws(Failure) {
         var detection = DetectStage()
         detection.times.isBackfill = true
+        detection.times.secondaryTimes = .used
         var source = SourceOptions.backfill()
         source.stages = detects ? [detection] : []
         let world = World(clock: .system, random: World.system.random, say: { _ in })
@@ -40,14 +43,13 @@ package final class LocalReader {
             lineBytesMax: detects ? config.lineBytesMax : Self.rawLineBytesMax,
             isStopping: { false })
         flow.show = take
-        // No server limits these lines, and a search must see their ends.
-        if detects { flow.sentBytesMax = flow.readBytesMax }
+        if detects { flow.sentBytesMax = Self.lineBytesMax }
         if detects { flow.serviceNames = ServiceNames() }
         // As metadata, the name would make `error` match all lines of error.log.
         if let path { flow.baseLabels.set("filename", Nearby.realpath(path)) }
         self.detects = detects
         reader = ObjectReader(
-            detects ? .automatic : FormatOptions(), flow: flow, lineBytesMax: flow.readBytesMax)
+            detects ? .automatic : FormatOptions(), flow: flow, lineBytesMax: flow.sentBytesMax)
         reader.begin(key: path ?? "-", time: time)
         reader.text.isLiteral = !detects
     }
@@ -71,6 +73,11 @@ package final class LocalReader {
 
     /// Whether entries consist of the bytes of their lines. False until the format is known.
     package var isVerbatim: Bool { reader.isVerbatim }
+
+    package var untimed: UntimedCounts { reader.lines.flow.untimed }
+
+    /// The number of lines that were cut at ``lineBytesMax``.
+    package var truncatedCount: Int { reader.lines.flow.truncatedCount }
 
     /// Must see all text before boundaries are sought in it.
     package func preview(_ text: UnsafeRawBufferPointer) {

@@ -41,6 +41,7 @@ struct ObjectLines {
     private var parser: LineParser
     /// The time for lines that have none: of the line before, of the object's name, of the object.
     var fallback: Timestamp = 0
+    private var isFallbackOfLine = false
     private var labels = Fields()
     private var origin = Fields()
     private var key = ""
@@ -72,6 +73,7 @@ struct ObjectLines {
         for label in about.labels { labels.set(label.name, label.value) }
         for (name, value) in common { labels.set(name, value) }
         fallback = about.time ?? time
+        isFallbackOfLine = false
         // Only the records of a stream have no key, and `time` is their arrival.
         window.isLive = key.isEmpty
         window.start = key.isEmpty ? time.saturatingSubtract(Self.streamDelayNanoseconds) : nil
@@ -127,6 +129,7 @@ struct ObjectLines {
         let outcome = syslog?.parse(line, from: "", into: &record) ?? parser.parse(line, into: &record)
         if outcome == .record && record.time != before {
             fallback = record.time
+            isFallbackOfLine = true
             earlierRuns = []
         }
         hand(outcome)
@@ -199,6 +202,7 @@ struct ObjectLines {
         while let run = earlierRuns.first, run.lines < counts.lines { earlierRuns.removeFirst() }
         let base = earlierRuns.first?.time ?? fallback
         flow.begin(&record, labels: labels, time: base.saturatingAdd(Int64(counts.lines)), origin: origin)
+        record.assumedTime = AssumedTime(record.time, isInherited: isFallbackOfLine)
         if !internals.isEmpty && !options.hasAWSLabels { record.extracted = internals }
         if window.isLive { record.window = window }
         record.slot = slot

@@ -31,6 +31,8 @@ package struct SourceFlow {
     private var unparsed: [LineFormat: Int] = [:]
     /// Entries so far that have kept the time that the source gave them.
     private(set) var givenTimeCount = 0
+    var untimed = UntimedCounts()
+    private(set) var truncatedCount = 0
     /// Set for events of CloudWatch Logs. It follows the stages, which may name the service or mask the group.
     var logGroupService: LogGroupService?
     /// These follow the stages too, so that a stage's selector matches the configured labels.
@@ -239,6 +241,7 @@ package struct SourceFlow {
         if record.hasLineFeed && record.line.last == 0x0A { record.line.removeLast() }
         if record.line.count > sentBytesMax {
             record.metadata.set("truncated", "true")
+            truncatedCount += 1
             var cut = sentBytesMax
             // Not within a character.
             while cut > 0 && record.line[cut] & 0xC0 == 0x80 { cut -= 1 }
@@ -249,6 +252,9 @@ package struct SourceFlow {
         logGroupService?.addName(to: &record.labels)
         serviceNames?.addName(to: &record)
         senderHosts?.relabel(&record)
+        if let assumed = record.assumedTime, assumed.time == record.time, !record.line.allSatisfy(Bytes.isSpace) {
+            untimed.add(assumed)
+        }
         // What its writer says of the time may be said of other lines, too.
         if record.time == record.givenTime {
             givenTimeCount += 1

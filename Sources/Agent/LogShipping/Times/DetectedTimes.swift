@@ -16,6 +16,16 @@ struct DetectedTimes: Sendable {
         case inFuture
     }
 
+    /// Which lines may get the time of a field such as `time_iso8601`. The time is part of an
+    /// entry's identity, so a line that an earlier release may have sent must not get another.
+    enum SecondaryTimes {
+        case ignored
+        /// Only a ``BackfillHistory`` tells that lines were sent, and it covers only these.
+        case beforeFirstTimestamp
+        case used
+    }
+
+    var secondaryTimes = SecondaryTimes.ignored
     var zones = TimeZones()
     /// The source knows when each line was written or sent.
     var hasSourceTimes = false
@@ -41,6 +51,10 @@ struct DetectedTimes: Sendable {
             || record.metadata.index(of: "event_id") != nil
         if record.hasZonelessTime { placeSyslogHeader(of: &record) }
         let time = record.line.withUnsafeBytes { line -> Timestamp? in
+            var header = header
+            if secondaryTimes != .ignored && !header.hasTime && !hasSourceTime {
+                header.time = LineHeader.secondaryTime(of: line)
+            }
             guard let claim = ClaimedTime(header, of: line) else { return nil }
             return hasSourceTime ? rank(claim, againstTransportOf: record) : rank(claim, of: record)
         }
@@ -49,9 +63,17 @@ struct DetectedTimes: Sendable {
         if let time, time <= present.saturatingAdd(TimeZones.futureNanosecondsMax) {
             record.time = time
             previous[record.slot] = time
+            record.assumedTime = nil
+            if secondaryTimes == .beforeFirstTimestamp && header.hasTime {
+                secondaryTimes = .ignored
+            }
             return .used
         }
-        if isBackfill, !hasSourceTime, let time = previous[record.slot] { record.time = time }
+        if isBackfill, !hasSourceTime, let time = previous[record.slot] {
+            record.time = time
+            record.assumedTime = AssumedTime(time, isInherited: true)
+        }
+        record.assumedTime?.replacesFutureTime = time != nil
         return time == nil ? .absent : .inFuture
     }
 
@@ -130,5 +152,6 @@ struct DetectedTimes: Sendable {
         record.time =
             time(header, layout: layout, in: window, readAt: record.givenTime) ?? record.time
         previous[record.slot] = record.time
+        if secondaryTimes == .beforeFirstTimestamp { secondaryTimes = .ignored }
     }
 }

@@ -30,6 +30,23 @@ struct FieldHeader {
         fields("record", .object(fields("level", .object(fields("name", .level(.library)))) + loguruTime)),
     ].flatMap { $0 }
 
+    /// The time fields of access logs, exports and rarer libraries, best first.
+    private static let secondaryTimes: [Field] = [
+        // nginx; API Gateway; Traefik; Cloudflare
+        fields("msec time_iso8601 time_local requestTimeEpoch requestTime", .time),
+        fields("StartUTC StartLocal EdgeStartTimestamp", .time),
+        // journalctl; Kubernetes' audit log; OpenTelemetry; Azure; Splunk and VictoriaLogs
+        fields("__REALTIME_TIMESTAMP requestReceivedTimestamp timeUnixNano", .time),
+        fields("TimeGenerated _time", .time),
+        // Log4j 2
+        fields("instant", .object(fields("epochSecond", .time))),
+        fields("Time TIME TIMESTAMP timeStamp time_stamp timestamp_ms @time T t dt", .time),
+        fields("dateTime DateTime date_time log_time logTime logged_at", .time),
+        fields("eventTime event_time eventtime request_time", .time),
+        // Envoy and Istio; Kong; Fluent Bit
+        fields("start_time startTime started_at date Date", .time),
+    ].flatMap { $0 }
+
     private static let timeBytesMax = 64
     private static let traceIDBytesMax = 128
 
@@ -40,8 +57,24 @@ struct FieldHeader {
     /// Nil if the line is neither a JSON object nor logfmt with a timestamp or a level.
     @inline(__always)
     static func read(_ line: UnsafeRawBufferPointer) -> LineHeader? {
+        startsWithField(line) ? readFields(line) : nil
+    }
+
+    static func secondaryTime(of line: UnsafeRawBufferPointer) -> LineHeader.Time? {
+        guard startsWithField(line) else { return nil }
+        var reader = FieldHeader(line: line)
+        if line.has("{") {
+            _ = reader.readObject(at: 0, secondaryTimes, rank: nil)
+        } else {
+            reader.readLogfmt(secondaryTimes)
+        }
+        return reader.header.time
+    }
+
+    @inline(__always)
+    private static func startsWithField(_ line: UnsafeRawBufferPointer) -> Bool {
         let key = line.prefix { Bytes.isNameByte($0) || $0 == UInt8(ascii: ".") }
-        return (key.isEmpty ? line.has("{") : line.has("=", at: key.count)) ? readFields(line) : nil
+        return key.isEmpty ? line.has("{") : line.has("=", at: key.count)
     }
 
     private static func readFields(_ line: UnsafeRawBufferPointer) -> LineHeader? {
@@ -53,7 +86,7 @@ struct FieldHeader {
             return reader.header
         }
         reader.header.syntax = .logfmt
-        reader.readLogfmt()
+        reader.readLogfmt(topLevel)
         return reader.header.isEmpty ? nil : reader.header
     }
 
@@ -81,11 +114,11 @@ struct FieldHeader {
         return hasMember
     }
 
-    private mutating func readLogfmt() {
+    private mutating func readLogfmt(_ fields: [Field]) {
         var pairs = TextParts(line)
         while let pair = pairs.nextPair() {
-            if pair.standsAlone, let index = index(of: pair.key, in: Self.topLevel) {
-                take(pair.value, as: Self.topLevel[index].role, rank: index)
+            if pair.standsAlone, let index = index(of: pair.key, in: fields) {
+                take(pair.value, as: fields[index].role, rank: index)
             }
         }
     }

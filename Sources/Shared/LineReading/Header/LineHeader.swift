@@ -39,4 +39,11 @@ public struct LineHeader: Sendable {
         self = FieldHeader.read(line) ?? TextHeader.read(line)
         isIndented = line.first.map(Bytes.isSpace) == true
     }
+
+    /// Returns the time in a field such as nginx's `time_iso8601` or Envoy's `start_time`.
+    ///
+    /// It is not part of the header, which decides where entries begin and what their levels are.
+    public static func secondaryTime(of line: UnsafeRawBufferPointer) -> Time? {
+        FieldHeader.secondaryTime(of: EntryLine.withoutPrefix(line))
+    }
 }

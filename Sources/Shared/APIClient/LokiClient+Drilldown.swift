@@ -18,7 +18,7 @@ extension LokiClient {
         if !targetLabels.isEmpty { form.append("targetLabels", targetLabels.joined(separator: ",")) }
         if byLabels { form.append("aggregateBy", "labels") }
         if let step { form.append("step", "\(step / 1_000_000)ms") }
-        let body = try get(step == nil ? "/loki/api/v1/index/volume" : "/loki/api/v1/index/volume_range", form)
+        let body = try listing(step == nil ? "/loki/api/v1/index/volume" : "/loki/api/v1/index/volume_range", form)
         do { return try QueryAnswer.decode(body) } catch { throw badAnswer(error) }
     }
 
@@ -31,10 +31,10 @@ extension LokiClient {
         let isSelector = selector.last { !$0.isWhitespace } == "}"
         if ofHeadlines { form.append("headlines", "true") }
         let body: [UInt8]
-        do { body = try get("/sigyn/api/v1/patterns", form) } catch {
+        do { body = try listing("/sigyn/api/v1/patterns", form) } catch {
             // A proxy in front of Loki may deny unknown paths.
             guard isSelector, [401, 403, 404].contains(where: { error.kind == .refused(status: $0) }) else { throw error }
-            body = try get("/loki/api/v1/patterns", form)
+            body = try listing("/loki/api/v1/patterns", form)
         }
         do { return (try DrilldownReader.patterns(body), try JSONValue(parsing: body)["sampledLines"]?.integer) } catch {
             throw badAnswer(error)
@@ -49,7 +49,7 @@ extension LokiClient {
     public func detectedFields(
         _ query: String, start: Timestamp, end: Timestamp, lineLimit: Int, limit: Int
     ) throws(LokiClientError) -> [DrilldownResponses.Field] {
-        let body = try get("/loki/api/v1/detected_fields", Self.form(query, start, end, lineLimit, limit))
+        let body = try listing("/loki/api/v1/detected_fields", Self.form(query, start, end, lineLimit, limit))
         do { return try DrilldownReader.fields(body) } catch { throw badAnswer(error) }
     }
 
@@ -57,7 +57,7 @@ extension LokiClient {
     public func detectedFieldValues(
         _ name: String, _ query: String, start: Timestamp, end: Timestamp, lineLimit: Int, limit: Int
     ) throws(LokiClientError) -> [String] {
-        let body = try get(
+        let body = try listing(
             "/loki/api/v1/detected_field/\(URLEscape.escaped(name))/values", Self.form(query, start, end, lineLimit, limit))
         do { return try DrilldownReader.values(body) } catch { throw badAnswer(error) }
     }
@@ -75,7 +75,7 @@ extension LokiClient {
         if let base { form.append("base_query", base) }
         if let baseStart { form.append("base_start", "\(baseStart)") }
         if let baseEnd { form.append("base_end", "\(baseEnd)") }
-        let body = try get("/loki/api/v1/compare", form)
+        let body = try listing("/loki/api/v1/compare", form)
         do { return try DrilldownReader.comparison(body) } catch { throw badAnswer(error) }
     }
 

@@ -34,7 +34,7 @@ extension LokiClient {
         for selector in selectors { form.append("match[]", selector) }
         form.append("start", TimeText.parameter(for: start))
         form.append("end", TimeText.parameter(for: end))
-        let body = try get("/loki/api/v1/series", form)
+        let body = try listing("/loki/api/v1/series", form)
         do { return try Self.labelSets(body) } catch { throw badAnswer(error) }
     }
 
@@ -44,7 +44,7 @@ extension LokiClient {
         form.append("query", selector)
         form.append("start", TimeText.parameter(for: start))
         form.append("end", TimeText.parameter(for: end))
-        let body = try get("/loki/api/v1/index/stats", form)
+        let body = try listing("/loki/api/v1/index/stats", form)
         do { return try IndexTotals.decode(body) } catch { throw badAnswer(error) }
     }
 

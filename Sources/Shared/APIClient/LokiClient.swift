@@ -26,6 +26,8 @@ public final class LokiClient {
     public var authorization: (() throws(LokiClientError) -> String)?
     /// Polled during a request; true ends it.
     public var isCancelled: (@Sendable () -> Bool)?
+    /// The server's warnings, such as gaps in the data, from the calls whose results have no place for them.
+    public private(set) var listingWarnings: [String] = []
     private let client: HTTPClient
 
     /// - Parameters:
@@ -145,11 +147,28 @@ public final class LokiClient {
         do { return try QueryAnswer.decode(body) } catch { throw badAnswer(error) }
     }
 
+    /// A GET whose warnings are added to ``listingWarnings``.
+    func listing(_ path: String, _ form: FormValues) throws(LokiClientError) -> [UInt8] {
+        let body = try get(path, form)
+        do throws(FormatError) {
+            var reader = JSONReader(body)
+            try reader.openObject()
+            while let key = try reader.nextKey() {
+                guard key == "warnings" else {
+                    try reader.skip()
+                    continue
+                }
+                listingWarnings += try QueryAnswer.strings(&reader).filter { !listingWarnings.contains($0) }
+            }
+        } catch { throw badAnswer(error) }
+        return body
+    }
+
     private func names(_ path: String, _ start: Timestamp, _ end: Timestamp) throws(LokiClientError) -> [String] {
         var form = FormValues()
         form.append("start", TimeText.parameter(for: start))
         form.append("end", TimeText.parameter(for: end))
-        let body = try get(path, form)
+        let body = try listing(path, form)
         do { return try Self.names(body) } catch { throw badAnswer(error) }
     }
 

@@ -42,6 +42,9 @@ enum Main {
         if let help = invocation.help { return print(help) }
         do {
             var command = try invocation.parsed()
+            if let remote = command as? any ServerCommand {
+                LineSource.noteServer(argument: remote.subject, remedy: remote.pipeRemedy)
+            }
             try command.run()
         } catch let nothing as NothingFound {
             exit(nothing.status)

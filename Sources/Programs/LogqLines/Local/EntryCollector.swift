@@ -16,6 +16,9 @@ final class EntryCollector {
         let lineNumbers: [Int]
     }
 
+    /// The first entries, for ``ForeignLayout``.
+    private(set) var head: [UInt8] = []
+
     private let fixedLabels: Labels?
     private let validator: PushValidator
     private var columns = EntryColumns()
@@ -39,6 +42,9 @@ final class EntryCollector {
         if row == 0 || record.labels != lastLabels {
             lastLabels = record.labels
             streams.append(.init(labels: fixedLabels ?? record.labels.labels, rows: row..<row))
+        }
+        if head.count < ForeignLayout.headBytes {
+            head += record.line.prefix(ForeignLayout.headBytes) + [0x0A]
         }
         encode(record.metadata)
         record.line.withUnsafeBytes { line in

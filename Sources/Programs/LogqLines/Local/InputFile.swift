@@ -21,12 +21,13 @@ final class InputFile {
     /// Nil for a pipe.
     let size: Int?
     var skipper: TextSkipper
+    let reader: LocalReader
     private(set) var offset = 0
 
     private let descriptor: Int32
     private let detects: Bool
+    private var hasEnded = false
     private let decompression = Decompression()
-    private let reader: LocalReader
     private let collector: EntryCollector
     private let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: readBytes, alignment: 64)
 
@@ -58,6 +59,12 @@ final class InputFile {
         close(descriptor)
         buffer.deallocate()
     }
+
+    var name: String { Self.name(path) }
+
+    var isWhollyParsed: Bool { hasEnded && skipper.skippedBytes == 0 }
+
+    var foreignLayout: ForeignLayout? { ForeignLayout(head: collector.head) }
 
     /// Whether its path names another file now, or it was emptied.
     var isRotated: Bool {
@@ -101,6 +108,7 @@ final class InputFile {
         do {
             try skipper.flush(to: reader)
             try reader.end()
+            hasEnded = true
         } catch { throw failure(error) }
         try deliver(consume)
     }

@@ -40,12 +40,15 @@ package struct LocalData {
         }
         var query = query
         if filter == nil { spool.addsLevels = exchange(&query.collecting.addsLevels, with: false) }
+        var notes = InputNotes(of: query)
         failure = try query.input.forEachPath { path in
             let file = try query.open(path, seeking: factors)
             while try file.read({ try keep($0.pushed, passing: &filter) }) {}
             try file.end { try keep($0.pushed, passing: &filter) }
             cost.add(file)
+            notes.add(file)
         }
+        notes.print()
         try spool.sealAll()
     }
 

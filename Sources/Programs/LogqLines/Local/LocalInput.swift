@@ -21,6 +21,8 @@ package struct LocalInput {
     package var follows = false
     /// False makes each line an entry of the present moment, as `--stdin` does.
     package var detects = true
+    /// Whether the result is divided by time, as with `stats … by time()`.
+    package var hasSteps = false
     /// Parses all text, for comparison with the result of skipping.
     var isPlain = getenv("LOGQ_PLAIN") != nil
 
@@ -28,6 +30,7 @@ package struct LocalInput {
     private(set) var isOpenEnded = true
     /// Those that were found in folders, where other files than logs are usual.
     private var foundPaths = Set<String>()
+    private var hiddenPaths: [String] = []
     private var visited = Set<[UInt64]>()
 
     /// - Parameter paths: files, folders and `-`; none means stdin.
@@ -41,6 +44,10 @@ package struct LocalInput {
             } else {
                 self.paths.append(path)
             }
+        }
+        if !hiddenPaths.isEmpty {
+            let hidden = InputNotes.list(hiddenPaths.sorted())
+            Notes.print(["skipped \(hidden): hidden files and folders are read only if named"])
         }
         if self.paths.isEmpty {
             throw CommandFailure(sentence: "no files in \(paths.joined(separator: ", "))")
@@ -70,12 +77,14 @@ package struct LocalInput {
     /// Adds each file once, however many links it has, and the rotated ones of a log oldest first.
     private mutating func add(folder: String) {
         // Opening it as a file reports the reason.
-        guard let names = Self.visibleNames(in: folder) else { return paths.append(folder) }
+        guard let names = Self.names(in: folder) else { return paths.append(folder) }
         var members: [(order: (String, Timestamp, String), path: String, info: stat)] = []
         for name in names {
             let path = folder + (folder.hasSuffix("/") ? "" : "/") + name
             var info = stat()
-            if stat(path, &info) == 0 {
+            if name.hasPrefix(".") {
+                hiddenPaths.append(path)
+            } else if stat(path, &info) == 0 {
                 let stem = String(name.prefix { $0 != "." })
                 members.append(((stem, info.modified, name), path, info))
             } else if errno != ENOENT {
@@ -91,7 +100,7 @@ package struct LocalInput {
         }
     }
 
-    private static func visibleNames(in folder: String) -> [String]? {
+    private static func names(in folder: String) -> [String]? {
         guard let directory = opendir(folder) else { return nil }
         defer { closedir(directory) }
         var names: [String] = []
@@ -99,7 +108,7 @@ package struct LocalInput {
             let name = withUnsafeBytes(of: &entry.pointee.d_name) {
                 String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
             }
-            if !name.hasPrefix(".") { names.append(name) }
+            if name != "." && name != ".." { names.append(name) }
         }
         return names
     }

@@ -34,6 +34,11 @@ package struct LocalQuery {
 
     var ignoresSelectors: Bool { collecting.labels != nil }
 
+    /// Whether a time range or a step applies to the entries.
+    var usesTimes: Bool {
+        if case .metric = query { true } else { input.range != nil || input.hasSteps }
+    }
+
     var log: LogQuery {
         get throws(CommandFailure) {
             if case .log(let log) = query { return log }

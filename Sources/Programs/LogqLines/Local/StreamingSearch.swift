@@ -50,12 +50,15 @@ final class StreamingSearch {
 
     func run() throws {
         var followed: [Cursor] = []
+        var notes = InputNotes(of: query)
         let failure = try query.input.forEachPath { path in
             guard remaining > 0 else { return }
             let cursor = try options.last.map { try read(last: $0, of: path) } ?? read(path)
             cost.add(cursor.file)
+            notes.add(cursor.file)
             if isFollowed(cursor) { followed.append(cursor) }
         }
+        notes.print()
         while remaining > 0 && !followed.isEmpty {
             usleep(UInt32(Self.pollMilliseconds) * 1000)
             followed = try followed.filter { !$0.window.isComplete }.map(follow)

@@ -35,6 +35,8 @@ struct Operands {
 
     static func exists(_ path: String) -> Bool { path == "-" || kind(of: path) != nil }
 
+    static func isLogFile(_ text: String) -> Bool { kind(of: text) == S_IFREG && namesLog(text) }
+
     /// A missing file counts too, so that it is reported instead of searched for.
     private static func isPath(_ text: String) -> Bool {
         if isRoute(text) { return false }
@@ -48,7 +50,7 @@ struct Operands {
         let first = arguments[0]
         if first == "-" { return true }
         if isBare(first) || isRoute(first) { return false }
-        if kind(of: first) == S_IFREG && namesLog(first) { return true }
+        if isLogFile(first) { return true }
         if arguments.dropFirst().contains(where: isPath) {
             return kind(of: first) == S_IFREG && !first.hasPrefix("/etc/")
         }

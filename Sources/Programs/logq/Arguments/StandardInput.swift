@@ -1,29 +1,38 @@
 import Glibc
 
-/// Tells whether logs are piped in, without reading any.
+/// Tells what stdin is, without reading from it.
 enum StandardInput {
     /// Whether it is a pipe, or a file with content.
     static var isPiped: Bool {
-        var status = stat()
-        guard fstat(STDIN_FILENO, &status) == 0 else { return false }
+        let status = status
         let kind = status.st_mode & S_IFMT
         return kind == S_IFIFO || kind == S_IFREG && status.st_size > 0
     }
 
-    /// For a command that queries the server although text is waiting.
-    static func unreadNotes(remedy: String) -> [String] {
-        guard hasData(withinMilliseconds: 20) else { return [] }
-        return ["querying the server, not the piped input: \(remedy)"]
+    /// Whether it has text, or may get some. Node.js and ksh connect programs by sockets.
+    static var mayHaveText: Bool {
+        guard status.st_mode & S_IFMT == S_IFSOCK else {
+            return isPiped && events(waits: false) != POLLHUP
+        }
+        var byte: UInt8 = 0
+        return recv(STDIN_FILENO, &byte, 1, Int32(MSG_PEEK | MSG_DONTWAIT)) != 0
     }
 
-    /// For a command that reads it. Under ssh or cron, it is a pipe that the user has not made.
-    static func emptyNotes() -> [String] {
-        if hasData(withinMilliseconds: 2000) { return [] }
-        return ["reading stdin, which has no data so far: to query the server, add </dev/null"]
+    /// Whether text is piped in. It waits for a command of a pipeline, however slow that is, but
+    /// not for the caller, which may hold the pipe open without ever writing, as sshd does.
+    static func awaitText() -> Bool {
+        let waits = events(waits: false) == 0 && PipeWriters.mayIncludeCommand()
+        return events(waits: waits) & POLLIN != 0
     }
 
-    static func hasData(withinMilliseconds timeout: Int32) -> Bool {
+    private static var status: stat {
+        var status = stat()
+        return fstat(STDIN_FILENO, &status) == 0 ? status : stat()
+    }
+
+    private static func events(waits: Bool) -> Int32 {
         var request = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
-        return isPiped && poll(&request, 1, timeout) > 0 && request.revents & Int16(POLLIN) != 0
+        while poll(&request, 1, waits ? -1 : 0) < 0 && errno == EINTR {}
+        return Int32(request.revents)
     }
 }

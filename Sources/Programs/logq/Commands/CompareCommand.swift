@@ -46,6 +46,7 @@ struct CompareCommand: ParsableCommand {
         let client = try server.client()
         let covered = QueryText.rangeWithBaseline(range, start: baseStart, end: baseEnd)
         server.warn(PlainSearch.warnings(for: query))
+        server.warn(QueryText.serviceNotes(query, in: range, server: server))
         let query = try QueryText.logQL(query, in: covered, client: client)
         let others = try others.map { try QueryText.logQL($0, in: covered, client: client) }
         let found = try answered { () throws(LokiClientError) in
@@ -80,6 +81,8 @@ struct CompareCommand: ParsableCommand {
         case .table: write(found.changes, zone: zone, &out)
         }
         out.flush()
+        server.warn(client.listingWarnings)
+        server.warn(ofLimit: limit, rows: found.changes.count)
         if found.isSampled { server.warn(["shares are estimated from a uniform sample"]) }
         server.warn(found.spikes.map(Self.hint))
         if found.baseLines == 0 && found.lines > 0 {

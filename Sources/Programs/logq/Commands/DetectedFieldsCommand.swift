@@ -35,6 +35,7 @@ struct DetectedFieldsCommand: ParsableCommand {
         let range = try times.range()
         let client = try server.client()
         server.warn(PlainSearch.warnings(for: self.query))
+        server.warn(QueryText.serviceNotes(self.query, in: range, server: server))
         let logQL = try QueryText.logQL(self.query, in: range, client: client)
         let query = QueryText.withFields(logQL, typed: self.query)
         var out = OutputBuffer()
@@ -57,6 +58,9 @@ struct DetectedFieldsCommand: ParsableCommand {
             write(fields, &out)
         }
         out.flush()
+        server.warn(client.listingWarnings)
+        server.warn(ofLimit: limit, rows: count)
+        if count > 0 { server.warn(["sampled up to \(lineLimit) of the newest lines: --line-limit changes that"]) }
         if count == 0 { throw NothingFound() }
     }
 

@@ -78,16 +78,17 @@ struct ErrorsCommand: ParsableCommand {
             operands, hasPattern: operands.first?.contains { "./".contains($0) } == true)
         server.warn(found.notes)
         let words = found.words + services.terms
-        // Scripts run this command with a pipe that is not meant for it.
-        let readsPipe = operands.isEmpty && StandardInput.hasData(withinMilliseconds: 2000)
+        let pipe: LineSource.Pipe =
+            operands.isEmpty ? .inputIfUsed : .ignored(remedy: LineSource.dashRemedy)
         let source: ErrorSource
-        if readsPipe || !found.paths.isEmpty, let paths = server.localPaths(found.paths) {
+        if let paths = LineSource.paths(named: found.paths, pipe: pipe, server: server) {
             var input = try LocalInput(paths: paths)
             try times.apply(to: &input)
             source = try ErrorSource(input, query: words.joined(separator: " "))
         } else {
-            if !readsPipe { server.warn(StandardInput.unreadNotes(remedy: "add the file `-`")) }
             source = .server(try server.client())
+            let text = words.joined(separator: " ")
+            server.warn(QueryText.serviceNotes(text, in: range, server: server))
         }
         do { try print(words, in: range, figures, source) } catch let nothing as NothingFound {
             throw source.failure ?? nothing

@@ -24,6 +24,7 @@ struct LabelsCommand: ParsableCommand {
         var out = OutputBuffer()
         for name in names { out.write(line: name) }
         out.flush()
+        server.warn(client.listingWarnings)
         if names.isEmpty { throw NothingFound() }
     }
 }

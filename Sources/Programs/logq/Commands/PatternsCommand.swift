@@ -26,8 +26,10 @@ struct PatternsCommand: ParsableCommand {
     func run() throws {
         let range = try times.range()
         let step = try step.map { text in try TimeArguments.duration(text, flag: "--step") }
+        if step != nil { server.warn(["--step has no effect on the output, which has totals"]) }
         let client = try server.client()
         server.warn(PlainSearch.warnings(for: selector))
+        server.warn(QueryText.serviceNotes(selector, in: range, server: server))
         let query = try QueryText.logQL(selector, in: range, client: client)
         let (found, sampledLines) = try answered { () throws(LokiClientError) in
             try client.patterns(query, start: range.start, end: range.end, step: step, ofHeadlines: output == .table)
@@ -58,6 +60,7 @@ struct PatternsCommand: ParsableCommand {
             }
         }
         out.flush()
+        server.warn(client.listingWarnings)
         if let sampledLines { server.warn(["counts are estimated from a sample of \(sampledLines) lines"]) }
         if rows.isEmpty { throw NothingFound() }
     }

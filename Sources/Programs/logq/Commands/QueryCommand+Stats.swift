@@ -25,6 +25,7 @@ extension QueryCommand {
         let range = try times.range()
         if link { StandardError.print(PageLink.text(try server.settings(), query: query, range: range)) }
         let response = try StatsResponse(query, in: range, step: step, zone: try times.zone.output(), client: try server.client())
+        server.warn(QueryText.serviceNotes(query, in: range, server: server))
         if printsLogQL {
             if response.measures.contains(where: \.logQL.isEmpty) {
                 throw CommandFailure(sentence: "cannot print LogQL, which has no buckets: count one range, as in count(took>=1s took<2s)")

@@ -9,9 +9,10 @@ extension QueryCommand {
         let unused = [
             ("--link", link), ("--parallel", parallel > 1), ("--delay-for", delayFor != 0),
             ("--batch", batch != 1000), ("--step", step != nil && !input.detects),
-            ("--addr", server.addr != nil), ("--stats", stats && hasStats),
+            ("--stats", stats && hasStats),
         ]
-        server.warn(unused.filter(\.1).map { "\($0.0) has no effect with --stdin" })
+        let names = unused.filter(\.1).map(\.0) + server.givenFlags
+        server.warn(names.map { "\($0) has no effect with --stdin" })
         return input
     }
 }

@@ -69,13 +69,19 @@ struct QueryCommand: ParsableCommand {
     var warnsOfLimit = true
 
     func run() throws {
-        if !stdin && !server.namesServer { server.warn(StandardInput.unreadNotes(remedy: "add --stdin")) }
+        if !stdin { LineSource.noteServer(argument: query, remedy: "to read stdin, add --stdin") }
+        try execute()
+    }
+
+    /// Runs the query once its source is decided.
+    func execute() throws {
         if hasStats { return try runStats() }
         let range = stdin ? nil : try times.range(notesEnd: !tail)
         var translated = self
         translated.apply(PlainSearch.listing(for: query))
         if let range {
             translated.query = try QueryText.logQL(query, in: range, fields: shown.chosenFields, isLive: tail, client: try server.client())
+            server.warn(QueryText.serviceNotes(query, in: range, server: server))
             if link { StandardError.print(PageLink.text(try server.settings(), query: query, range: tail ? nil : range)) }
         } else {
             translated.query = try QueryText.localLogQL(query, fields: shown.chosenFields)
@@ -121,6 +127,7 @@ struct QueryCommand: ParsableCommand {
             throw CommandFailure(
                 sentence: "--parallel would change the result of sort, distinct and in, which need the whole range: remove it")
         }
+        if range != nil { server.warn(unusedFlagNotes(isMetric: isMetric)) }
         var printer = try shown.printer(forward: forward || stdin || tail, zone: times.zone)
         if let range {
             if tail {
@@ -141,6 +148,19 @@ struct QueryCommand: ParsableCommand {
         }
         printer.out.flush()
         if printer.count == 0 { throw NothingFound() }
+    }
+
+    /// Scripts may pass these flags to a server's query, so they are not rejected.
+    private func unusedFlagNotes(isMetric: Bool) -> [String] {
+        let unused = [
+            ("--step", step != nil && !isMetric, "on a log query"),
+            ("--limit", limit != nil && isMetric, "on a metric query: use topk"),
+            ("--delay-for", delayFor != 0 && !tail, "without --tail"),
+            ("--parallel-duration", parallelDuration != "1h" && parallel == 1, "without --parallel"),
+            ("--parallel", parallel > 1 && tail, "with --tail"), ("--stats", stats && tail, "with --tail"),
+            ("the end of the time range", (times.to ?? times.until) != nil && tail, "on new lines of --tail"),
+        ]
+        return unused.filter(\.1).map { "\($0.0) has no effect \($0.2)" }
     }
 
     /// Nil: all.

@@ -31,6 +31,7 @@ struct SeriesCommand: ParsableCommand {
             for labels in series { out.write(line: "\(labels)") }
         }
         out.flush()
+        server.warn(client.listingWarnings)
         if series.isEmpty { throw NothingFound() }
     }
 }

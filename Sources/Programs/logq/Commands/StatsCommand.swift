@@ -37,6 +37,7 @@ struct StatsCommand: ParsableCommand {
             }
         }
         out.flush()
+        server.warn(client.listingWarnings)
         if totals.streams == 0 && totals.entries == 0 { throw NothingFound() }
     }
 }

@@ -66,6 +66,11 @@ struct VolumeOptions: ParsableArguments {
         printer.keepsOrder = step == nil
         try printer.print(answer.result)
         printer.out.flush()
+        switch answer.result {
+        case .vector(let samples): server.warn(ofLimit: limit, rows: samples.count)
+        case .matrix(let series): server.warn(ofLimit: limit, rows: series.count)
+        default: break
+        }
         if printer.count == 0 { throw NothingFound() }
     }
 }

@@ -134,6 +134,7 @@ struct MCPServer: Sendable {
             let client = try server.client()
             client.isCancelled = { [calls] in calls.isCancelled(id) }
             result = try tool.run(ToolCall(arguments, of: tool, zone: zone, client: client))
+            result.warn(client.listingWarnings)
         } catch {
             result = ToolResult()
             result.set("error", text: error.sentence)

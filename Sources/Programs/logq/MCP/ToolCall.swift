@@ -82,6 +82,7 @@ struct ToolCall {
         result.set("to", time(range.end))
         if let logQL { result.set("logql", text: logQL) }
         result.warn(PlainSearch.warnings(for: text("query") ?? ""))
+        result.warn(QueryText.serviceNotes(text("query") ?? "", in: range, client: client))
         return result
     }
 

@@ -22,7 +22,7 @@ struct ToolResult {
     mutating func omit(_ note: String) { omitted.append(note) }
 
     /// Adds what the server has said about gaps in the data.
-    mutating func warn(_ more: [String]) { warnings += more }
+    mutating func warn(_ more: [String]) { warnings += more.filter { !warnings.contains($0) } }
 
     /// Takes the room for a row, if there is any. The first row always fits, so that paging makes progress.
     mutating func reserve(_ parts: [JSONValue]) -> Bool {

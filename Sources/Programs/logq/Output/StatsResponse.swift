@@ -81,6 +81,8 @@ struct StatsResponse {
     /// Runs the search over files or a pipe.
     init(_ search: StatsSearch, input: LocalInput, step: Int64?) throws {
         let translation = try Self.translate(search)
+        var input = input
+        input.hasSteps = translation.clause.isOverTime
         let data = try LocalData(LocalQuery(translation.logQL, input: input))
         try self.init(translation, data, step: step)
         // Without a field of that name, `service` is the program that wrote the file.
@@ -91,7 +93,8 @@ struct StatsResponse {
     /// Runs the search over `--stdin`.
     init(_ search: StatsSearch, step: Int64?, standardInput: (_ needsTimes: Bool) throws -> LocalInput) throws {
         let translation = try Self.translate(search)
-        let input = try standardInput(translation.clause.isOverTime)
+        var input = try standardInput(translation.clause.isOverTime)
+        input.hasSteps = translation.clause.isOverTime
         try self.init(translation, LocalData(LocalQuery(translation.logQL, standardInput: input, showsLevels: true)), step: step)
     }
 

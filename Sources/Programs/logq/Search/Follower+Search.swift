@@ -19,11 +19,7 @@ extension Follower {
         server.warn(PlainSearch.warnings(for: text))
         let logQL = try QueryText.logQL(
             text, in: range, fields: shown.chosenFields, isLive: true, client: try server.client())
-        // A failure only omits the hint.
-        let isService = { try? QueryText.isService(text, in: range, client: server.client()) }
-        if !server.quiet, isService() == true {
-            server.warn(["following the word \(text): for that service, write -u \(text)"])
-        }
+        server.warn(QueryText.serviceNotes(text, in: range, server: server))
         let follower = Follower(
             query: logQL, start: count == 0 ? WallClock.system.now() : range.start,
             limit: count == 0 ? 30 : count, delaySeconds: delaySeconds, server: server)

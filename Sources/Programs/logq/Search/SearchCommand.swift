@@ -69,7 +69,8 @@ struct SearchCommand: ParsableCommand {
         server.warn(reverse ? [] : found.notes)
         server.warn(times.zoneNotes())
         let query = try match.query(found.words)
-        guard let paths = server.localPaths(found.paths + (stdin ? ["-"] : [])) else {
+        let named = found.paths + (stdin && !found.paths.contains("-") ? ["-"] : [])
+        guard let paths = LineSource.paths(named: named, pipe: .input, server: server) else {
             return try searchServer(query)
         }
         if let last = lines?.value, query.isEmpty, !follow {
@@ -112,7 +113,7 @@ struct SearchCommand: ParsableCommand {
         query.forward = maxCount != nil && !reverse
         query.endsWithNewest = !reverse
         query.warnsOfLimit = lines == nil && maxCount == nil
-        try query.run()
+        try query.execute()
         if Terminal().isTerminal || lines != nil { server.warn(times.defaultRangeNotes) }
     }
 
@@ -121,7 +122,7 @@ struct SearchCommand: ParsableCommand {
         let client = try server.client()
         let response = try StatsResponse(
             text + " | stats count()", in: range, step: nil, client: client)
-        server.warn(response.warnings)
+        server.warn(response.warnings + QueryText.serviceNotes(text, in: range, server: server))
         OutputBuffer.print("\(response.lineCount)\n")
         server.warn(times.defaultRangeNotes)
         guard response.lineCount == 0 else { return }

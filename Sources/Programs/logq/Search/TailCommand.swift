@@ -71,11 +71,12 @@ struct TailCommand: ParsableCommand {
             && !found.paths.contains(where: Operands.exists)
         if isQuery {
             found.notes += found.paths.map { "there is no file \($0): searching for that word" }
-            found.notes += StandardInput.unreadNotes(remedy: "add the file `-`")
+            found.paths = []
         }
         server.warn(found.notes)
         let query = isQuery ? operands[0] : try match.query(found.words)
-        if !isQuery, let paths = server.localPaths(found.paths) {
+        let pipe: LineSource.Pipe = isQuery ? .ignored(remedy: LineSource.dashRemedy) : .input
+        if let paths = LineSource.paths(named: found.paths, pipe: pipe, server: server) {
             return try tailFiles(query, paths: paths, recent: recent, times: times)
         }
         if link {

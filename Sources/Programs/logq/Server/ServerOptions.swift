@@ -77,16 +77,8 @@ struct ServerOptions: ParsableArguments {
 
     var namesServer: Bool { (addr ?? profile ?? orgId ?? bearerTokenFile) != nil }
 
-    /// Returns what a search reads instead of the server: its files, or else piped input.
-    func localPaths(_ paths: [String]) -> [String]? {
-        if paths.isEmpty {
-            guard StandardInput.isPiped else { return nil }
-            warn(namesServer ? StandardInput.unreadNotes(remedy: "add the file `-`") : StandardInput.emptyNotes())
-            if namesServer { return nil }
-        }
-        warn((flags.keys.sorted() + (profile == nil ? [] : ["profile"])).map { "--\($0) does not apply to files" })
-        return paths.isEmpty ? ["-"] : paths
-    }
+    /// The names of the connection flags on the command line.
+    var givenFlags: [String] { (flags.keys.sorted() + (profile == nil ? [] : ["profile"])).map { "--" + $0 } }
 
     func client(explains: Bool = false) throws(CommandFailure) -> LokiClient {
         try ServerSettings.client(try settings(), headers: explains ? ["\(QueryAnswer.explainHeader): 1"] : [])
@@ -120,6 +112,11 @@ struct ServerOptions: ParsableArguments {
 
     /// Says a sentence on stderr, unless asked to be quiet.
     func warn(_ sentences: [String]) { Notes.print(sentences) }
+
+    /// Says so if a result has as many rows as `--limit` allows.
+    func warn(ofLimit limit: Int, rows count: Int) {
+        if count >= limit { warn(["the result has reached --limit \(limit): raise it to see any further rows"]) }
+    }
 
     private var flags: ServerSettings.Source {
         let given: [(String, String?)] = [

@@ -33,6 +33,12 @@ extension EndToEnd {
         private static let series =
             #"{"status":"success","data":[{"app":"b","env":"x"},{"app":"a","env":"x"},{"app":"a","env":"x","pod":"p1"}]}"#
 
+        @Test(arguments: ["labels", "series", "stats", "patterns", "detected-fields", "compare"])
+        func `a listing passes on the server's warnings`(command: String) throws {
+            let call = try LogqCall([command, #"{app="a"}"#], answers: [#"{"warnings":["a node is missing"]}"#])
+            #expect(call.error.contains("logq: a node is missing\n"), "\(call.error)")
+        }
+
         @Test func `series are sorted`() throws {
             let call = try LogqCall(["series", "{env=\"x\"}", "{env=\"y\"}"], answers: [Self.series])
             #expect(call.exit == .status(0))

@@ -1,11 +1,9 @@
-import LogqLines
-
 /// Warnings on stderr, which `--quiet` suppresses.
-enum Notes {
+package enum Notes {
     /// Set while the arguments are parsed, before any other thread starts.
-    nonisolated(unsafe) static var isQuiet = false
+    nonisolated(unsafe) package static var isQuiet = false
 
-    static func print(_ sentences: [String]) {
+    package static func print(_ sentences: [String]) {
         if isQuiet { return }
         for sentence in sentences { StandardError.print("logq: \(sentence)") }
     }

@@ -1,0 +1,59 @@
+import Glibc
+
+/// Finds out from /proc who can write to the pipe that is stdin.
+enum PipeWriters {
+    /// Whether one may be a command of a pipeline, rather than a process that has started logq.
+    static func mayIncludeCommand() -> Bool {
+        guard let pipe = target(of: "/proc/self/fd/0"), pipe.hasPrefix("pipe:"),
+            let processes = numbers(in: "/proc")
+        else { return true }
+        let callers = Set(sequence(first: getpid(), next: parent))
+        return processes.contains { !callers.contains($0) && mayWrite($0, to: pipe) }
+    }
+
+    private static func mayWrite(_ process: pid_t, to pipe: String) -> Bool {
+        guard let descriptors = numbers(in: "/proc/\(process)/fd") else {
+            // Another user's process, as in `sudo journalctl | logq errors`.
+            return getpgid(process) == getpgrp() && process < getpid()
+        }
+        // A command that is starting moves the pipe down to its stdout.
+        return descriptors.sorted(by: >).contains { descriptor in
+            let path = "/proc/\(process)/fd/\(descriptor)"
+            var link = stat()
+            return lstat(path, &link) == 0 && link.st_mode & S_IWUSR != 0
+                && target(of: path) == pipe
+        }
+    }
+
+    private static func parent(of process: pid_t) -> pid_t? {
+        guard let file = fopen("/proc/\(process)/stat", "r") else { return nil }
+        defer { fclose(file) }
+        var bytes = [UInt8](repeating: 0, count: 256)
+        let count = fread(&bytes, 1, bytes.count, file)
+        // `PID (NAME) STATE PARENT …`
+        guard let nameEnd = bytes[..<count].lastIndex(of: UInt8(ascii: ")")) else { return nil }
+        let fields = String(decoding: bytes[nameEnd..<count], as: UTF8.self).split(separator: " ")
+        return fields.dropFirst(2).first.flatMap { pid_t($0) }
+    }
+
+    private static func target(of link: String) -> String? {
+        var bytes = [CChar](repeating: 0, count: 64)
+        let count = readlink(link, &bytes, bytes.count)
+        guard count >= 0 else { return nil }
+        return String(decoding: bytes[..<count].map(UInt8.init(bitPattern:)), as: UTF8.self)
+    }
+
+    /// Returns the names in a folder that are numbers, or nil if it cannot be read.
+    private static func numbers(in folder: String) -> [Int32]? {
+        guard let directory = opendir(folder) else { return nil }
+        defer { closedir(directory) }
+        var numbers: [Int32] = []
+        while let entry = readdir(directory) {
+            let name = withUnsafeBytes(of: &entry.pointee.d_name) {
+                String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+            }
+            if let number = Int32(name) { numbers.append(number) }
+        }
+        return numbers
+    }
+}

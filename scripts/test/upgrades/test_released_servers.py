@@ -69,7 +69,11 @@ class Server:
         self.node.shim.shift_clock(self._offset)
 
     def backup_names(self) -> list[str]:
-        paths = [name.split("/") for name in self.backups.read("states/")]
+        try:
+            paths = [name.split("/") for name in self.backups.read("states/")]
+        except FileNotFoundError:
+            # The schedule has deleted a backup during the listing.
+            return self.backup_names()
         return sorted(path[1] for path in paths if path[2:] == ["catalog.sqlite"])
 
     def start_and_back_up(self) -> None:
@@ -168,6 +172,14 @@ def test_the_schedule_continues(server: Server) -> None:
     for name, lines in (released[1], LINES[:2]), (server.backup_names()[-1], LINES):
         server.restore(name)
         assert server.lines() == lines
+
+
+def test_a_backup_by_hand_leaves_the_released_ones(server: Server) -> None:
+    released = server.backup_names()
+    server.set_clock(BACKUPS + 1)
+    server.node.start()
+    server.node.command("backup", server.location, status=0)
+    assert server.backup_names()[:-1] == released
 
 
 @pytest.mark.write_fixtures

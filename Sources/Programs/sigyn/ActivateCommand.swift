@@ -1,4 +1,5 @@
 import ArgumentParser
+import LogCatalog
 import LogModel
 import LogRetention
 import ServerConfig
@@ -38,8 +39,24 @@ struct ActivateCommand: ParsableCommand {
         for item in pending where item.kind.isRequest || item.needsAttention {
             print("pending: \(item)")
         }
+        warnOfOriginal(loaded.config, rules: rules)
         if dryRun { return print("dry run: nothing was changed") }
         try admin.activate()
         print("the store is active; its running servers restart within seconds")
+    }
+
+    /// The lease on the backup location is the only sign of the original that a copy can see.
+    private func warnOfOriginal(_ config: Config, rules: RuleState) {
+        if config.backup.location.isEmpty { return }
+        do {
+            try StoreBackups(scheduledBy: config)
+                .verifyAvailable(to: config.backupWriter(rules: rules))
+        } catch let inUse as BackupLocationInUse {
+            let state = inUse.isCertain ? "still runs" : "may still run"
+            StandardError.print(
+                "warning: the original (\(inUse.writer)) \(state): stop it, or both will notify")
+        } catch {
+            StandardError.print("warning: cannot check whether the original still runs: \(error)")
+        }
     }
 }

@@ -70,7 +70,7 @@ struct BackupCommand: ParsableCommand {
             print("deleted backup \(older) (--keep \(policy.keep)), and with it any lines that only it still had")
         }
         if !outcome.untouched.isEmpty {
-            let owner = policy.sharesLocationWithSchedule ? "the server's schedule, or a run with --keep," : "a run with --keep"
+            let owner = policy.sharesLocationWithSchedule ? "the server's schedule or a run with --keep" : "a run with --keep"
             print("left \(plural(outcome.untouched.count, "earlier backup")) alone, which only \(owner) deletes")
         }
         if policy.segments == .versions && outcome.includesSegments {

@@ -38,7 +38,7 @@ public struct RestoreSummary {
 
     /// Says whether the store acts as the original does.
     func roleLines(contacts: [String]) -> [String] {
-        if target == .store { return Self.contactLines(contacts).map { "  " + $0 } }
+        if target == .store && !isPassive { return Self.contactLines(contacts).map { "  " + $0 } }
         let passive =
             "passive: it evaluates no rules, sends no notifications, heartbeats or remote writes, "
             + "makes no backups and deletes nothing, until `sigyn activate`"
@@ -127,6 +127,18 @@ public struct RestoreSummary {
                 "what these have already deleted or masked comes back only with --mode undo")
         }
         return lines
+    }
+
+    /// Says which requests an undo with this backup leaves in effect.
+    func lateRequestLines(_ requests: [(request: DeleteRecord, backup: String)]) -> [String] {
+        let lines = requests.flatMap { request, older in
+            names([request]).map {
+                "  NOT undone: \($0), which ran before this backup; to undo it, add --at \(older)"
+            }
+        }
+        let rest = lines.count - 5
+        return lines.prefix(5)
+            + (rest > 0 ? ["  NOT undone: \(plural(rest, "earlier request"))"] : [])
     }
 
     /// Without their queries, which may quote a secret.

@@ -14,6 +14,7 @@ extension StoreBackups {
         policy.sharesLocationWithSchedule = true
         // Twice the server's reserve, so that a backup never causes pushes to be rejected.
         policy.reserveBytes = min(config.storage.diskReserve, .max / 2) * 2
+        policy.dataDirectory = config.storage.directory
         return policy
     }
 

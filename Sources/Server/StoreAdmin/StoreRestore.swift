@@ -90,16 +90,19 @@ public struct StoreRestore {
             pending = PendingDestruction.requests(
                 catalog.deletes, in: catalog.segments, cancelPeriod: config.deletes.cancelPeriod)
         }
-        let summary = RestoreSummary(
-            plan: plan, backup: backup.name, mode: mode, target: target,
-            hasSegments: try restoring.hasSegments, isPassive: isPassive)
-        summary.lines(pending: pending).forEach(report)
-        let staysClosed = wasClosed || config.hasAuthentication || AccessRecords.isRequired(config)
-        summary.accessLines(of: backup.snapshot.rules, staysClosed: staysClosed).forEach(report)
         let rules =
             target == .store
             ? try SQLiteCatalog.readRules(path: directory + "/catalog.sqlite")
             : backup.snapshot.rules
+        let summary = RestoreSummary(
+            plan: plan, backup: backup.name, mode: mode, target: target,
+            hasSegments: try restoring.hasSegments, isPassive: isPassive || rules.isPassive)
+        summary.lines(pending: pending).forEach(report)
+        if mode == .undo {
+            summary.lateRequestLines(try restoring.requestsThatOlderBackupsUndo()).forEach(report)
+        }
+        let staysClosed = wasClosed || config.hasAuthentication || AccessRecords.isRequired(config)
+        summary.accessLines(of: backup.snapshot.rules, staysClosed: staysClosed).forEach(report)
         var contacts = contacts(rules)
         if target == .usedPrefix {
             contacts.append("\(config.storage.store), which it takes from any server that uses it")

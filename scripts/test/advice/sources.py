@@ -56,6 +56,7 @@ EXEMPT = {
     "or restore with --cancel": "erasure.test_restore follows the plan of a restore",
     "`sigyn activate`": "backups.test_passive runs the command",
     "restore with --passive": "backups.test_passive follows the plan of a restore",
+    "to undo it, add --at": "backups.test_rotation follows the plan of an undo",
     "was made without --segments": "names the origin of a backup",
 }
 

@@ -51,19 +51,23 @@ class RotationTests(BackupTest):
         self.assertIn("alone", self.back_up("--segments"))
         self.assertIn("deleted backup", self.back_up("--keep 1"))
         self.assertEqual(self.names()[:-1], scheduled)
-        self.shell(f"sigyn restore backups --mode undo --at {scheduled[-1]} --data sigyn")
+        undo = "sigyn restore backups --mode undo --data sigyn"
+        self.assertRegex(self.shell(undo + " --dry-run"), f"NOT undone: .* --at {scheduled[-1]}")
+        self.shell(f"{undo} --at {scheduled[-1]}")
         self.assertEqual(self.serve().lines(QUERY), ["kept"])
 
     def test_backups_by_hand_neither_displace_nor_postpone_scheduled_ones(self):
         self.serve().stop()
+        self.back_up("--keep 30")
         self.back_up()
-        (by_hand,) = self.names()
+        of_cron, by_hand = self.names()
         node = self.schedule("1d", **{"backup.keep": 2})
         self.await_new(1)
         node.stop()
-        self.assertEqual(self.names()[0], by_hand)
+        self.assertEqual(self.names()[:2], [of_cron, by_hand])
         self.schedule(**{"backup.keep": 2})
         self.until(lambda: by_hand not in self.names(), "it ages out with the scheduled ones")
+        self.assertIn(of_cron, self.names())
 
     def test_a_cron_job_rotates_its_own_backups_and_no_others(self):
         self.serve().stop()
@@ -143,6 +147,19 @@ class CopyTests(BackupTest):
         self.shell("sigyn restore backups --data replacement")
         self.assertEqual(self.schedule(name="replacement").lines(QUERY), ["of the original"])
         self.await_new(1)
+
+    def test_a_copy_leaves_the_backups_of_an_original_that_still_exists(self):
+        self.serve().stop()
+        self.back_up()
+        (of_original,) = self.names()
+        self.shell("sigyn restore backups --data copy")
+        copy = self.serve(name="copy")
+        copy.push_line("of the copy", app="shop").checked("the push")
+        copy.stop()
+        self.assertIn(f"{of_original} is kept", self.back_up(data="copy"))
+        self.assertIn("a copy of this store", self.back_up(status=1))
+        shutil.rmtree(self.directory / "sigyn")
+        self.assertIn(f"deleted backup {of_original}", self.back_up(data="copy"))
 
     def test_a_lease_from_another_machine_lasts_until_it_expires(self):
         original = self.schedule()

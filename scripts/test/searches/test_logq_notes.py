@@ -11,11 +11,13 @@ from server_process import PATIENCE
 
 PIPED = "2026-08-20 10:00:00,000 ERROR piped failure\n"
 SELECTOR = '{service="shop"}'
-READERS = ["search failure", "fields", "tail", "errors"]
+READERS = ["search failure", "fields", "tail", "tail failure", "errors", "errors failure"]
+READERS += ["patterns", "patterns failure", "stats"]
 SERVER_COMMANDS = [
     f"query {SELECTOR}",
     f"instant-query count_over_time({SELECTOR}[1h])",
     "errors failure",
+    f"errors {SELECTOR}",
     "patterns",
     "stats",
     "labels",
@@ -91,6 +93,12 @@ class SourceTest(ProcessTest):
         self.assertIn("stored", self.logq(SERVER_COMMANDS[0], reader).stdout)
         self.assertEqual(os.read(reader, 100), b"next\n")
         self.assertEqual(self.run_program("logq", "query", SELECTOR, status=0).stderr, "")
+
+    def test_a_loop_keeps_its_input(self):
+        for command in "errors", "patterns", "stats":
+            loop = f'printf "shop\\nmail\\n" | while read -r s; do logq {command} service=$s; echo "did $s"; done'
+            with self.subTest(command):
+                self.assertRegex(self.shell(loop), "(?s)querying the server.*did shop.*did mail")
 
     def test_errors_waits_for_a_slow_command(self):
         self.write("piped", PIPED)

@@ -90,7 +90,7 @@ struct Invocation {
     /// For `logq query 502 app.log`, `logq patterns app.log` and `logq stats 'count() by path'`.
     private func equivalentSearch() -> SearchCommand? {
         guard let name = path.first, ["query", "patterns", "stats"].contains(name),
-            name == "stats" || arguments.contains(where: Operands.exists),
+            name != "query" || arguments.contains(where: Operands.exists),
             var search = try? self.search() as? SearchCommand
         else { return nil }
         let found = Operands(search.operands)
@@ -103,7 +103,12 @@ struct Invocation {
         }
         let clause = "| stats count() by " + (name == "stats" ? "level" : "pattern")
         search.operands = found.words + [clause] + found.paths
-        return hasFiles ? search : nil
+        if hasFiles { return search }
+        guard found.paths.isEmpty,
+            LineSource.choosesPipe(query: text, isFilter: false, server: search.server)
+        else { return nil }
+        search.operands.append(LocalInput.standardInput)
+        return search
     }
 
     private func search() throws -> any ParsableCommand {

@@ -19,7 +19,7 @@ extension DetectedFieldsCommand: ServerCommand {
     var pipeRemedy: String { "to read stdin, run `logq fields`" }
 }
 
-// With files, `Invocation` turns these two into searches.
+// With files or a pipe, `Invocation` turns these two into searches.
 extension PatternsCommand: ServerCommand {
     var subject: String? { selector }
     var pipeRemedy: String { LineSource.dashRemedy }

@@ -18,6 +18,13 @@ enum StandardInput {
         return recv(STDIN_FILENO, &byte, 1, Int32(MSG_PEEK | MSG_DONTWAIT)) != 0
     }
 
+    /// Whether the calling process has the same stdin, or may have it.
+    static var isInherited: Bool {
+        var callers = stat()
+        guard stat("/proc/\(getppid())/fd/0", &callers) == 0 else { return errno != ENOENT }
+        return callers.st_dev == status.st_dev && callers.st_ino == status.st_ino
+    }
+
     /// Whether text is piped in. It waits for a command of a pipeline, however slow that is, but
     /// not for the caller, which may hold the pipe open without ever writing, as sshd does.
     static func awaitText() -> Bool {

@@ -78,10 +78,11 @@ struct ErrorsCommand: ParsableCommand {
             operands, hasPattern: operands.first?.contains { "./".contains($0) } == true)
         server.warn(found.notes)
         let words = found.words + services.terms
-        let pipe: LineSource.Pipe =
-            operands.isEmpty ? .inputIfUsed : .ignored(remedy: LineSource.dashRemedy)
+        let paths = LineSource.paths(
+            named: found.paths, query: found.words.joined(separator: " "), isFilter: false,
+            server: server)
         let source: ErrorSource
-        if let paths = LineSource.paths(named: found.paths, pipe: pipe, server: server) {
+        if let paths {
             var input = try LocalInput(paths: paths)
             try times.apply(to: &input)
             source = try ErrorSource(input, query: words.joined(separator: " "))

@@ -38,7 +38,8 @@ struct FieldsCommand: ParsableCommand {
         let found = Operands(operands, hasPattern: !match.regexp.isEmpty)
         let text = try match.query(found.words)
         server.warn(found.notes + PlainSearch.warnings(for: text))
-        let paths = LineSource.paths(named: found.paths, pipe: .input, server: server)
+        let paths = LineSource.paths(
+            named: found.paths, query: text, isFilter: true, server: server)
         let rows = try paths.map { try sample(text, paths: $0) } ?? sample(text)
         var counts: [String: [String: Int]] = [:]
         for row in rows {

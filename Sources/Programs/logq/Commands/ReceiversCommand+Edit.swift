@@ -40,6 +40,13 @@ extension ReceiversCommand {
         @OptionGroup var options: ReceiverOptions
         @OptionGroup var server: ServerOptions
 
+        func validate() throws {
+            guard kind == .pagerduty, address?.contains("://") == true else { return }
+            throw ValidationError(
+                "invalid integration key: expected PagerDuty's key, not a URL; "
+                    + "for another endpoint, add --set url=URL")
+        }
+
         func run() throws {
             let client = try server.client()
             let (key, prompt) = kind.address

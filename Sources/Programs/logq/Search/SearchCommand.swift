@@ -70,9 +70,8 @@ struct SearchCommand: ParsableCommand {
         server.warn(times.zoneNotes())
         let query = try match.query(found.words)
         let named = found.paths + (stdin && !found.paths.contains("-") ? ["-"] : [])
-        guard let paths = LineSource.paths(named: named, pipe: .input, server: server) else {
-            return try searchServer(query)
-        }
+        let chosen = LineSource.paths(named: named, query: query, isFilter: true, server: server)
+        guard let paths = chosen else { return try searchServer(query) }
         if let last = lines?.value, query.isEmpty, !follow {
             server.warn(["printing the last \(last) entries: to search for that number, use -e"])
         }

@@ -75,10 +75,9 @@ struct TailCommand: ParsableCommand {
         }
         server.warn(found.notes)
         let query = isQuery ? operands[0] : try match.query(found.words)
-        let pipe: LineSource.Pipe = isQuery ? .ignored(remedy: LineSource.dashRemedy) : .input
-        if let paths = LineSource.paths(named: found.paths, pipe: pipe, server: server) {
-            return try tailFiles(query, paths: paths, recent: recent, times: times)
-        }
+        let paths = LineSource.paths(
+            named: found.paths, query: query, isFilter: !isQuery, server: server)
+        if let paths { return try tailFiles(query, paths: paths, recent: recent, times: times) }
         if link {
             StandardError.print(PageLink.text(try server.settings(), query: query, range: nil))
         }

@@ -55,7 +55,7 @@ public struct Receiver: Sendable {
 
     /// Its kind, name and host, without secrets.
     public var publicDescription: String {
-        let text = "the \(kind.title) receiver \(GoQuote.quoted(name))"
+        let text = "the \(kind.isWebhook ? "webhook" : kind.title) receiver \(GoQuote.quoted(name))"
         guard case .text(let url) = url else { return text }
         return text + " at " + ReceiverURL(url.revealed).host
     }

@@ -70,11 +70,12 @@ public struct Backup {
             // After the earlier backups, so that none of them is newer.
             let current = try source.snapshot()
             let writer = source.writer(at: current)
+            manifest.writer = writer
             // A copy has usually diverged from its original too, but needs another remedy.
             if earlier.last.map({ current.relation(to: $0.snapshot) }) != .otherStore {
                 try repository.verifyAvailable(to: writer, now: now)
             }
-            if let newest = earlier.last { try check(current, against: newest) }
+            try check(current, against: earlier)
             try repository.claim(for: current.state.lifecycle.storeID, isProven: !earlier.isEmpty)
             for left in try repository.names().unfinished where lock != nil || left < runningSince { try repository.remove(left) }
             manifest.deletedForSpace = try makeRoom(for: current, among: earlier, policy)
@@ -88,7 +89,7 @@ public struct Backup {
             }
             outcome.permissionWarnings = permissionWarnings
             outcome.deletedForSpace = manifest.deletedForSpace
-            if outcome.problems.isEmpty { try rotate(earlier + [try repository.load(name)], policy, noting: &outcome) }
+            if outcome.problems.isEmpty { try rotate(earlier + [try repository.load(name)], of: writer, policy, noting: &outcome) }
             return (name, outcome)
         } catch {
             let count = manifest.deletedForSpace.count
@@ -99,22 +100,23 @@ public struct Backup {
 
     /// Deletes the oldest backups if the new one fits its disk only without them, and returns their names.
     private func makeRoom(for current: CatalogSnapshot, among earlier: [StoredBackup], _ policy: BackupPolicy) throws -> [String] {
-        guard let reserveBytes = policy.reserveBytes, repository.directory != nil else { return [] }
+        guard let reserveBytes = policy.reserveBytes, let directory = repository.directory else { return [] }
         let segments = includesSegments && versionedStore == nil ? Array(current.state.segments) : []
         // The catalog is about as large as the last one. It passes through SQLite's WAL and a scratch file.
         let catalogBytes = 3 * (earlier.last?.manifest?.files[BackupRepository.catalogFile]?.size ?? 0) + (1 << 20)
         let demand = BackupRepository.Demand(segments: segments, otherBytes: try source.unflushedBytes(at: current) + catalogBytes)
         // An incomplete backup replaces no earlier one.
-        let superseded = earlier.last?.isComplete == true ? Array(earlier.chain.dropLast()) : []
+        let superseded = earlier.last?.isComplete == true ? Array(earlier.chain(of: source.writer(at: current)).dropLast()) : []
         let deleted = try repository.backupsToDelete(
-            for: demand, among: earlier, candidates: policy.deletable(among: superseded).map(\.name), reserveBytes: reserveBytes)
+            for: demand, among: earlier, candidates: policy.deletable(among: superseded).map(\.name),
+            reserveBytes: SystemDisk().isSameFileSystem(directory, policy.dataDirectory) ? reserveBytes : nil)
         if !deleted.isEmpty { try repository.prune(deleted, of: earlier, sparing: Set(segments.map(\.objectName))) }
         return deleted
     }
 
     /// Deletes the surplus backups that the new one, which is the last of `all`, supersedes.
-    private func rotate(_ all: [StoredBackup], _ policy: BackupPolicy, noting outcome: inout Outcome) throws {
-        let chain = all.chain
+    private func rotate(_ all: [StoredBackup], of writer: BackupWriter, _ policy: BackupPolicy, noting outcome: inout Outcome) throws {
+        let chain = all.chain(of: writer)
         let unrelated = all.dropLast(chain.count)
         let deletable = Set(policy.deletable(among: chain).map(\.name))
         outcome.deleted = policy.surplus(among: chain)
@@ -135,7 +137,8 @@ public struct Backup {
     }
 
     /// Rejects a store that does not belong to the existing backups, before anything is written.
-    private func check(_ current: CatalogSnapshot, against newest: StoredBackup) throws {
+    private func check(_ current: CatalogSnapshot, against earlier: [StoredBackup]) throws {
+        guard let newest = earlier.last else { return }
         let remedy =
             "check --data and --config; to recover the backed-up data, run `sigyn restore \(repository.location)` with an empty data "
             + "directory; to back up this store, use a new location"
@@ -143,7 +146,14 @@ public struct Backup {
         switch current.relation(to: newest.snapshot) {
         case .successor, .unproven: break
         case .otherStore: throw StorageError(.cannotOpen, "\(backup) belongs to a different store than \(source.name): \(remedy)")
-        case .rolledBack: throw StorageError(.cannotOpen, "\(source.name) is older than \(backup), or has diverged from it: \(remedy)")
+        case .rolledBack:
+            let id = source.writer(at: current).id
+            if let copy = newest.manifest?.writer, copy.id != id, earlier.contains(where: { $0.manifest?.writer?.id == id }) {
+                throw StorageError(
+                    .cannotOpen,
+                    "a copy of this store (\(copy)) has made \(backup), and the two have diverged: back up this store to a new location")
+            }
+            throw StorageError(.cannotOpen, "\(source.name) is older than \(backup), or has diverged from it: \(remedy)")
         }
         if !includesSegments, try repository.hasSegments {
             throw StorageError(.cannotOpen, "\(backup) includes segments, and the new one would not: use a new location")

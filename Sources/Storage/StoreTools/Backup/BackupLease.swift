@@ -17,9 +17,7 @@ struct BackupLease {
     var bytes: [UInt8] {
         var json = JSONMembers()
         json.set("v", Self.version)
-        json.set("writer", JSONValue.text(writer.id))
-        json.set("machine", JSONValue.text(writer.machine))
-        json.set("directory", JSONValue.text(writer.directory))
+        writer.add(to: &json)
         json.set("schedule", .boolean(hasSchedule))
         json.set("until", until)
         return ChecksummedJSON.encode(json.value)
@@ -32,13 +30,11 @@ extension BackupLease {
         let json: JSONValue
         do { json = try JSONValue(parsing: bytes) } catch { return nil }
         guard ChecksummedJSON.isIntact(bytes) else { return nil }
-        guard json["v"]?.integer == Self.version, let id = json["writer"]?.string else {
+        guard json["v"]?.integer == Self.version, let writer = BackupWriter(in: json) else {
             throw StorageError(
                 .cannotOpen, "\(Self.fileName) has a later format: use a newer sigyn")
         }
-        writer = BackupWriter(
-            id: id, machine: json["machine"]?.string ?? "",
-            directory: json["directory"]?.string ?? "")
+        self.writer = writer
         hasSchedule = json["schedule"] == .boolean(true)
         until = json["until"]?.integer ?? 0
     }
@@ -48,6 +44,7 @@ extension BackupLease {
 public struct BackupLocationInUse: Error, CustomStringConvertible {
     /// False if the only evidence is a lease, which also a lost server leaves behind.
     public let isCertain: Bool
+    public let writer: BackupWriter
     public let description: String
 }
 
@@ -64,18 +61,15 @@ extension BackupRepository {
     public func verifyAvailable(to writer: BackupWriter, now: Timestamp) throws {
         guard let lease = try lease(), lease.writer.id != writer.id else { return }
         let presence = lease.writer.presence
-        guard presence == .running || (presence == .unknown && lease.until > now) else { return }
-        let host = lease.writer.machine.prefix { $0 != "/" }
-        let other =
-            lease.writer.directory.isEmpty ? "a cluster" : "\(lease.writer.directory) on \(host)"
+        guard presence == .running || (presence != .gone && lease.until > now) else { return }
         let remedy =
             presence == .running
             ? "stop that server, or back up this store to a location of its own"
             : "back up this store to a location of its own; if that server is gone, wait until "
                 + "\(RFC3339.text(lease.until)) or remove \(location)/\(BackupLease.fileName)"
         throw BackupLocationInUse(
-            isCertain: presence == .running,
-            description: "another server (\(other)) backs up to \(location): \(remedy)")
+            isCertain: presence == .running, writer: lease.writer,
+            description: "another server (\(lease.writer)) backs up to \(location): \(remedy)")
     }
 
     /// Makes this writer the location's, after ``verifyAvailable(to:now:)``.

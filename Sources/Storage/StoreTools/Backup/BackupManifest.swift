@@ -15,6 +15,7 @@ struct BackupManifest {
     /// What the backup lacks because the store did not have it intact.
     var problems: [String] = []
     var origin: BackupOrigin?
+    var writer: BackupWriter?
     /// The earlier backups that were deleted beforehand, to make room.
     var deletedForSpace: [String] = []
 
@@ -35,6 +36,7 @@ struct BackupManifest {
         }
         if let origin { json.set("origin", JSONValue.text(origin == .schedule ? "schedule" : "command")) }
         if case .command(let keep?) = origin { json.set("keep", keep) }
+        writer?.add(to: &json)
         json.set("deleted_for_space", deletedForSpace.map { .text($0) })
         json.set("problems", problems.map { .text($0) })
         let sorted = files.sorted { $0.key < $1.key }
@@ -56,6 +58,7 @@ struct BackupManifest {
         versionedStore = json["versions"]?.string
         problems = json.list("problems", \.string) ?? []
         origin = json["origin"]?.string.map { $0 == "schedule" ? .schedule : .command(keep: json["keep"]?.integer.map { Int($0) }) }
+        writer = BackupWriter(in: json)
         deletedForSpace = json.list("deleted_for_space", \.string) ?? []
         guard let entry = json["entry"]?.unsigned else { return }
         guard let epoch = json["epoch"]?.unsigned, let nextNode = json["next_node"]?.unsigned else { throw corrupt }

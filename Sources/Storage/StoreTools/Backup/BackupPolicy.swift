@@ -28,8 +28,10 @@ public struct BackupPolicy: Sendable {
     public var scheduleKeep = 1
     /// Whether a server's schedule uses the location.
     public var sharesLocationWithSchedule = false
-    /// The space to leave free in a directory; nil disables the check.
+    /// The space that the server needs on its own disk; nil disables the check for room.
     public var reserveBytes: Int?
+    /// The server's data directory, whose disk the location may share.
+    public var dataDirectory = ""
 
     public init(_ origin: BackupOrigin) { self.origin = origin }
 
@@ -45,7 +47,9 @@ public struct BackupPolicy: Sendable {
     ///
     /// - Parameter backups: oldest first, as is the result.
     func deletable(among backups: [StoredBackup]) -> [StoredBackup] {
-        guard case .command(let keep) = origin else { return backups }
+        guard case .command(let keep) = origin else {
+            return backups.filter { !$0.isByHand || $0.origin == .command(keep: nil) }
+        }
         // A command without `--keep` has never left more than one complete backup.
         let areUnmarkedOurs =
             !sharesLocationWithSchedule
@@ -77,11 +81,16 @@ extension StoredBackup {
 }
 
 extension [StoredBackup] {
-    /// The unbroken chain of backups that ends at the newest, which supersedes the others.
-    var chain: [StoredBackup] {
+    /// Returns the unbroken chain of backups that ends at the newest, which supersedes the others.
+    /// It ends at a backup of another writer that still exists, and so may need it. Blocks.
+    func chain(of writer: BackupWriter) -> [StoredBackup] {
+        let others = Set(compactMap(\.manifest?.writer)).filter {
+            $0.id != writer.id && [.running, .stopped].contains($0.presence)
+        }
+        let foreign = lastIndex { $0.manifest?.writer.map(others.contains) == true }
         let start = indices.dropFirst().last {
             self[$0].snapshot.relation(to: self[$0 - 1].snapshot) != .successor
         }
-        return Array(self[(start ?? 0)...])
+        return Array(self[Swift.max(start ?? 0, foreign.map { $0 + 1 } ?? 0)...])
     }
 }

@@ -5,7 +5,7 @@ import ObjectStores
 
 /// One instance of a store. A store and its restored or copied data directory have the same store
 /// id, but are different writers.
-public struct BackupWriter: Equatable, Sendable {
+public struct BackupWriter: Hashable, Sendable, CustomStringConvertible {
     /// Stays the same across restarts, and wherever the data directory is mounted.
     var id: String
     /// The host name and boot id.
@@ -35,9 +35,30 @@ public struct BackupWriter: Equatable, Sendable {
         self.directory = directory
     }
 
+    /// Reads the members that ``add(to:)`` has written.
+    init?(in json: JSONValue) {
+        guard let id = json["writer"]?.string else { return nil }
+        self.init(
+            id: id, machine: json["machine"]?.string ?? "",
+            directory: json["directory"]?.string ?? "")
+    }
+
+    func add(to json: inout JSONMembers) {
+        json.set("writer", JSONValue.text(id))
+        json.set("machine", JSONValue.text(machine))
+        json.set("directory", JSONValue.text(directory))
+    }
+
+    public var description: String {
+        guard directory.isEmpty else { return "\(directory) on \(machine.prefix { $0 != "/" })" }
+        return "the cluster in \(id[..<(id.lastIndex(of: "/") ?? id.endIndex)])"
+    }
+
     /// What this machine knows about a writer.
     enum Presence {
         case running
+        /// Its data directory is on this machine, and no server uses it.
+        case stopped
         /// Its data directory was on this machine, and has been removed or replaced.
         case gone
         case unknown
@@ -54,10 +75,11 @@ public struct BackupWriter: Equatable, Sendable {
             guard BackupWriter(directory: directory, rules: rules).id == id else { return absent }
             guard let lock = try FileLock(directory + "/lock") else { return .running }
             lock.unlock()
+            return .stopped
         } catch {
             // Another user's directory, or a corrupt catalog, proves nothing.
+            return .unknown
         }
-        return .unknown
     }
 
     private static let thisMachine: String = {

@@ -98,6 +98,22 @@ public struct Restoring {
         return RestorePlan(backup.snapshot.state, undoing: current.state)
     }
 
+    /// Returns the requests that this backup has already carried out, and that an older backup can
+    /// undo, each with the newest such backup. The latest request comes first.
+    public func requestsThatOlderBackupsUndo() throws -> [(request: DeleteRecord, backup: String)] {
+        let processed = backup.snapshot.state.deletes.filter { $0.state == .processed }
+        if processed.isEmpty { return [] }
+        let older = try repository.readableBackups().filter { $0.name < backup.name }
+        return processed.sorted { $0.created > $1.created }.compactMap { request in
+            let before = older.last { backup in
+                !backup.snapshot.state.deletes.contains {
+                    $0.id == request.id && $0.state == .processed
+                }
+            }
+            return before.map { (request, $0.name) }
+        }
+    }
+
     /// Verifies what an undo may bring back.
     ///
     /// - Parameter skipped: receives one line for each thing that is skipped.

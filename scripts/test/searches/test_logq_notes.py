@@ -95,10 +95,27 @@ class SourceTest(ProcessTest):
         self.assertEqual(self.run_program("logq", "query", SELECTOR, status=0).stderr, "")
 
     def test_a_loop_keeps_its_input(self):
-        for command in "errors", "patterns", "stats":
-            loop = f'printf "shop\\nmail\\n" | while read -r s; do logq {command} service=$s; echo "did $s"; done'
+        for command in "errors service=$s", "errors -u $s", "patterns", "stats service=$s":
+            loop = (
+                f'printf "shop\\nmail\\n" | while read -r s; do logq {command}; echo "did $s"; done'
+            )
             with self.subTest(command):
                 self.assertRegex(self.shell(loop), "(?s)querying the server.*did shop.*did mail")
+
+    def test_an_empty_pipeline_does_not_list_the_servers_lines(self):
+        for command in "errors", "patterns", "stats", "search failure":
+            with self.subTest(command):
+                output = self.shell(f"true | logq {command}; true", None)
+                self.assertIn("reading stdin", output)
+                self.assertNotIn("stored", output)
+        self.assertIn("--step", self.shell("echo a | logq patterns --step 1m -", 2))
+
+    def test_a_minus_excludes_in_every_command_that_takes_words(self):
+        self.write("a.log", "ERROR 10.0.0.7 kube-probe\nINFO 10.0.0.8 client\n")
+        for words in "-10.0.0.7", "-kube-probe", "-is:error":
+            self.assertEqual(self.shell(f"logq 10.0 {words} a.log -q"), "INFO 10.0.0.8 client\n")
+        self.assertNotIn("kube", self.shell("logq errors -10.0.0.7 a.log", 1))
+        self.assertIn("NOT ssl", self.shell("logq 10.0 -ssl a.log", 2))
 
     def test_errors_waits_for_a_slow_command(self):
         self.write("piped", PIPED)

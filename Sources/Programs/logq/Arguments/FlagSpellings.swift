@@ -34,6 +34,7 @@ struct FlagSpellings {
     private let flags: DeclaredFlags
     private let isTail: Bool
     private let isSearch: Bool
+    private let takesWords: Bool
     private let readsFiles: Bool
     private var rest: ArraySlice<String>
     private(set) var rewritten: [String] = []
@@ -42,6 +43,7 @@ struct FlagSpellings {
         flags = DeclaredFlags(command)
         isTail = command == TailCommand.self
         isSearch = isTail || command == SearchCommand.self
+        takesWords = isSearch || command == ErrorsCommand.self || command == FieldsCommand.self
         readsFiles = arguments.contains(where: Operands.exists) || StandardInput.isPiped
         rest = arguments[...]
         while rest.first != "--", let argument = rest.popFirst() {
@@ -72,8 +74,12 @@ struct FlagSpellings {
                     + "or NOT \(value) to exclude the number")
         }
         // No flag looks like `-10.0.0.7` or `-/health`, but `-20f` and `-1h` may be meant as one.
-        if isSearch, letters.isEmpty, value.wholeMatch(of: /.|\d++[a-z]{1,2}/) == nil {
+        if takesWords, letters.isEmpty, value.wholeMatch(of: /.|\d++[a-z]{1,2}/) == nil {
             return rewritten.append("NOT " + value)
+        }
+        // Nor like `-is:error` or `-kube-probe`.
+        if takesWords, letters.count > 1, value.prefixMatch(of: /[:-][a-zA-Z]/) != nil {
+            return rewritten.append("NOT " + cluster.dropFirst())
         }
         // journalctl's -e and -xe show the newest lines, which is the default.
         let lacksPattern = letters.last != "e" || rest.first?.hasPrefix("-") != false
@@ -90,7 +96,9 @@ struct FlagSpellings {
         let areSwitches = names.dropLast().allSatisfy { name in
             name != "-h" && (flags[name].map { $0.valueName == nil } ?? (Self.synonyms[name] == ""))
         }
-        guard let last = names.last, areSwitches, names.count <= Self.clusterLettersMax else {
+        // A letter that repeats, as in `-ssl`, shows a word.
+        let mayBeFlags = names.count <= Self.clusterLettersMax && Set(names).count == names.count
+        guard let last = names.last, areSwitches, mayBeFlags else {
             let remedy =
                 flags["-" + cluster] != nil
                 ? "write -\(cluster)" : "to exclude a word, write NOT \(cluster.dropFirst())"

@@ -71,7 +71,7 @@ struct Invocation {
             return try Logq.parseAsRoot(path + arguments)
         }
         if path.isEmpty || command == SearchCommand.self { return try search() }
-        if let search = equivalentSearch() { return search }
+        if let search = try equivalentSearch() { return search }
         if command != TailCommand.self, let exact = try? Logq.parseAsRoot(path + arguments) {
             return exact
         }
@@ -88,11 +88,14 @@ struct Invocation {
     }
 
     /// For `logq query 502 app.log`, `logq patterns app.log` and `logq stats 'count() by path'`.
-    private func equivalentSearch() -> SearchCommand? {
+    private func equivalentSearch() throws -> SearchCommand? {
         guard let name = path.first, ["query", "patterns", "stats"].contains(name),
-            name != "query" || arguments.contains(where: Operands.exists),
-            var search = try? self.search() as? SearchCommand
+            name != "query" || arguments.contains(where: Operands.exists)
         else { return nil }
+        // With `-`, a flag that only the server's command has is an error.
+        let namesStdin = name != "query" && arguments.contains(LocalInput.standardInput)
+        let parsed = namesStdin ? try self.search() : try? self.search()
+        guard var search = parsed as? SearchCommand else { return nil }
         let found = Operands(search.operands)
         let hasFiles = found.paths.contains(where: Operands.exists)
         let text = found.words.joined(separator: " ")
@@ -105,7 +108,7 @@ struct Invocation {
         search.operands = found.words + [clause] + found.paths
         if hasFiles { return search }
         guard found.paths.isEmpty,
-            LineSource.choosesPipe(query: text, isFilter: false, server: search.server)
+            LineSource.choosesPipe(query: text, needs: .ownPipe, server: search.server)
         else { return nil }
         search.operands.append(LocalInput.standardInput)
         return search

@@ -6,16 +6,24 @@ import PlainSearch
 /// Named files come first. Otherwise text that is piped to logq is read, unless the command line
 /// addresses the server. Whenever stdin could have been meant, a note says which of the two is read.
 enum LineSource {
+    /// How much evidence a command needs that a pipe is meant for it. Scripts of earlier releases
+    /// run each of these under cron, under ssh and in loops.
+    enum Demand {
+        /// None, as for grep.
+        case anyPipe
+        /// A command writes to it.
+        case usedPipe
+        /// Moreover, it is not the caller's, as in `while read name; do logq stats "$name"; done`.
+        case ownPipe
+    }
+
     static let dashRemedy = "to read stdin, add the file `-`"
 
     /// Returns the paths to read, or nil for the server.
-    ///
-    /// - Parameter isFilter: the command takes any pipe for its input, even an empty one, as grep
-    ///   does.
-    static func paths(named: [String], query: String, isFilter: Bool, server: ServerOptions)
+    static func paths(named: [String], query: String, needs demand: Demand, server: ServerOptions)
         -> [String]?
     {
-        if named.isEmpty && !choosesPipe(query: query, isFilter: isFilter, server: server) {
+        if named.isEmpty && !choosesPipe(query: query, needs: demand, server: server) {
             noteServer(argument: nil, remedy: dashRemedy)
             return nil
         }
@@ -24,20 +32,16 @@ enum LineSource {
     }
 
     /// Returns whether a command without files reads stdin, and says so if it does.
-    static func choosesPipe(query: String, isFilter: Bool, server: ServerOptions) -> Bool {
+    static func choosesPipe(query: String, needs demand: Demand, server: ServerOptions) -> Bool {
         guard StandardInput.isPiped, !server.namesServer else { return false }
-        if !isFilter {
-            // In `while read name; do logq errors "$name"; done`, the pipe belongs to the loop.
-            if !query.isEmpty, !PlainSearch.isPlain(query) || StandardInput.isInherited {
-                return false
+        let hasSelector = !query.isEmpty && !PlainSearch.isPlain(query)
+        if demand == .ownPipe && (hasSelector || StandardInput.isInherited) { return false }
+        guard demand == .anyPipe || StandardInput.isUsed else {
+            // The caller's note covers a pipe that is still open.
+            if !StandardInput.mayHaveText {
+                Notes.print(["querying the server, because stdin has no text: \(dashRemedy)"])
             }
-            guard StandardInput.awaitText() else {
-                // The caller's note covers a pipe that is still open.
-                if !StandardInput.mayHaveText {
-                    Notes.print(["querying the server, because stdin has no text: \(dashRemedy)"])
-                }
-                return false
-            }
+            return false
         }
         Notes.print(["reading stdin, not the server: to query the server, add </dev/null"])
         return true

@@ -11,6 +11,12 @@ enum PipeWriters {
         return processes.contains { !callers.contains($0) && mayWrite($0, to: pipe) }
     }
 
+    /// A shell that gives logq a pipe of its own has built a pipeline, whose writer may have ended.
+    static var isCalledByShell: Bool {
+        let program = target(of: "/proc/\(getppid())/exe")?.split(separator: "/").last
+        return ["sh", "bash", "dash", "zsh", "fish", "ksh", "busybox"].contains(program)
+    }
+
     private static func mayWrite(_ process: pid_t, to pipe: String) -> Bool {
         guard let descriptors = numbers(in: "/proc/\(process)/fd") else {
             // Another user's process, as in `sudo journalctl | logq errors`.
@@ -37,7 +43,7 @@ enum PipeWriters {
     }
 
     private static func target(of link: String) -> String? {
-        var bytes = [CChar](repeating: 0, count: 64)
+        var bytes = [CChar](repeating: 0, count: Int(PATH_MAX))
         let count = readlink(link, &bytes, bytes.count)
         guard count >= 0 else { return nil }
         return String(decoding: bytes[..<count].map(UInt8.init(bitPattern:)), as: UTF8.self)

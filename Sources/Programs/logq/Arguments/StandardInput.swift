@@ -12,7 +12,7 @@ enum StandardInput {
     /// Whether it has text, or may get some. Node.js and ksh connect programs by sockets.
     static var mayHaveText: Bool {
         guard status.st_mode & S_IFMT == S_IFSOCK else {
-            return isPiped && events(waits: false) != POLLHUP
+            return isPiped && events != POLLHUP
         }
         var byte: UInt8 = 0
         return recv(STDIN_FILENO, &byte, 1, Int32(MSG_PEEK | MSG_DONTWAIT)) != 0
@@ -25,11 +25,12 @@ enum StandardInput {
         return callers.st_dev == status.st_dev && callers.st_ino == status.st_ino
     }
 
-    /// Whether text is piped in. It waits for a command of a pipeline, however slow that is, but
-    /// not for the caller, which may hold the pipe open without ever writing, as sshd does.
-    static func awaitText() -> Bool {
-        let waits = events(waits: false) == 0 && PipeWriters.mayIncludeCommand()
-        return events(waits: waits) & POLLIN != 0
+    /// Whether it has text, or comes from a command of a pipeline, however slow or silent that is.
+    /// A caller may instead hold the pipe open without ever writing, as sshd does.
+    static var isUsed: Bool {
+        if events & POLLIN != 0 || (!isInherited && PipeWriters.isCalledByShell) { return true }
+        // The command may end while /proc is read.
+        return (events == 0 && PipeWriters.mayIncludeCommand()) || events & POLLIN != 0
     }
 
     private static var status: stat {
@@ -37,9 +38,9 @@ enum StandardInput {
         return fstat(STDIN_FILENO, &status) == 0 ? status : stat()
     }
 
-    private static func events(waits: Bool) -> Int32 {
+    private static var events: Int32 {
         var request = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
-        while poll(&request, 1, waits ? -1 : 0) < 0 && errno == EINTR {}
+        while poll(&request, 1, 0) < 0 && errno == EINTR {}
         return Int32(request.revents)
     }
 }

@@ -71,16 +71,16 @@ struct ErrorsCommand: ParsableCommand {
 
     func run() throws {
         let figures = try Figures(table, times.zone)
-        let range = try times.range()
-        guard changedTerms.isEmpty else { return try change(in: range, server.client()) }
+        guard changedTerms.isEmpty else { return try change(in: times.range(), server.client()) }
         // It needs no words, so even the first argument may be a path.
         let found = Operands(
             operands, hasPattern: operands.first?.contains { "./".contains($0) } == true)
         server.warn(found.notes)
         let words = found.words + services.terms
         let paths = LineSource.paths(
-            named: found.paths, query: found.words.joined(separator: " "), isFilter: false,
-            server: server)
+            named: found.paths, query: words.joined(separator: " "),
+            needs: words.isEmpty ? .usedPipe : .ownPipe, server: server)
+        let range = try times.range(notesEnd: paths == nil)
         let source: ErrorSource
         if let paths {
             var input = try LocalInput(paths: paths)

@@ -39,7 +39,7 @@ struct FieldsCommand: ParsableCommand {
         let text = try match.query(found.words)
         server.warn(found.notes + PlainSearch.warnings(for: text))
         let paths = LineSource.paths(
-            named: found.paths, query: text, isFilter: true, server: server)
+            named: found.paths, query: text, needs: .anyPipe, server: server)
         let rows = try paths.map { try sample(text, paths: $0) } ?? sample(text)
         var counts: [String: [String: Int]] = [:]
         for row in rows {

@@ -70,7 +70,7 @@ struct SearchCommand: ParsableCommand {
         server.warn(times.zoneNotes())
         let query = try match.query(found.words)
         let named = found.paths + (stdin && !found.paths.contains("-") ? ["-"] : [])
-        let chosen = LineSource.paths(named: named, query: query, isFilter: true, server: server)
+        let chosen = LineSource.paths(named: named, query: query, needs: .anyPipe, server: server)
         guard let paths = chosen else { return try searchServer(query) }
         if let last = lines?.value, query.isEmpty, !follow {
             server.warn(["printing the last \(last) entries: to search for that number, use -e"])

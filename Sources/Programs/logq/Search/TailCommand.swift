@@ -76,7 +76,7 @@ struct TailCommand: ParsableCommand {
         server.warn(found.notes)
         let query = isQuery ? operands[0] : try match.query(found.words)
         let paths = LineSource.paths(
-            named: found.paths, query: query, isFilter: !isQuery, server: server)
+            named: found.paths, query: query, needs: isQuery ? .ownPipe : .anyPipe, server: server)
         if let paths { return try tailFiles(query, paths: paths, recent: recent, times: times) }
         if link {
             StandardError.print(PageLink.text(try server.settings(), query: query, range: nil))

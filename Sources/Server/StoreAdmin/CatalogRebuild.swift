@@ -59,10 +59,11 @@ public struct CatalogRebuild {
             try (takesOver ? owner?.store ?? found?.lifecycle.storeID : store.verify(found, id: store.localID(found))) ?? StoreOwner.newID()
         if let owner, owner.catalog != StoreOwner.localCatalog, let prefix = store.prefix {
             let survey = try ClusterSurvey(store.objects, after: CatalogState())
-            if try !survey.unflushedWALs(CatalogState()).isEmpty || !BucketJournal(prefix).beats().isEmpty {
+            if try !survey.unflushedWALs(CatalogState()).isEmpty || !survey.diskWALs.open.isEmpty || !BucketJournal(prefix).beats().isEmpty
+            {
                 let remedy = "rebuild it with catalog.store set, start and stop a node, then run `sigyn catalog export`"
                 throw CatalogError(
-                    .incompatible, "\(store.location) belongs to a cluster that is running or has unflushed WAL objects: \(remedy)")
+                    .incompatible, "\(store.location) belongs to a cluster that is running or has an unflushed WAL: \(remedy)")
             }
         }
         let reconciler = try Reconciler(store.objects, after: found ?? CatalogState())
@@ -200,13 +201,30 @@ public struct CatalogRebuild {
             lines.append(AccessRecords.rebuildNote)
         }
         try claim(id)
+        lines += try correctDiskWALs(of: &rebuild, from: survey, in: store)
         let highestNode = max(survey.highestNode, OtherServer.node(ofSegment: result.highestID))
         try rebuild.install(result.change, unflushedWALs: wals, highestNode: highestNode, onlyIfAbsent: onlyIfAbsent, now: clock.now())
         if !wals.isEmpty { lines.append("recovered the unflushed WAL of \(wals.count) nodes; the first node to start flushes it") }
-        lines += known.others.filter(\.keepsLog).map {
-            "node \($0.node) has its WAL on its own disk: start it, or run `sigyn catalog forget \($0.node)`"
-        }
         return lines + report(result, known, rules: rebuild.rules)
+    }
+
+    /// Makes the catalog list the nodes whose disks may have unflushed lines, and returns a line for each.
+    private func correctDiskWALs(of rebuild: inout JournalRebuild, from survey: ClusterSurvey, in store: SharedStore) throws -> [String] {
+        let (markers, salvaged) = (survey.diskWALs, rebuild.state)
+        // A node that is not listed has not ended if its join is among the unreadable entries.
+        let trusted = rebuild.unreadable.isEmpty ? salvaged : JournalState()
+        let lost = try store.lostDiskWALs(markers, in: trusted).filter { salvaged.nodes[$0.key] == nil }
+        // The new catalog cannot tell these ends from skipped numbers.
+        try store.markDiskWALsEnded(markers.open.filter(trusted.hasRecordedEnd))
+        rebuild.correctDiskWALs(lost: lost, ended: markers.ended, now: clock.now())
+        var lines = rebuild.state.nodes.filter(\.value.keepsLog).sorted { $0.key < $1.key }.map {
+            SharedStore.absenceNote(of: $0.key, about: $0.value.about)
+        }
+        let unknown = salvaged.nextNode..<max(salvaged.nextNode, survey.highestNode + 1)
+        if config.keepsLog && markers.nodes.count(where: unknown.contains) < unknown.count {
+            lines.append("nodes of 0.7.0 or earlier with `wal.ack: disk` cannot be found: start any that did not stop cleanly")
+        }
+        return lines
     }
 
     private func report(_ result: Reconciliation, _ known: CatalogState, rules: RuleState) -> [String] {

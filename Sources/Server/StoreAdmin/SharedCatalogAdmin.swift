@@ -78,6 +78,9 @@ public struct SharedCatalogAdmin {
             )
         }
         do throws(CatalogError) { try catalog.forget(node) } catch { throw StorageError(.unavailable, error.message) }
+        do throws(CatalogError) { try SharedStore(config, clock: clock).markDiskWALsEnded([node]) } catch {
+            throw StorageError(.unavailable, "node \(node) is forgotten, but a rebuild may list it again: \(error.message)")
+        }
     }
 
     private func opened() throws(StorageError) -> JournalCatalog {

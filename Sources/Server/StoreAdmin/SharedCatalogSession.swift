@@ -75,7 +75,8 @@ public final class SharedCatalogSession: Sendable {
             // Nodes of a catalog that was removed may have reserved their numbers without storing a line.
             var empty = CatalogState()
             let names = try CatalogError.wrapping { try store.objects.list(IDReservation.prefix) }
-            empty.nextSegment = IDReservation.ids(among: names).last ?? 0
+            let highestMarked = DiskWALMarkers(among: names).nodes.max().map { $0 * OtherServer.segmentsMax + 1 }
+            empty.nextSegment = max(IDReservation.ids(among: names).last ?? 0, highestMarked ?? 0)
             empty.lifecycle.storeID = id
             let first = JournalState(empty, rules: RuleState())
             return try JournalCatalog.open(store.journal, store.prefix, clock: store.clock, first: first)
@@ -96,12 +97,13 @@ public final class SharedCatalogSession: Sendable {
         // A rebuilt catalog may not know this disk's previous run, or how much of its WAL was flushed.
         let predatesRebuild = former.contains { $0 < state.epoch }
         if firstWAL != nil && !predatesRebuild && !former.contains(where: { state.nodes[$0] != nil }) { try setLogAside() }
-        try catalog.begin(about: about, address: address, continuing: former, walPosition: predatesRebuild ? firstWAL.map { $0 - 1 } : nil)
-        {
+        let position = predatesRebuild ? firstWAL.map { $0 - 1 } ?? state.catalog(of: 0).highestFlushedLog : nil
+        try catalog.begin(about: about, address: address, continuing: former, walPosition: position) {
             (numbers) throws(CatalogError) in
             // The old numbers stay until the new run is committed.
             try file.write(catalog.node == 0 && predatesRebuild ? former + numbers : numbers)
         }
+        try store.markDiskWAL(of: catalog, about: about, continuing: former)
     }
 
     /// Raises the format level if every node reads the current one.
@@ -164,6 +166,11 @@ public final class SharedCatalogSession: Sendable {
 
     /// Leaves the cluster after the last flush. If that cannot be recorded, a peer or the next start ends the node.
     public func end() {
+        if config.keepsLog, let node = catalog?.node, node > 0 {
+            do throws(CatalogError) { try store.markDiskWALsEnded([node]) } catch {
+                log.warning("cannot record in the bucket that this node's WAL is flushed", metadata: ["error": "\(error)"])
+            }
+        }
         do throws(CatalogError) { try catalog?.end() } catch {
             log.warning("cannot record that this node has left", metadata: ["error": "\(error)"])
         }

@@ -105,3 +105,56 @@ class RollbackTests(HealthTest):
         self.aws.denied = {"reader": BUCKET | {"LIST"}}
         self.assertEqual(reader.lines(SELECTOR), ["line"])
         self.assertNotIn("start was delayed", joiner.log.read_text())
+
+    def command(self, *arguments, status=0):
+        result = self.run_program("sigyn", *arguments, status=status, **self.variables("admin"))
+        return result.stdout + result.stderr
+
+    def assert_node_is_missed(self, reader, node):
+        response = reader.send("GET", LOKI + "query_range", query=SELECTOR)
+        self.assert_response(response, 503, f"node {node} does not respond")
+        self.assertIn(f"sigyn catalog forget {node}`", self.command("doctor", status=1))
+
+    def test_a_rebuild_finds_a_lost_node_with_a_local_wal(self):
+        self.settings |= {"wal.ack": "disk", "cluster.dead_after": "2s"}
+        reader = self.start("reader")
+        self.lose_join().stop(kill=True)
+        reader.stop(kill=True)
+        self.assertIn("sigyn catalog forget 2`", self.command("catalog", "rebuild"))
+        reader = self.start("reader")
+        self.assert_node_is_missed(reader, 2)
+        joiner = self.start("joiner")
+        self.assertEqual(reader.lines(SELECTOR), ["line"])
+        joiner.stop()
+        self.assertEqual(reader.lines(SELECTOR), ["line"])
+
+    def lose_catalog(self):
+        with self.aws.lock:
+            self.aws.table("sigyn").clear()
+            for name in [name for name in self.aws.objects if "/catalog/" in name]:
+                del self.aws.objects[name]
+
+    def test_a_start_without_a_catalog_misses_a_local_wal_until_it_is_forgotten(self):
+        writer = self.start("writer", {"wal.ack": "disk"})
+        writer.push_line("line").checked("the push")
+        writer.stop(kill=True)
+        self.lose_catalog()
+        self.assertIn("lacks node 1", self.command("doctor", status=1))
+        reader = self.start("reader")
+        self.assert_node_is_missed(reader, 1)
+        self.command("catalog", "forget", "1")
+        self.assertEqual(reader.lines(SELECTOR), [])
+        reader.stop()
+        self.lose_catalog()
+        self.assertEqual(self.start("reader").lines(SELECTOR), [])
+
+    def test_a_rebuild_misses_no_node_that_was_continued_or_has_stopped(self):
+        self.settings |= {"wal.ack": "disk", "cluster.dead_after": "2s"}
+        writer = self.start("writer")
+        roll_back = self.snapshot()
+        writer.push_line("line").checked("the push")
+        writer.stop(kill=True)
+        self.start("writer").stop()
+        roll_back()
+        self.assertNotIn("disk", self.command("catalog", "rebuild"))
+        self.assertEqual(self.start("reader").lines(SELECTOR), ["line"])

@@ -56,7 +56,10 @@ struct StoreDiagnosis {
         _ = try store.verifiedWAL(in: loaded.config.storage.directory, id: id)
         try store.probe()
         add(.fine, "\(store.location) is reachable, and enforces conditional writes")
-        if case .lost = condition { add(.warning, "the shared catalog is missing: the next start rebuilds it from the bucket") }
+        if case .lost = condition {
+            add(.warning, "the shared catalog is missing: the next start rebuilds it from the bucket")
+            try examineDiskWALs(ClusterSurvey(store.objects, after: CatalogState()).diskWALs, of: store, in: JournalState())
+        }
         guard case .present(let catalog) = condition else { return nil }
         selfAlerts { try catalog.rules() }
         do { findings += try PeerDiagnosis(loaded.config, catalog: catalog, clock: clock).findings } catch {
@@ -64,6 +67,7 @@ struct StoreDiagnosis {
         }
         let survey = try ClusterSurvey(store.objects, after: catalog.load())
         let known = try catalog.load()
+        try examineDiskWALs(survey.diskWALs, of: store, in: catalog.state)
         guard known.format >= .lifecycle else {
             add(
                 .warning,
@@ -76,6 +80,16 @@ struct StoreDiagnosis {
                 "node \(node) has left WAL objects that the catalog does not know to be flushed: `sigyn catalog rebuild` recovers them")
         }
         return StoreAdmin(loaded.config, objects: store.objects, shared: catalog, clock: clock)
+    }
+
+    /// Names the nodes with a local WAL that have not started since a rebuild, or that the catalog lacks.
+    private mutating func examineDiskWALs(_ markers: DiskWALMarkers, of store: SharedStore, in catalog: JournalState) throws {
+        for (number, node) in catalog.nodes.sorted(by: { $0.key < $1.key }) where node.keepsLog && number < catalog.epoch {
+            add(.wrong, "queries fail, because " + SharedStore.absenceNote(of: number, about: node.about))
+        }
+        for (number, about) in try store.lostDiskWALs(markers, in: catalog).sorted(by: { $0.key < $1.key }) {
+            add(.wrong, "the catalog lacks node \(number) on \(about), whose disk may have unflushed lines: run `sigyn catalog rebuild`")
+        }
     }
 
     /// They are warnings, because a server that has stopped cannot resolve them.

@@ -239,8 +239,9 @@ final class GarbageCollector: Sendable {
     private func deleteEarlierReservations(_ progress: inout Progress) throws {
         let reserved = catalog.ids.reserved
         guard reserved > progress.sweptReservation else { return }
-        let stored = IDReservation.ids(among: try segments.list(IDReservation.prefix))
-        for id in stored where id < reserved { try segments.delete(IDReservation.name(id)) }
+        let names = try segments.list(IDReservation.prefix)
+        for id in IDReservation.ids(among: names) where id < reserved { try segments.delete(IDReservation.name(id)) }
+        for name in DiskWALMarkers(among: names).obsoleteNames { try segments.delete(name) }
         progress.sweptReservation = reserved
     }
 

@@ -36,5 +36,7 @@ public struct SegmentListing: Sendable {
     /// The highest id that any process has reserved, or 0.
     public var highestReserved: UInt64 { IDReservation.ids(among: Array(markers)).last ?? 0 }
 
+    public var diskWALs: DiskWALMarkers { DiskWALMarkers(among: markers) }
+
     public func isCancelled(_ request: DeleteRecord) -> Bool { request.state == .received && markers.contains(request.cancellationName) }
 }

@@ -48,9 +48,10 @@ final class WholeLogs: Sendable {
 
     private func readBucket(_ peer: OtherServer, after place: LogPlace) throws(StorageError) -> LogExcerpt? {
         if peer.keepsLog {
+            let name = peer.address.isEmpty ? "node \(peer.node)" : peer.address
             throw StorageError(
                 .unavailable,
-                "\(peer.address) does not respond, and only it has its unflushed entries: start it, or if its disk is lost, run `sigyn catalog "
+                "\(name) does not respond, and only it has its unflushed entries: start it, or if its disk is lost, run `sigyn catalog "
                     + "forget \(peer.node)`")
         }
         let wal = BucketLog(objects: failover.walObjects, node: peer.node)

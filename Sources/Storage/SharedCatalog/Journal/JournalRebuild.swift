@@ -7,7 +7,7 @@ public struct JournalRebuild {
     private static let nodeMargin: UInt64 = 100
 
     private let storage: JournalStorage
-    private var state = JournalState()
+    public private(set) var state = JournalState()
     /// The checkpoints and entries that could not be read.
     public private(set) var unreadable: [String] = []
 
@@ -57,6 +57,14 @@ public struct JournalRebuild {
     }
 
     public mutating func put(_ record: CatalogRecord) { state.records[record.key] = record }
+
+    /// Corrects the nodes with a WAL on their own disk. A lost one gets its flushed position from that disk when it starts.
+    ///
+    /// - Parameter lost: the description of each node to add.
+    public mutating func correctDiskWALs(lost: [UInt64: String], ended: Set<UInt64>, now: Timestamp) {
+        for number in ended where state.nodes[number]?.keepsLog == true { state.nodes[number] = nil }
+        for (number, about) in lost { state.nodes[number] = JournalState.Node(keepsLog: true, about: about, since: RFC3339.text(now)) }
+    }
 
     /// Writes the new catalog. The old entries and checkpoints stay until later checkpoints replace them.
     ///

@@ -85,6 +85,9 @@ public struct JournalState: Equatable, Sendable {
         return nodes.filter { $0.value.log < earlier.nodes[$0.key]?.log ?? 0 }.keys.min().map { "a flush of node \($0)" }
     }
 
+    /// Returns whether a node has joined and ended since the last rebuild. An earlier number may be one that the rebuild has skipped.
+    public func hasRecordedEnd(of node: UInt64) -> Bool { node >= epoch && node < nextNode && nodes[node] == nil }
+
     func allNodesRead(_ level: FormatLevel) -> Bool { nodes.values.allSatisfy { $0.abilities.format >= level.rawValue } }
 
     /// Returns a running node that cannot read a kind of record that must be understood.

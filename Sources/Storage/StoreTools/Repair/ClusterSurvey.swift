@@ -32,11 +32,13 @@ public struct ClusterSurvey {
         } catch { throw StorageError(.unavailable, "cannot list the WAL objects: \(error)") }
     }
 
-    public var isEmpty: Bool { wals.isEmpty && reconciler.listed.isEmpty }
+    public var diskWALs: DiskWALMarkers { reconciler.listing.diskWALs }
+
+    public var isEmpty: Bool { wals.isEmpty && reconciler.listed.isEmpty && diskWALs.open.isEmpty }
 
     public var highestNode: UInt64 {
         let highestID = max(reconciler.listed.max() ?? 0, reconciler.listing.highestReserved)
-        return max(wals.keys.max() ?? 0, OtherServer.node(ofSegment: highestID))
+        return max(wals.keys.max() ?? 0, diskWALs.nodes.max() ?? 0, OtherServer.node(ofSegment: highestID))
     }
 
     /// Returns the evidence that the catalog lacks commits, or nil.

@@ -255,7 +255,7 @@ final class Services: Sendable {
         let left: [OtherServer]
         do throws(StorageError) { left = try result.get() } catch { throw APIError(error) }
         if !left.isEmpty {
-            let names = left.map { "node \($0.node) at \($0.address)" }.joined(separator: ", ")
+            let names = left.map(\.label).joined(separator: ", ")
             throw APIError(503, "not flushed: \(names); the other nodes have flushed")
         }
     }

@@ -47,3 +47,8 @@ extension SharedStore {
         for node in nodes { _ = try prefix.put(DiskWALMarkers.endName(of: node), [], .always) }
     }
 }
+
+extension OtherServer {
+    /// Its name in messages. A node that a rebuild has found has no address.
+    public var label: String { address.isEmpty ? "node \(node)" : "node \(node) at \(address)" }
+}

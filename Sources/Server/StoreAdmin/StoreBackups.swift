@@ -158,7 +158,7 @@ public struct StoreBackups {
             key: { key }, clock: clock, timeout: config.cluster.headTimeout,
             log: Logger(label: "sigyn"))
         return nodes.filter { !client.flush($0) }.map {
-            "node \($0.node) at \($0.address) does not respond, and only it has its unflushed lines"
+            "\($0.label) does not respond, and only it has its unflushed lines"
         }
     }
 

@@ -68,7 +68,8 @@ struct Alternative: Sendable {
             return
         }
         if typed == nil { conditions += atom.values.flatMap { Self.foreignMeanings(key, names[0], $0, isQuoted: atom.isQuoted) } }
-        conditions = conditions.compactMap(\.inNamedUnit) + conditions
+        // All labels of a name have the unit of the first.
+        conditions = conditions.compactMap { $0.assuming(ValueUnit(inName: names[0])) } + conditions
         if names == [PlainSearch.serviceName] && !key.hasPrefix("@") {
             for index in conditions.indices { conditions[index].readsFields = false }
         }

@@ -93,15 +93,12 @@ extension Condition {
         }
     }
 
-    /// `duration_ms>1000` for `duration_ms>1s`; nil unless it compares such a name with durations.
-    var inNamedUnit: Condition? {
-        guard case .order(let name, let bounds) = test, let each = ValueUnit(inName: name).nanosecondsEach,
-            bounds.contains(where: { Quantity($0.literal)?.kind == .duration })
-        else { return nil }
-        let converted = bounds.map { bound in
-            let number = Quantity(bound.literal).flatMap { $0.kind == .duration ? GoNumber.plain($0.measured.number / each) : nil }
-            return Bound(operation: bound.operation, literal: number ?? bound.literal)
-        }
+    /// `duration>1000` for `duration>1s` in milliseconds; nil unless it converts a bound, and the name lacks the unit.
+    func assuming(_ unit: ValueUnit) -> Condition? {
+        guard case .order(let name, let bounds) = test, ValueUnit(inName: name) != unit else { return nil }
+        let numbers = bounds.map { bound in Quantity(bound.literal).flatMap { unit.number(of: $0.amount, in: ValueUnit($0.unit)) } }
+        guard numbers.contains(where: { $0 != nil }) else { return nil }
+        let converted = zip(bounds, numbers).map { Bound(operation: $0.operation, literal: $1.map { GoNumber.plain($0) } ?? $0.literal) }
         return Condition(test: .order(name: name, converted), readsFields: readsFields)
     }
 

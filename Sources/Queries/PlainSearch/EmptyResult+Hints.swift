@@ -39,7 +39,7 @@ extension EmptyResultDiagnosis {
             let known = try await logs.streamLabels(valuesOf: nil, in: range) + sample(query).map(\.name) + ["service", "level"]
             let nearest = Nearest.texts(to: name, among: known.filter { $0 != PlainSearch.serviceName })
             let corrections = term.text.hasPrefix(key) ? nearest.map { $0 + String(term.text.dropFirst(key.count)) } : []
-            return Hint(remark: "No such line has a label or field `\(name)`.", corrections: corrections)
+            return Hint(remark: "No such line has a label or field `\(key.hasPrefix("@") ? key : name)`.", corrections: corrections)
         }
         let examples = values.prefix(Self.examplesMax).map { "`\($0)`" }.joined(separator: ", ")
         let remark = examples.isEmpty ? nil : "`\(key)` has values such as \(examples)."
@@ -77,6 +77,7 @@ extension EmptyResultDiagnosis {
     /// Nil unless a comparison is of another kind than all values, as `took>1` is with `250ms`.
     private static func hint(forUnitOf term: PlainSearch.Term, _ alternative: Alternative, values: [String]) -> Hint? {
         guard case .order(_, let bounds)? = alternative.conditions.first?.test, let typed = Quantity(bounds[0].literal),
+            let name = alternative.field?.names.first, NamedUnit(inName: name)?.one.kind != .duration,
             let example = values.first(where: { Quantity($0) != nil && $0 != "0" }), let stored = Quantity(example),
             !values.contains(where: { Quantity($0)?.measured.isComparable(with: typed.measured) == true && $0 != "0" })
         else { return nil }

@@ -202,6 +202,7 @@ struct ExpressionParser {
             throw misplaced.lacksTerm
         }
         if let foreign = try foreignOperand(isInGroup: depth > 0) { return foreign }
+        if let note = scanner.noteOnMinus { warnings.append(note) }
         guard let atom = scanner.atom(isInGroup: depth > 0) else { throw Self.unbalanced(at: ")") }
         if let misplaced = Operator(rawValue: atom.text), !atom.isNegated {
             throw misplaced.lacksTerm

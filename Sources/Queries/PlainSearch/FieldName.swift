@@ -91,6 +91,15 @@ public struct FieldName: Sendable, Equatable {
         return sources.map { .labelFormat([LabelFormat(name: label, source: $0)]) }
     }
 
+    /// The parsers for the names with these labels, in Lambda's lines that lack logship's metadata.
+    static func reportParsers(for labels: [String]) -> [Stage] {
+        InsightsName.reportLabels.sorted { $0.key < $1.key }.compactMap { key, text in
+            let own = FieldName(key, hasServiceNames: true).labels
+            guard own.allSatisfy(labels.contains), let last = own.last else { return nil }
+            return .regexp(#"REPORT RequestId: .*?\s\#(text): (?P<\#(last)>[0-9.]+) ms"#)
+        }
+    }
+
     /// The name of its column: its label, unless that has a shorter name or another meaning.
     var title: String {
         let isLabelClear = FieldName(label, hasServiceNames: true).label == label

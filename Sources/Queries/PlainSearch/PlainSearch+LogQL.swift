@@ -18,15 +18,16 @@ extension PlainSearch {
         let names = fields.map {
             FieldName($0, hasServiceNames: hasServiceNames, extracted: extracted)
         }
-        return try logQL(of: terms, reading: names + listing.fields)
+        return try logQL(of: terms, reading: names + listing.fields, listsNames: true)
     }
 
     /// - Parameter names: those that are read after the query.
+    /// - Parameter listsNames: whether they are columns of lines, and not of `stats`.
     /// - Parameter tested: the labels that later conditions test.
     /// - Parameter extractsFields: all of them, whichever are read.
     func logQL(
-        of terms: [Term], reading names: [FieldName] = [], testing tested: [String] = [],
-        extractsFields: Bool = false
+        of terms: [Term], reading names: [FieldName] = [], listsNames: Bool = false,
+        testing tested: [String] = [], extractsFields: Bool = false
     ) throws(SyntaxError) -> String {
         var draft = Draft(in: self, extractsFields: extractsFields)
         let fields = names.flatMap(\.parsedLabels) + tested
@@ -50,9 +51,12 @@ extension PlainSearch {
             parsing.append(#"|= """#)
         }
         let selector = LogQuery(matchers: draft.matchers).description
+        let reports = FieldName.reportParsers(for: draft.fields).map(\.description)
+        let filling = try draft.filling(listed: listsNames ? names : [], sorted: draft.sortedFields)
+        let reading = (listsNames ? [] : names.stages.filter { !filling.contains($0) }) + filling
         let parts = [
-            [selector], draft.storedFilters, draft.errorStages, draft.patterns, parsing,
-            draft.stages, (names + draft.sortedFields).stages.map(\.description), draft.sorting,
+            [selector], draft.storedFilters, draft.errorStages, draft.patterns, reports, parsing,
+            draft.stages, reading.map(\.description), draft.sorting,
         ]
         let query = parts.joined().joined(separator: " ")
         do throws(SyntaxError) { _ = try Query(parsing: query) } catch {
@@ -139,7 +143,8 @@ private struct Draft {
         case .command(let command):
             try add(command)
         case .stages(let text):
-            stages += exchange(&sortedFields, with: []).stages.map(\.description)
+            let sorted = exchange(&sortedFields, with: [])
+            stages += try filling(sorted: sorted).map(\.description)
             stages += exchange(&sorting, with: [])
             try add(pipeline: text)
         }
@@ -155,12 +160,12 @@ private struct Draft {
         for stage in parsed {
             switch stage {
             case .sort(let keys) where resolvesNames:
-                let labels = resolve(keys.map(\.name), after: &resolved)
+                let labels = try resolve(keys.map(\.name), after: &resolved)
                 resolved.append(
                     .sort(
                         zip(labels, keys).map { SortKey(name: $0, isDescending: $1.isDescending) }))
             case .distinct(let names) where resolvesNames:
-                let labels = resolve(names, after: &resolved)
+                let labels = try resolve(names, after: &resolved)
                 resolved.append(.distinct(labels))
             default:
                 if case .labelFormat = stage { resolvesNames = false }
@@ -172,13 +177,31 @@ private struct Draft {
     }
 
     /// Returns the labels of the names, and adds the stages that fill them.
-    private mutating func resolve(_ keys: [String], after earlier: inout [Stage]) -> [String] {
+    private mutating func resolve(
+        _ keys: [String], after earlier: inout [Stage]
+    ) throws(SyntaxError) -> [String] {
         let names = keys.map {
             FieldName($0, hasServiceNames: hasServiceNames, extracted: extractedFields)
         }
         fields += names.flatMap(\.parsedLabels)
-        earlier += names.stages
+        earlier += try filling(sorted: names)
         return names.map(\.label)
+    }
+
+    /// The stages that give names their values. As in `stats`, a name is the field that the search
+    /// has matched, even if a label hides it.
+    func filling(listed: [FieldName] = [], sorted: [FieldName]) throws(SyntaxError) -> [Stage] {
+        let names = listed + sorted
+        if names.isEmpty || hasParser { return names.stages }
+        let filters = [Stage.autoparse.description] + fieldFilters + stages
+        let search = LogQuery(
+            matchers: [], stages: try PlainSearch.stages(filters.joined(separator: " ")))
+        let sortedLabels = Set(sorted.flatMap(\.parsedLabels))
+        let listedLabels = Set(listed.flatMap(\.parsedLabels)).subtracting(sortedLabels)
+        // Storage cannot skip blocks for a renamed field, and `took>1s | sort took` is common.
+        return search.revealing(
+            sortedLabels.sorted(), extracted: extractedFields, followsComparisons: false)
+            + search.revealing(listedLabels.sorted(), extracted: extractedFields) + names.stages
     }
 
     private mutating func add(_ command: InsightsCommand) throws(SyntaxError) {

@@ -19,7 +19,7 @@ struct Quantity {
 
     var kind: MeasuredValue.Kind { measured.kind }
 
-    var unit: StatsUnit { kind == .duration ? .seconds : kind == .size ? .bytes : .number }
+    var unit: StatsUnit { measured.unit }
 
     /// As LogQL spells it, which is as it was typed where that is possible.
     var literal: String {

@@ -1,3 +1,5 @@
+import LogEngine
+
 /// Reads the smallest parts of a plain search: a word, a quoted phrase or a comparison, each with an optional `-`.
 struct TermScanner {
     struct Atom {
@@ -104,13 +106,32 @@ struct TermScanner {
         return ["AND", "OR", "NOT", "and", "or", "not", "&&", "||"].contains { take(operator: $0) }
     }
 
-    /// Consumes a `-` that negates, unlike that of `--force` or `code: -5`.
+    /// Consumes a `-` that negates, unlike that of `--force`, `-1` or `code: -500`.
     mutating func takeMinus() -> Bool {
         guard current == "-", let next = scalar(at: position + 1) else { return false }
         if next == "-" || next == ")" || next.properties.isWhitespace { return false }
-        if next.isDigit && isAtValue { return false }
+        if next.isDigit && (isAtValue || isAtSmallNumber) { return false }
         position += 1
         return true
+    }
+
+    /// Nobody means to exclude every line with a digit.
+    private var isAtSmallNumber: Bool {
+        var ahead = self
+        guard let number = Quantity(ahead.word(isInGroup: true)) else { return false }
+        return number.kind == .number && number.amount.magnitude < 10
+    }
+
+    /// Says how the minus before a bare number that comes next is read, since both readings are common.
+    var noteOnMinus: String? {
+        var ahead = self
+        guard current == "-", scalar(at: position + 1)?.isDigit == true, !isAtValue,
+            case let word = ahead.word(isInGroup: true), Quantity(word)?.kind == .number
+        else { return nil }
+        let digits = word.dropFirst()
+        return isAtSmallNumber
+            ? "`\(word)` is searched for as a negative number: write `NOT \(digits)` to exclude lines"
+            : "`\(word)` excludes the lines with \(digits): write `\"\(word)\"` to search for the negative number"
     }
 
     /// Whether a quantity comes next, after a sign that asks for a value.

@@ -122,6 +122,9 @@
 {"charts/histogram.js", (const unsigned char[]){
 #embed "page/charts/histogram.js" suffix(, 0)
 }},
+{"charts/named-units.js", (const unsigned char[]){
+#embed "page/charts/named-units.js" suffix(, 0)
+}},
 {"charts/plot.js", (const unsigned char[]){
 #embed "page/charts/plot.js" suffix(, 0)
 }},

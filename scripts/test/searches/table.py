@@ -136,7 +136,7 @@ OTHERS: dict[str, Answer] = {
     "env:/d[ae]v/": "=~",
     "logn~1": "WO*D",
     "GET -10.1.2.3": lambda x: "GET" in x.text and "10.1.2.3" not in x.text,
-    "n>=0 -404": lambda x: x.n is not None and "404" not in x.text,
+    "n>=0 -404": "negative number",
     "n=>50": "`n>=50`",
     "login | grep refused": "no stage follows",
     "client:(10.1.2.3 -10.200.0.1)": "AND NOT",

@@ -65,9 +65,8 @@ def test_a_minus_excludes_an_address_in_the_arguments_of_logq(logs: Logs) -> Non
     assert "NOT 404" in logs.logq("GET", "-404").stderr
 
 
-def test_a_negative_number_is_found_or_offered_in_quotes(logs: Logs) -> None:
+def test_a_negative_number_after_a_colon_is_text(logs: Logs) -> None:
     assert "exit" in logs.logq("query", "exit code: -1").stdout
-    assert 'try: exit "-1"' in logs.logq("query", "exit -1").stderr
 
 
 def test_the_usual_search_finds_the_slowest_invocation(logs: Logs) -> None:
@@ -98,7 +97,7 @@ def test_service_is_the_name_of_the_service_in_sort_and_fields(logs: Logs) -> No
 
 def test_a_sort_by_a_label_mentions_the_field_that_it_hides(logs: Logs) -> None:
     logs.server.push([(time.time_ns(), {"service_name": "edge", "host": "a"}, "host=b")])
-    assert "`host_extracted`" in logs.logq("query", "host=b | sort host").stderr
+    assert "`host_extracted`" in logs.logq("query", "service=edge | sort host").stderr
 
 
 def test_an_assumed_unit_is_reported(logs: Logs) -> None:

@@ -4,6 +4,7 @@ import LogShipping
 struct InputNotes {
     private let usesTimes: Bool
     private let detects: Bool
+    private let isPrinted: Bool
     private var untimed = UntimedCounts()
     private var untimedNames: [String] = []
     private var inputTimes = Set<String>()
@@ -15,6 +16,7 @@ struct InputNotes {
     init(of query: LocalQuery) {
         usesTimes = query.usesTimes
         detects = query.input.detects
+        isPrinted = query.printsNotes
     }
 
     mutating func add(_ file: InputFile) {
@@ -33,6 +35,7 @@ struct InputNotes {
     }
 
     func print() {
+        guard isPrinted else { return }
         let layouts = ForeignLayout.allCases.compactMap { layout in
             namesByLayout[layout].map { "\(Self.list($0)): \(layout.note)" }
         }

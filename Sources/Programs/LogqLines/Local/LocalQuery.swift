@@ -9,6 +9,8 @@ package struct LocalQuery {
     let query: Query
     let input: LocalInput
     var collecting = EntryCollector.Options()
+    /// False for a second reading of the input.
+    var printsNotes = true
 
     package init(_ text: String, input: LocalInput) throws(CommandFailure) {
         query = try Self.parse(text, implying: Matcher("service_name", .matches, ".+"))

@@ -34,6 +34,7 @@ struct BacktestCommand: ParsableCommand {
             try Source(server), try time.zone.output(), try TimeArguments.duration(interval, flag: "--interval")
         )
         let tenant = try server.settings()["org-id"]?.text ?? "fake"
+        var notes: [String] = []
         var (episodes, quiet) = ([Backtest.Episode](), [String]())
         for (namespace, groups) in try RuleFiles.wanted(files) {
             for group in groups {
@@ -44,6 +45,7 @@ struct BacktestCommand: ParsableCommand {
                     }
                 }.get()
                 episodes += found
+                notes += source.warnings(ofSearchRulesIn: group, over: range)
                 quiet += group.rules.filter { rule in rule.kind == .alert && !found.contains { $0.rule == rule.name } }.map(\.name)
             }
         }
@@ -56,7 +58,7 @@ struct BacktestCommand: ParsableCommand {
                 + [DurationText.prometheus(seconds * .nanosecondsPerSecond)] + values + [episode.error ?? "\(labels)"]
         }
         Table(names: ["rule", "state", "start", "end", "duration", "min", "max", "labels"], rows: rows).print(as: table.output)
-        server.warn(source.warnings.withLock { $0.sorted() } + quiet.map { "\($0) would not have fired" })
+        server.warn(notes + source.warnings.withLock { $0.sorted() } + quiet.map { "\($0) would not have fired" })
         if let failed = episodes.first(where: { $0.error != nil }) {
             throw CommandFailure(sentence: "rule \(failed.rule) would have failed")
         }
@@ -69,6 +71,30 @@ struct BacktestCommand: ParsableCommand {
         private let client: Mutex<LokiClient>
 
         init(_ server: ServerOptions) throws { client = Mutex(try ServerSettings.client(server.settings())) }
+
+        /// What the preview of each search rule warns of, such as a field that no line has.
+        func warnings(ofSearchRulesIn group: RuleGroup, over range: TimeRange) -> [String] {
+            var notes: [String] = []
+            for rule in group.rules where rule.condition != nil {
+                var single = group
+                single.rules = [rule]
+                var form = FormValues()
+                form.append("group", single.yaml)
+                form.append("preview", "check")
+                form.append("start", RFC3339.shortestText(range.start))
+                form.append("end", RFC3339.shortestText(range.end))
+                do throws(LokiClientError) {
+                    let preview = try client.withLock { client throws(LokiClientError) in
+                        try client.json(client.post("/sigyn/api/v1/backtest", form))
+                    }
+                    let warnings = preview["warnings"]?.array?.compactMap(\.string)
+                    notes += (warnings ?? ["this server cannot check its fields"]).map { "\(rule.name): \($0)" }
+                } catch {
+                    notes.append("\(rule.name): cannot check its fields: \(error.message)")
+                }
+            }
+            return notes
+        }
 
         /// Stores samples, unless a query has warned that its result may be incomplete.
         @Sendable func push(_ streams: [StreamBatch]) throws {

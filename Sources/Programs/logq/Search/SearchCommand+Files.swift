@@ -43,18 +43,21 @@ extension SearchCommand {
         server.warn(PlainSearch.warnings(for: text))
         let logQL = try QueryText.localLogQL(text, fields: shown.chosenFields)
         let query = try LocalQuery(logQL, input: input)
+        var hasMatches = false
         if !query.isStreaming {
             try reject(lineFlags, with: "sort, distinct or a metric query")
             try query.run(&printer, limit: lines?.value ?? (limit == 0 ? nil : limit))
             printer.out.flush()
         } else if count || files.listsFiles {
-            if try summarize(query, of: input) { return }
+            hasMatches = try summarize(query, of: input)
         } else {
             try printLines(of: query, input: input, with: &printer)
         }
-        server.warn(printer.warnings)
-        guard printer.count == 0 else { return }
-        server.warn(emptyNotes(for: text))
+        hasMatches = hasMatches || printer.count > 0
+        let causes = try query.comparisonWarnings(isEmpty: !hasMatches)
+        server.warn(printer.warnings + causes.filter { !printer.warnings.contains($0) })
+        if hasMatches { return }
+        if causes.isEmpty { server.warn(emptyNotes(for: text)) }
         throw NothingFound()
     }
 
@@ -62,6 +65,9 @@ extension SearchCommand {
     private func emptyNotes(for text: String) -> [String] {
         if times.isGiven { return ["no match in this time range: omit it to search all lines"] }
         guard PlainSearch.isPlain(text), !text.contains("|") else { return [] }
+        if text.contains(/[<>]=?\s*-?\d/) {
+            return ["no match for \(text): `logq fields FILE` shows the values and their units"]
+        }
         if text.contains(where: "=<>:".contains) {
             return ["no match for \(text): `logq fields FILE` lists fields, and -F finds text"]
         }

@@ -17,6 +17,7 @@ struct JoinedScans {
     /// For a group in the numbering of one scan, and its place in the first.
     private static let joinBytes = 64
 
+    private let query: LogQuery
     private let clause: StatsClause
     private let context: QueryContext
     private let list: ScanList
@@ -35,6 +36,7 @@ struct JoinedScans {
         _ request: StatsRequest, ending last: [Stage], _ context: QueryContext
     ) async throws(QueryError) {
         self.context = context
+        query = request.query
         clause = request.clause
         list = ScanList(clause)
         labelNames = clause.groups.map { Array($0.field.utf8) }
@@ -167,7 +169,7 @@ struct JoinedScans {
             let isPresent = (0..<groupCount).contains {
                 !label(index, of: $0).isEmpty && hasLines($0)
             }
-            if !isPresent { context.warn("no matching line has the field `\(group.field)`") }
+            if !isPresent { context.warn(query.warning(ofMissing: group.field)) }
         }
         if let buckets = clause.buckets {
             let remedy = buckets.width > 0 ? ", like the width of the buckets" : ""
@@ -181,7 +183,7 @@ struct JoinedScans {
             }
             guard let field = aggregate.field, total.lines > 0 else { continue }
             if total.values == 0 && aggregate.offset == 0 {
-                context.warn("no matching line has the field `\(field)`")
+                context.warn(query.warning(ofMissing: field))
             }
             if aggregate.function.readsNumbers {
                 warnOfIgnored(total, of: field, unit: source.unit)
@@ -197,16 +199,5 @@ struct JoinedScans {
         context.warn(
             "ignored \(ignored) of \(tally.values) values of `\(field)`: expected \(unit.noun)\(remedy)"
         )
-    }
-}
-
-extension StatsUnit {
-    var noun: String {
-        switch self {
-        case .number: "a number"
-        case .seconds: "a duration"
-        case .bytes: "a size"
-        case .ratio: "a percentage"
-        }
     }
 }

@@ -37,6 +37,7 @@ struct StatsEvaluator {
         scans.warnOfMissingValues()
         try await UnmetConditions(request: request, context: context).explain(scans.unmetConditions)
         try await warnOfAssumedUnits()
+        try await checkComparisons(isEmpty: lineCount == 0)
         if request.hasUnknownZone {
             let zone = GoQuote.quoted(request.clause.timeZone)
             context.warn("steps are in UTC, because tzdata on the server lacks the zone \(zone)")
@@ -60,6 +61,19 @@ struct StatsEvaluator {
             )
         }
         return limit
+    }
+
+    private func checkComparisons(isEmpty: Bool) async throws(QueryError) {
+        var conditions: [[Stage]] = [[]]
+        for condition in request.clause.aggregates.map(\.condition)
+        where !conditions.contains(condition) {
+            conditions.append(condition)
+        }
+        for condition in conditions {
+            var log = request.query
+            log.stages += condition
+            try await context.checkComparisons(of: log, in: request.time, isEmpty: isEmpty)
+        }
     }
 
     /// `@duration` has the unit of Lambda's `duration_ms`, which a field `duration` may not have.

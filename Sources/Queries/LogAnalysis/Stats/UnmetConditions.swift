@@ -15,7 +15,7 @@ struct UnmetConditions {
     func explain(_ stages: [Stage]) async throws(QueryError) {
         var checked = Set<String>()
         for case .search(let search) in stages where checked.count < Self.fieldsMax {
-            guard let tests = Self.fieldTests(of: search), let (name, filter) = tests.first,
+            guard let tests = Self.fieldTests(of: search), let name = tests.first?.name,
                 checked.insert(name).inserted
             else { continue }
             var hasField = search
@@ -26,12 +26,10 @@ struct UnmetConditions {
             let tally = try await tally(of: name, after: .search(hasField))
             if tally.lines == 0 {
                 context.warn("no matching line has the field `\(name)`")
-            } else if let unit = Self.unit(of: filter), Self.hasOneUnit(search),
-                tally.count(of: unit) < tally.count(of: tally.unit)
-            {
-                context.warn(
-                    "`\(name)` is \(tally.unit.noun), but a condition compares it with \(unit.noun)"
-                )
+            } else {
+                var log = request.query
+                log.stages.append(.search(search))
+                try await context.checkComparisons(of: log, in: request.time, isEmpty: true)
             }
         }
     }
@@ -59,25 +57,5 @@ struct UnmetConditions {
             tests.append((name, filter))
         }
         return tests
-    }
-
-    /// `duration_ms>1s` is a test of numbers and one of durations.
-    private static func hasOneUnit(_ search: TextSearch) -> Bool {
-        var units = Set<StatsUnit?>()
-        for case .field(_, let filter) in search.alternatives.map(\.test) {
-            units.insert(unit(of: filter))
-        }
-        return units.count == 1
-    }
-
-    private static func unit(of filter: LabelFilter) -> StatsUnit? {
-        switch filter {
-        // Zero needs no unit.
-        case .number(_, _, let bound): bound == 0 ? nil : .number
-        case .duration: .seconds
-        case .bytes: .bytes
-        case .and(let lowerBound, _): unit(of: lowerBound)
-        case .string, .ip, .or: nil
-        }
     }
 }

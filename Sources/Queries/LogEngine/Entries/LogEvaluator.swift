@@ -47,8 +47,22 @@ package struct LogEvaluator {
             var pace = SearchPace()
             let found = try await cachedEntries(of: request.time, pace: &pace).found
             for index in found.entries.indices { answer.add(index, of: found) }
+            try await checkComparisons(after: found)
         }
         return answer.streams
+    }
+
+    /// Checks only the time that the search has read, so that it costs no more than that.
+    ///
+    /// - Parameter rest: the time that the search has left out.
+    func checkComparisons(after found: LogFindings, rest: TimeRange? = nil) async throws(QueryError) {
+        var time = request.time
+        if found.entries.count >= request.limit, let last = found.entries.last?.time {
+            if isForward { time.end = last.saturatingAdd(1) } else { time.start = last }
+        } else if let rest {
+            if isForward { time.end = rest.start } else { time.start = rest.end }
+        }
+        try await context.checkComparisons(of: request.query, in: time)
     }
 
     var isForward: Bool { request.direction == .forward }

@@ -45,6 +45,14 @@ struct LogFindings: Sendable {
 
     private func labels(_ index: Int) -> LogSink.LabelSet { labelSets[entries[index].labels] }
 
+    /// The stream's labels, the metadata and the fields of an entry.
+    func allLabels(_ index: Int) -> Labels {
+        let parts = labels(index)
+        var all = parts.stream
+        for label in parts.metadata.pairs + parts.parsed.pairs { all[label.name] = label.value }
+        return all
+    }
+
     func line(_ index: Int) -> TailLine {
         let (entry, labels) = (entries[index], labels(index))
         var result = ResultEntry(time: entry.time, line: entry.line, structuredMetadata: labels.metadata, parsed: labels.parsed)

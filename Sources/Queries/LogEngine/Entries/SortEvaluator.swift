@@ -7,6 +7,8 @@ import LogScan
 /// Each time slice is read in two steps. The first reads only the fields in use, and finds the timestamps of the winners. The second reads
 /// whole rows at those timestamps, and ranks them again.
 struct SortEvaluator {
+    private static let exampleCharactersMax = 40
+
     private let request: LogQueryRequest
     private let context: QueryContext
     private let cutoff: SortCutoff
@@ -47,6 +49,8 @@ struct SortEvaluator {
         }
         warnOfMissingFields(in: all)
         warnOfHiddenFields(in: all)
+        try await warnOfMixedValues(in: all)
+        try await context.checkComparisons(of: request.query, in: request.time)
         return all
     }
 
@@ -56,7 +60,29 @@ struct SortEvaluator {
         for (index, key) in keys.enumerated() {
             if result.entries.contains(where: { SortRank.hasValues(in: $0.rank, of: keys)[index] }) { continue }
             let isOfAll = index == 0 || result.entries.count < request.limit
-            context.warn("no \(isOfAll ? "matching" : "listed") line has the field `\(key.name)`")
+            context.warn(request.query.warning(ofMissing: key.name, in: isOfAll ? "matching" : "listed"))
+        }
+    }
+
+    /// Among quantities, a value that `stats` ignores has no meaningful place in the order.
+    private func warnOfMixedValues(in result: LogFindings) async throws(QueryError) {
+        guard let keys = request.query.sortKeys, let stage = request.query.stages.firstIndex(where: \.isSort),
+            let first = result.entries.first, SortRank.hasValues(in: first.rank, of: keys)[0]
+        else { return }
+        var lines = result.entries.indices.prefix(ComparisonCheck.sampleLines).map(result.allLabels)
+        if result.entries.count > lines.count || result.entries.count == request.limit {
+            lines += try await context.sample(request.query.lines(having: [keys[0].name], before: stage), in: request.time)
+        }
+        for name in keys.map(\.name) {
+            // Access logs write a dash for no value.
+            let texts = lines.compactMap { $0[name] }.filter { !$0.isEmpty && $0 != "-" }
+            var tally = ValueTally()
+            for text in texts { tally.add(MeasuredValue(reading: text)) }
+            // Some names and IDs look like numbers.
+            let isQuantity = 4 * tally.count(of: tally.unit) >= texts.count
+            guard isQuantity, let other = texts.first(where: { !MeasuredValue(reading: $0).fits(tally.unit) }) else { continue }
+            let (typed, example) = (request.query.typedName(of: name), String(other.prefix(Self.exampleCharactersMax)))
+            context.warn("`sort` misplaces values of `\(typed)` such as `\(example)`: expected \(tally.unit.noun)")
         }
     }
 

@@ -54,6 +54,7 @@ struct PageEvaluator {
         if plan.scanHints.times != nil { pace = SearchPace() }
         let evaluator = LogEvaluator(request: request.log, plan: plan, context: context)
         let (found, rest) = try await evaluator.cachedEntries(of: request.range, pace: &pace)
+        if request.isFirst { try await evaluator.checkComparisons(after: found, rest: rest) }
         let cut = found.entries.count > limit ? found.entries[limit].time : nil
         let next = cut ?? rest.map { isForward ? $0.start : $0.end - 1 }
         var page = EntryPage(lines: lines(of: found, excluding: cut), next: next.map { EntryCursor(time: $0) })

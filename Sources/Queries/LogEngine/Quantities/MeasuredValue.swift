@@ -27,6 +27,8 @@ package struct MeasuredValue: Sendable {
         }
     }
 
+    package var unit: StatsUnit { kind == .duration ? .seconds : kind == .size ? .bytes : .number }
+
     /// Whether one column of `stats` can have both.
     package func isComparable(with other: MeasuredValue) -> Bool {
         fits(.number) && other.fits(.number) || fits(.seconds) && other.fits(.seconds)
@@ -86,4 +88,15 @@ struct QuantityMeasure: RowMeasure {
     }
 
     func value(of text: UnsafeRawBufferPointer) -> Double { MeasuredValue(reading: text).sample }
+}
+
+extension StatsUnit {
+    package var noun: String {
+        switch self {
+        case .number: "a number"
+        case .seconds: "a duration"
+        case .bytes: "a size"
+        case .ratio: "a percentage"
+        }
+    }
 }

@@ -9,6 +9,11 @@ enum InsightsName {
         "@duration": "duration_ms", "@billedDuration": "billed_duration_ms",
         "@initDuration": "init_duration_ms",
     ]
+    /// What precedes their milliseconds in Lambda's REPORT lines.
+    static let reportLabels = [
+        "@duration": "Duration", "@billedDuration": "Billed Duration",
+        "@initDuration": "Init Duration",
+    ]
     /// These are bytes in Logs Insights, so their metadata cannot take their place.
     static let sizes = ["@memorySize": "memory_size_mb", "@maxMemoryUsed": "max_memory_used_mb"]
 }

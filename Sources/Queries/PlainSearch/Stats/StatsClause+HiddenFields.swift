@@ -5,8 +5,19 @@ extension StatsClause {
     /// The stages that put a field in the place of a label of the same name, in the lines where the
     /// search has matched or extracted the field.
     public func revealing(_ names: [String], in query: LogQuery) -> [Stage] {
+        query.revealing(names, extracted: extractedFields)
+    }
+}
+
+extension LogQuery {
+    /// The same for any reader of the names.
+    ///
+    /// - Parameter followsComparisons: false leaves a name that the search only compares.
+    func revealing(
+        _ names: [String], extracted extractedFields: [String], followsComparisons: Bool = true
+    ) -> [Stage] {
         names.compactMap { name in
-            let tests = query.tests(of: name)
+            let tests = self.tests(of: name).filter { followsComparisons || $0.pattern != nil }
             let isExtracted = extractedFields.contains(name)
             guard isExtracted || !tests.isEmpty, name.asLabelName == name else { return nil }
             let patterns = tests.compactMap(\.pattern)
@@ -24,11 +35,9 @@ extension StatsClause {
         let meansField = "and \(field) (count \(sought) \(field)) (not (count \(sought) .\(name)))"
         return "{{if \(meansField)}}{{\(field)}}{{else}}{{.\(name)}}{{end}}"
     }
-}
 
-extension LogQuery {
     /// The positive tests of a name in its `search` stages that follow a parser.
-    fileprivate func tests(of name: String) -> [LabelFilter] {
+    private func tests(of name: String) -> [LabelFilter] {
         var tests: [LabelFilter] = []
         for case .search(let search) in stages.drop(while: { !$0.isParser }) {
             for alternative in search.alternatives where !alternative.isNegative {

@@ -2,17 +2,18 @@ import LogModel
 import LogQL
 
 extension StatsExpression {
-    /// Converts each duration to the unit in the name of the field beside it:
+    /// Converts each duration or size to the unit in the name of the field beside it:
     /// `p95(duration_ms) > 1s` becomes `p95(duration_ms) > 1000`.
     ///
     /// - Parameter units: those that the values of fields have, which take precedence.
     public func inNamedUnits(given units: [String: StatsUnit]) -> StatsExpression {
         guard case .binary(let operation, let left, let right) = self else { return self }
         func converted(_ part: StatsExpression, beside other: StatsExpression) -> StatsExpression {
-            guard case .number(let seconds, .seconds) = part, other.unit(given: units) == .number,
-                let each = ValueUnit(of: other, alias: nil).nanosecondsEach
+            guard case .number(let amount, let unit) = part, other.unit(given: units) == .number,
+                case let named = ValueUnit(of: other, alias: nil), named != .bytes,
+                let number = named.number(of: amount, in: ValueUnit(unit))
             else { return part.inNamedUnits(given: units) }
-            return .number((seconds * 1e9).rounded() / each, .number)
+            return .number(number, .number)
         }
         return .binary(operation, converted(left, beside: right), converted(right, beside: left))
     }

@@ -156,8 +156,9 @@ struct StatsParser {
             else { throw invalid }
             buckets.width = width
             buckets.unit = unit
-            if unit == .seconds, let each = ValueUnit(inName: buckets.field).nanosecondsEach {
-                buckets.width = (width * 1e9).rounded() / each
+            let named = ValueUnit(inName: buckets.field)
+            if named != .bytes, let number = named.number(of: width, in: ValueUnit(unit)) {
+                buckets.width = number
                 buckets.unit = .number
             }
         }

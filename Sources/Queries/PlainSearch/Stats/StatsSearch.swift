@@ -96,6 +96,7 @@ public struct StatsSearch: Sendable {
         let parsed = names.flatMap(\.parsedLabels) + tested
         let needsParser = parsed.contains { $0 != PlainSearch.patternField }
         var parts = [needsParser ? PlainSearch.extractingFields(from: lines) : lines]
+        parts += FieldName.reportParsers(for: parsed).map(\.description)
         if parsed.contains(PlainSearch.patternField) { parts.append(PlainSearch.patternStages) }
         return (parts + names.stages.map(\.description)).joined(separator: "\n")
     }

@@ -1,3 +1,4 @@
+import LogEngine
 import LogModel
 import LogQL
 
@@ -9,6 +10,12 @@ public enum ValueUnit: String, Sendable {
     case microseconds = "µs"
     case nanoseconds = "ns"
     case bytes
+    case kilobytes = "deckbytes"
+    case megabytes = "decmbytes"
+    case gigabytes = "decgbytes"
+    case kibibytes = "kbytes"
+    case mebibytes = "mbytes"
+    case gibibytes = "gbytes"
     /// A fraction.
     case ratio = "percentunit"
 
@@ -19,6 +26,9 @@ public enum ValueUnit: String, Sendable {
     ]
     private static let sizes: [Multiple] = [
         (0x1p40, "TiB"), (0x1p30, "GiB"), (0x1p20, "MiB"), (0x1p10, "KiB"),
+    ]
+    private static let decimalSizes: [Multiple] = [
+        (1e12, "TB"), (1e9, "GB"), (1e6, "MB"), (1e3, "kB"),
     ]
 
     public init(_ unit: StatsUnit) {
@@ -32,20 +42,7 @@ public enum ValueUnit: String, Sendable {
 
     /// Milliseconds for `duration_ms` and `tookMs`.
     public init(inName name: String) {
-        let spaced = zip(" " + name, name).map { before, letter in
-            before.isLowercase && letter.isUppercase ? "_\(letter)" : "\(letter)"
-        }
-        let words = spaced.joined().lowercased().split { "_.-".contains($0) }
-        switch words.last ?? "" {
-        case _ where words.contains("per"): self = .number
-        // As pino, Fastify and express-winston write it.
-        case _ where name == "responseTime": self = .milliseconds
-        case "ms", "msec", "millis", "milliseconds": self = .milliseconds
-        case "us", "usec", "micros", "microseconds": self = .microseconds
-        case "ns", "nanos", "nanoseconds": self = .nanoseconds
-        case "s", "sec", "secs", "seconds": self = .seconds
-        default: self = words.contains("bytes") ? .bytes : .number
-        }
+        self = NamedUnit(inName: name).flatMap { ValueUnit(rawValue: $0.rawValue) } ?? .number
     }
 
     /// The unit that a measure has by its form, or by the names of its field and its column.
@@ -60,9 +57,24 @@ public enum ValueUnit: String, Sendable {
         }
     }
 
+    /// Nil unless it is a unit of time or size.
+    private var one: MeasuredValue? { NamedUnit(rawValue: rawValue)?.one }
+
     /// Nil unless it is a unit of time.
-    public var nanosecondsEach: Double? {
-        [.number, .bytes, .ratio].contains(self) ? nil : conversion.quantityScale
+    public var nanosecondsEach: Double? { one?.kind == .duration ? one?.number : nil }
+
+    /// Nil unless it is a unit of size.
+    public var bytesEach: Double? { one?.kind == .size ? one?.number : nil }
+
+    /// Converts seconds or bytes to this unit; nil if it measures something else.
+    public func number(of amount: Double, in unit: ValueUnit) -> Double? {
+        if unit == .seconds { return nanosecondsEach.map { (amount * 1e9).rounded() / $0 } }
+        return unit == .bytes ? bytesEach.map { amount / $0 } : nil
+    }
+
+    /// Those in which its sizes are written.
+    private var sizeMultiples: [Multiple] {
+        [.kilobytes, .megabytes, .gigabytes].contains(self) ? Self.decimalSizes : Self.sizes
     }
 
     var conversion: Unwrap.Conversion {
@@ -70,7 +82,7 @@ public enum ValueUnit: String, Sendable {
         case .milliseconds: .quantityMilliseconds
         case .microseconds: .quantityMicroseconds
         case .nanoseconds: .quantityNanoseconds
-        case .number, .seconds, .bytes, .ratio: .quantity
+        default: .quantity
         }
     }
 
@@ -87,21 +99,19 @@ public enum ValueUnit: String, Sendable {
 
     /// Writes a value so that ``quantity(_:)`` reads it.
     public func literal(_ value: Double) -> String {
-        switch self {
-        case .ratio:
-            return GoNumber.plain(Double(GoNumber.plain(value) + "e2") ?? value * 100) + "%"
-        case .bytes:
-            let whole = Self.sizes.first { value != 0 && value.remainder(dividingBy: $0.size) == 0 }
-            return GoNumber.plain(value / (whole?.size ?? 1)) + (whole?.name ?? "B")
-        default:
-            return GoNumber.plain(value) + rawValue
+        if let bytesEach {
+            let bytes = value * bytesEach
+            let whole = sizeMultiples.first { bytes != 0 && bytes.remainder(dividingBy: $0.size) == 0 }
+            return GoNumber.plain(bytes / (whole?.size ?? 1)) + (whole?.name ?? "B")
         }
+        guard self == .ratio else { return GoNumber.plain(value) + rawValue }
+        return GoNumber.plain(Double(GoNumber.plain(value) + "e2") ?? value * 100) + "%"
     }
 
     /// Rounds a value for people: `31 %`, `1.25 s`, `412`.
     public func text(_ value: Double) -> String {
         if let nanosecondsEach { return Self.text(value * nanosecondsEach / 1e9, Self.times, "s") }
-        if self == .bytes { return Self.text(value, Self.sizes, "B") }
+        if let bytesEach { return Self.text(value * bytesEach, sizeMultiples, "B") }
         return self == .ratio ? Self.rounded(100 * value) + " %" : Self.rounded(value)
     }
 

@@ -59,7 +59,8 @@ public struct BlindnessCheck: Sendable {
     }
 
     /// - Parameter known: earlier findings. Each stays until a newer line has its name, however long that takes.
-    public mutating func findings(of query: Query, known: [Blindness] = []) async throws -> [Blindness] {
+    /// - Parameter isSearch: for a search rule, which is also blind if no line has a field that it measures or groups by.
+    public mutating func findings(of query: Query, known: [Blindness] = [], isSearch: Bool = false) async throws -> [Blindness] {
         var patience = purpose == .preview ? 0 : Self.patienceMax
         if case .metric(let metric) = query { patience = metric.rangeAggregations.map(\.range).reduce(patience, min) }
         var findings: [Blindness] = []
@@ -74,6 +75,8 @@ public struct BlindnessCheck: Sendable {
                 finding = try await lostLabel(dependency, lastSeen: lastSeen)
             } else if let lastSeen {
                 finding = try await lostField(dependency, lastSeen: lastSeen, patience: patience)
+            } else if purpose == .watch && isSearch && dependency.isInResult {
+                finding = try await isUnknown(dependency) ? Blindness(name: dependency.name, kind: .field) : nil
             } else {
                 finding = purpose == .preview && !dependency.isOptional ? try await neverSeen(dependency) : nil
             }
@@ -84,10 +87,15 @@ public struct BlindnessCheck: Sendable {
 
     private mutating func wasSeenRecently(_ dependency: Dependency, within patience: Int64) async throws -> Bool {
         if purpose == .preview { return false }
-        var query = dependency.carriers
         // Any line of the streams will do, which spares the search for a rare text.
-        if dependency.use == .grouping { query.stages = dependency.population.stages.filter { !$0.isFilter } + query.stages.suffix(1) }
+        let query = dependency.use == .grouping ? dependency.carriersInStreams : dependency.carriers
         return try await !newest(query, after: now - patience, through: now).isEmpty
+    }
+
+    /// Whether enough lines have needed the name, and no line of their streams has it.
+    private mutating func isUnknown(_ dependency: Dependency) async throws -> Bool {
+        guard try await newest(dependency.population, through: now, limit: Self.evidenceMin).count == Self.evidenceMin else { return false }
+        return try await newest(dependency.carriersInStreams, through: now).isEmpty
     }
 
     private mutating func neverSeen(_ dependency: Dependency) async throws -> Blindness? {

@@ -19,6 +19,15 @@ struct Dependency {
     var carriers: LogQuery
     /// The query also makes sense if no line ever had it: it is one of several alternatives, or is tested for being empty.
     var isOptional = false
+    /// Whether a rule measures or groups by it. A field in a condition may appear only in an incident.
+    var isInResult = false
+
+    /// The lines that have it, whether or not they pass the query's filters.
+    var carriersInStreams: LogQuery {
+        var query = carriers
+        query.stages = population.stages.filter { !$0.isFilter } + carriers.stages.suffix(1)
+        return query
+    }
 
     static func all(of query: Query) -> [Dependency] {
         let found =
@@ -64,7 +73,8 @@ struct Dependency {
     }
 
     private static func all(ofQuantity name: String, in lines: LogQuery) -> [Dependency] {
-        let present = presence(of: name, .value, in: lines)
+        var present = presence(of: name, .value, in: lines)
+        present.isInResult = true
         let conversions = [LabelFilter.Comparison.less, .greaterOrEqual].flatMap { half -> [LabelFilter] in
             [.number(name: name, half, 1), .duration(name: name, half, 1), .bytes(name: name, half, 1)]
         }
@@ -131,7 +141,7 @@ struct Dependency {
         var carriers = lines
         let searched = search == nil ? nil : Stage.searching(name, anyOf: [.string(Matcher(name, .matches, ".+"))])
         carriers.stages.append(searched ?? .labelFilter(.string(Matcher(name, .notEqual, ""))))
-        return Dependency(name: name, use: use, population: lines, carriers: carriers)
+        return Dependency(name: name, use: use, population: lines, carriers: carriers, isInResult: use == .grouping)
     }
 
     /// The lines that pass these stages, including those that a parser cannot read: their format may be what has changed.

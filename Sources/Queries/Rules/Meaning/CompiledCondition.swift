@@ -111,8 +111,8 @@ struct CompiledCondition {
         }
         limit = number
         if unit == .number && measure?.mayHave(given) != false { unit = given }
-        if given == .seconds, let each = unit.nanosecondsEach {
-            limit = (number * 1e9).rounded() / each
+        if let converted = unit.number(of: number, in: given) {
+            limit = converted
         } else if given != .number && given != unit {
             throw SyntaxError(
                 .query, invalid + "the unit of the measure, as in \(unit.literal(0.5))")

@@ -37,8 +37,11 @@ public struct AlertPreview {
         do throws(SyntaxError) {
             let (logQL, clause, _) = try compiled.condition.table.translated(
                 hasServiceNames: hasServiceNames, countsListedFields: true)
-            let hasConditions = clause.aggregates.contains { !$0.condition.isEmpty }
-            if hasConditions || !clause.fields.isEmpty { table = (clause, logQL) }
+            var hasComparisons = false
+            if case .log(let lines) = try Query(parsing: logQL) {
+                hasComparisons = ComparisonCheck(lines, isEmpty: true) != nil
+            }
+            if clause.readsFields || hasComparisons { table = (clause, logQL) }
         } catch { throw RuleMistake(error.message) }
     }
 
@@ -49,8 +52,16 @@ public struct AlertPreview {
         let isNamed = ValueUnit(of: measure.expression, alias: measure.alias) != .number
         if meaning.unit == .number {
             meaning.unit = seen
+        } else if meaning.unit.nanosecondsEach != nil && seen == .bytes {
+            warnings.append("the values are sizes, but the rule reads them as durations")
+        } else if meaning.unit.bytesEach != nil && seen == .seconds {
+            warnings.append("the values are durations, but the rule reads them as sizes")
         } else if !isNamed && meaning.unit == .seconds && seen != .seconds {
-            warnings.append("the values are not durations, so they are compared as seconds")
+            warnings.append(
+                "the values are not durations, so they are compared as seconds: "
+                    + "if they have another unit, write the threshold as a number")
+        } else if seen == .bytes && meaning.unit.bytesEach ?? 1 > 1 {
+            warnings.append("the values have units of their own, so their bytes are compared with a threshold in the unit of the name")
         }
     }
 
@@ -115,7 +126,7 @@ public struct AlertPreview {
         let sinceFirstLine = Array(values.drop(while: \.isZero))
         if isCount && sinceFirstLine.count >= Self.newSourceStepsMin { values = sinceFirstLine }
         let value = ThresholdSuggestion.threshold(
-            for: values, isAbove: isAbove, isShare: isShare, isWhole: isCount || unit == .bytes)
+            for: values, isAbove: isAbove, isShare: isShare, isWhole: isCount || unit.bytesEach != nil)
         suggested = unit.literal(value)
         guard var condition = compiled?.condition, condition.threshold?.isAutomatic == true else {
             return
@@ -157,5 +168,12 @@ public struct AlertPreview {
             ("suggested", suggested.map(JSONValue.text) ?? .null), ("curve", curve),
             ("warnings", .array(Set(warnings).sorted().map(JSONValue.text))),
         ]
+    }
+}
+
+extension StatsClause {
+    /// Whether a group, a measure or the condition of a measure may name a field.
+    public var readsFields: Bool {
+        !fields.isEmpty || aggregates.contains { !$0.condition.isEmpty }
     }
 }

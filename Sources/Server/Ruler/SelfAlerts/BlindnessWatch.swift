@@ -53,7 +53,7 @@ final class BlindnessWatch: Sendable {
         var findings: [String: [Blindness]] = [:]
         for run in rules where findings[run.rule.expression] == nil && !Task.isCancelled {
             do {
-                let found = try await check.findings(of: run.compiled.query, known: run.blindness)
+                let found = try await check.findings(of: run.compiled.query, known: run.blindness, isSearch: run.compiled.meaning.isSearch)
                 for finding in found where !run.blindness.contains(finding) {
                     log.warning("a rule is blind", metadata: ["rule": "\(run.rule.name)", "reason": "\(finding.message)"])
                 }

@@ -30,7 +30,7 @@ enum BacktestRoutes {
         let now = try call.ready().clock.now()
         let asked = try DetectedLabelsParameters(form, now: now).range
         let range = TimeRange(start: asked.start, end: max(asked.start, min(asked.end, now)))
-        let isPreview = ["true", "parse"].contains(form["preview"])
+        let isPreview = ["true", "parse", "check"].contains(form["preview"])
         let reader = RuleGroupReader(hasServiceNames: call.hasServiceNames, isPreview: isPreview)
         let (group, warnings) = try reader.group(Array((form["group"] ?? "").utf8))
         call.trace.update { $0.queries = group.expressions }
@@ -52,6 +52,7 @@ enum BacktestRoutes {
         if form["preview"] == "parse" { return .members(preview.members) }
         try backtest(of: group).check(range)
         try await observe(&preview, in: range, call)
+        if form["preview"] == "check" { return .members(preview.members) }
         let step = group.interval > 0 ? group.interval : interval
         try await preview.load(range, interval: step, query: query)
         let episodes = try await backtest(of: preview.group).run(over: range)
@@ -89,7 +90,7 @@ enum BacktestRoutes {
             let hasValue = result.lineCount > 0 && result.rows.first?.values[0] != nil
             guard hasValue || start == range.start else { continue }
             if hasValue { preview.observe(result.units[0]) }
-            if result.lineCount == 0 {
+            if result.lineCount == 0 && clause.readsFields {
                 preview.warnings.append("no matching line was found, so the fields are not checked")
             }
             preview.warnings += statistics.warnings

@@ -1,6 +1,7 @@
 // Units of numbers, under the names that Grafana has for them.
 import { tokens } from "../logql/query.js";
 import { bytes, number, percent, short } from "../common/text.js";
+import { unitInName } from "./named-units.js";
 
 /** @type {[number, string][]} */
 const timeUnits = [
@@ -11,12 +12,15 @@ const timeUnits = [
     [1e-6, "µs"],
     [1e-9, "ns"],
 ];
-const suffixes = {
-    ms: /_(ms|msec|millis|milliseconds)$/,
-    µs: /_(us|usec|micros|microseconds)$/,
-    ns: /_(ns|nanos|nanoseconds)$/,
-    s: /_(s|secs?|seconds)$/,
-    bytes: /_bytes(_|$)/,
+/** @type {Record<string, string>} */
+export const sizeSymbols = {
+    bytes: "B",
+    deckbytes: "kB",
+    decmbytes: "MB",
+    decgbytes: "GB",
+    kbytes: "KiB",
+    mbytes: "MiB",
+    gbytes: "GiB",
 };
 
 /** @param {number} value */
@@ -28,6 +32,12 @@ function seconds(value) {
 /** @type {Record<string, (value: number) => string>} */
 export const formats = {
     bytes,
+    deckbytes: (value) => `${number(value)} kB`,
+    decmbytes: (value) => `${number(value)} MB`,
+    decgbytes: (value) => `${number(value)} GB`,
+    kbytes: (value) => bytes(value * 2 ** 10),
+    mbytes: (value) => bytes(value * 2 ** 20),
+    gbytes: (value) => bytes(value * 2 ** 30),
     s: seconds,
     ms: (value) => seconds(value / 1e3),
     µs: (value) => seconds(value / 1e6),
@@ -43,14 +53,6 @@ export function withUnit(value, unit = "") {
     if (!Number.isFinite(value)) return "–";
     const format = Object.hasOwn(formats, unit) ? formats[unit] : number;
     return format(Number(value));
-}
-
-/** @type {(name: string) => string} "ms" for `duration_ms` and `tookMs`; empty without a unit */
-export function unitInName(name) {
-    const words = `_${name}`.replace(/[.-]|(?<=[a-z])(?=[A-Z])/g, "_").toLowerCase();
-    if (words.includes("_per_")) return "";
-    if (name === "responseTime") return "ms";
-    return Object.entries(suffixes).find(([, suffix]) => suffix.test(words))?.[0] ?? "";
 }
 
 /** @type {(query: string) => string} the unit of a metric query; empty unless it is certain */

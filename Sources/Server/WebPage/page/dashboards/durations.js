@@ -1,5 +1,5 @@
 // Finds where an access log has the duration of its requests, and in which unit.
-import { unitInName } from "../charts/units.js";
+import { unitInName } from "../charts/named-units.js";
 import { quote } from "../logql/query.js";
 
 /**
@@ -9,15 +9,7 @@ import { quote } from "../logql/query.js";
  */
 
 /** The fields of ALB, CloudFront, nginx and API Gateway. */
-const knownUnits = new Map(
-    Object.entries({
-        target_s: "s",
-        time_taken: "s",
-        request_time: "s",
-        rt: "s",
-        responseLatency: "ms",
-    }),
-);
+const knownNames = ["target_s", "time_taken", "request_time", "rt", "responseLatency"];
 const likelyName =
     /duration|latency|elapsed|took|(response|request)_?time(?!stamp|out)|^total_ms$/i;
 /** These measure only a part of a request. */
@@ -44,7 +36,7 @@ function unitOf(name, fields) {
     if (isTraefik) return "ns";
     const isCaddy = name === "duration" && fields.logger?.startsWith("http.log.access");
     if (isCaddy) return "s";
-    return knownUnits.get(name) ?? unitInName(name);
+    return unitInName(name);
 }
 
 /** @type {(name: string, value: string, unit: string) => {stages: string, unit: string}} */
@@ -60,7 +52,7 @@ function durationOf({ text, metadata, parsed }) {
     const likely = Object.keys(fields).filter(
         (key) => likelyName.test(key) && !partialName.test(key),
     );
-    const name = [...knownUnits.keys(), ...likely].find(
+    const name = [...knownNames, ...likely].find(
         (key) => plainNumber.test(fields[key]) || withUnit.test(fields[key]),
     );
     if (name)

@@ -9,7 +9,7 @@ import { phrase, translate } from "../logql/plain.js";
 import { selectorOf } from "../logql/query.js";
 import { read } from "../logql/search.js";
 import { shownRange, states } from "../common/state.js";
-import { unitInName } from "../charts/units.js";
+import { unitInName } from "../charts/named-units.js";
 
 /**
  * @typedef {{line: string, value: string, before: string}} Selected

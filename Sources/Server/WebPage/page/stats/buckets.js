@@ -1,6 +1,7 @@
 // The histogram of `stats … by bucket(FIELD)`.
 import { el } from "../common/dom.js";
-import { unitInName, withUnit } from "../charts/units.js";
+import { unitInName } from "../charts/named-units.js";
+import { sizeSymbols, withUnit } from "../charts/units.js";
 
 /**
  * @typedef {import("./result.js").Stats} Stats
@@ -16,7 +17,7 @@ export function boundsOf({ bucket }) {
     return [bucket.from, bucket.to].map((text) => {
         const isBare = Number.isFinite(Number(text));
         // Bounds are exact, so they keep the unit of the field.
-        return isBare && unit ? `${text} ${unit.replace("bytes", "B")}` : text;
+        return isBare && unit ? `${text} ${sizeSymbols[unit] ?? unit}` : text;
     });
 }
 

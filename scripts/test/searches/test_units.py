@@ -68,7 +68,7 @@ def rule_file(logs: Logs, **rules: dict[str, str]) -> Path:
 
 @pytest.mark.parametrize(
     ("search", "wanted", "note"),
-    [("exit code -1", [0], "`NOT 1`"), ("exit -404", [0, 1], '`"-404"`')],
+    [("exit AND code -1", [0], "`NOT 1`"), ("exit -404", [0, 1], '`"-404"`')],
 )
 def test_a_minus_is_the_sign_of_a_small_number(logs: Logs, search, wanted, note) -> None:
     for result in results(logs, "job", search):
@@ -178,7 +178,7 @@ def test_a_running_rule_is_blind_if_no_line_has_its_field(logs: Logs) -> None:
     logs.logq("rules", "load", path)
 
     def listed() -> str:
-        return logs.server.send("GET", "/prometheus/api/v1/rules").text
+        return logs.logq("alerts", "-o", "jsonl").stdout
 
     for name in ("reqest_time", "hots"):
         logs.until(lambda name=name: f"has the field {name}" in listed(), "the rule is blind")

@@ -101,7 +101,9 @@ public enum ValueUnit: String, Sendable {
     public func literal(_ value: Double) -> String {
         if let bytesEach {
             let bytes = value * bytesEach
-            let whole = sizeMultiples.first { bytes != 0 && bytes.remainder(dividingBy: $0.size) == 0 }
+            let whole = sizeMultiples.first {
+                bytes != 0 && bytes.remainder(dividingBy: $0.size) == 0
+            }
             return GoNumber.plain(bytes / (whole?.size ?? 1)) + (whole?.name ?? "B")
         }
         guard self == .ratio else { return GoNumber.plain(value) + rawValue }

@@ -61,7 +61,9 @@ public struct AlertPreview {
                 "the values are not durations, so they are compared as seconds: "
                     + "if they have another unit, write the threshold as a number")
         } else if seen == .bytes && meaning.unit.bytesEach ?? 1 > 1 {
-            warnings.append("the values have units of their own, so their bytes are compared with a threshold in the unit of the name")
+            warnings.append(
+                "the values have units of their own, so their bytes are compared with a threshold in the unit of the name"
+            )
         }
     }
 
@@ -126,7 +128,8 @@ public struct AlertPreview {
         let sinceFirstLine = Array(values.drop(while: \.isZero))
         if isCount && sinceFirstLine.count >= Self.newSourceStepsMin { values = sinceFirstLine }
         let value = ThresholdSuggestion.threshold(
-            for: values, isAbove: isAbove, isShare: isShare, isWhole: isCount || unit.bytesEach != nil)
+            for: values, isAbove: isAbove, isShare: isShare,
+            isWhole: isCount || unit.bytesEach != nil)
         suggested = unit.literal(value)
         guard var condition = compiled?.condition, condition.threshold?.isAutomatic == true else {
             return

@@ -196,12 +196,13 @@ private struct Draft {
         let filters = [Stage.autoparse.description] + fieldFilters + stages
         let search = LogQuery(
             matchers: [], stages: try PlainSearch.stages(filters.joined(separator: " ")))
-        let sortedLabels = Set(sorted.flatMap(\.parsedLabels))
-        let listedLabels = Set(listed.flatMap(\.parsedLabels)).subtracting(sortedLabels)
+        let sortedLabels = Set(sorted.compactMap(\.parsedLabels.first))
+        let listedLabels = Set(listed.compactMap(\.parsedLabels.first)).subtracting(sortedLabels)
         // Storage cannot skip blocks for a renamed field, and `took>1s | sort took` is common.
-        return search.revealing(
+        let ofSorted = search.revealing(
             sortedLabels.sorted(), extracted: extractedFields, followsComparisons: false)
-            + search.revealing(listedLabels.sorted(), extracted: extractedFields) + names.stages
+        return names.stages + ofSorted
+            + search.revealing(listedLabels.sorted(), extracted: extractedFields)
     }
 
     private mutating func add(_ command: InsightsCommand) throws(SyntaxError) {

@@ -59,10 +59,10 @@ def results(logs: Logs, service: str, search: str):
     ]
 
 
-def rule_file(logs: Logs, **rules: dict[str, str]) -> Path:
+def rule_file(logs: Logs, interval: str = "30s", **rules: dict[str, str]) -> Path:
     listed = [{"alert": name, "above": "1", "window": "10m"} | keys for name, keys in rules.items()]
     path = logs.directory / "rules.yaml"
-    path.write_text(json.dumps({"groups": [{"name": "g", "interval": "1s", "rules": listed}]}))
+    path.write_text(json.dumps({"groups": [{"name": "g", "interval": interval, "rules": listed}]}))
     return path
 
 
@@ -155,7 +155,7 @@ def test_a_backtest_has_the_warnings_of_its_searches(logs: Logs) -> None:
         Size={"search": "service=mix", "measure": "max(size)", "above": "1s"},
         Sum={"search": "service=mix", "measure": "sum(took)", "above": "1s"},
     )
-    result = logs.logq("rules", "backtest", path, "--since", "3m", "-o", "csv")
+    result = logs.logq("rules", "backtest", path, "--since", "15m", "-o", "csv")
     for warning in [
         f"Unit: {MISMATCH}",
         "Typo: no matching line has the field `reqest_time`",
@@ -172,6 +172,7 @@ def test_a_backtest_has_the_warnings_of_its_searches(logs: Logs) -> None:
 def test_a_running_rule_is_blind_if_no_line_has_its_field(logs: Logs) -> None:
     path = rule_file(
         logs,
+        interval="1s",
         Waiting={"search": "service=nginx panics>0"},
         Typo={"search": "service=nginx", "measure": "max(reqest_time)", "by": "hots"},
     )

@@ -54,6 +54,8 @@ EXEMPT = {
     "--mode undo": "erasure.test_restore follows the plan of a restore, and its refusal",
     "--mode undo --at": "erasure.test_restore follows the plan of a restore",
     "or restore with --cancel": "erasure.test_restore follows the plan of a restore",
+    "to read it, run `logq search": "searches.test_logq_notes runs the command",
+    "to read stdin, run `logq": "searches.test_logq_notes runs the commands",
     "`sigyn activate`": "backups.test_passive runs the command",
     "restore with --passive": "backups.test_passive follows the plan of a restore",
     "to undo it, add --at": "backups.test_rotation follows the plan of an undo",

@@ -56,6 +56,8 @@ EXEMPT = {
     "or restore with --cancel": "erasure.test_restore follows the plan of a restore",
     "to read it, run `logq search": "searches.test_logq_notes runs the command",
     "to read stdin, run `logq": "searches.test_logq_notes runs the commands",
+    "`logq fields FILE` shows the values": "the command changes nothing",
+    "whose disk may have unflushed lines: run": "health.test_rollback runs the command",
     "`sigyn activate`": "backups.test_passive runs the command",
     "restore with --passive": "backups.test_passive follows the plan of a restore",
     "to undo it, add --at": "backups.test_rotation follows the plan of an undo",

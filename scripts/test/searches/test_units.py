@@ -181,6 +181,6 @@ def test_a_running_rule_is_blind_if_no_line_has_its_field(logs: Logs) -> None:
     def listed() -> str:
         return logs.logq("alerts", "-o", "jsonl").stdout
 
-    for name in ("reqest_time", "hots"):
-        logs.until(lambda name=name: f"has the field {name}" in listed(), "the rule is blind")
-    assert "has the field panics" not in listed()
+    logs.until(lambda: "has the field reqest_time" in listed(), "the rule is blind")
+    # Without the name in `by`, a rule still fires.
+    assert "has the field panics" not in listed() and "has the field hots" not in listed()

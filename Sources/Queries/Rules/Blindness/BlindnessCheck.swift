@@ -59,7 +59,7 @@ public struct BlindnessCheck: Sendable {
     }
 
     /// - Parameter known: earlier findings. Each stays until a newer line has its name, however long that takes.
-    /// - Parameter isSearch: for a search rule, which is also blind if no line has a field that it measures or groups by.
+    /// - Parameter isSearch: for a search rule, which is also blind if no line has a field that it measures.
     public mutating func findings(of query: Query, known: [Blindness] = [], isSearch: Bool = false) async throws -> [Blindness] {
         var patience = purpose == .preview ? 0 : Self.patienceMax
         if case .metric(let metric) = query { patience = metric.rangeAggregations.map(\.range).reduce(patience, min) }
@@ -75,7 +75,7 @@ public struct BlindnessCheck: Sendable {
                 finding = try await lostLabel(dependency, lastSeen: lastSeen)
             } else if let lastSeen {
                 finding = try await lostField(dependency, lastSeen: lastSeen, patience: patience)
-            } else if purpose == .watch && isSearch && dependency.isInResult {
+            } else if purpose == .watch && isSearch && dependency.isMeasured {
                 finding = try await isUnknown(dependency) ? Blindness(name: dependency.name, kind: .field) : nil
             } else {
                 finding = purpose == .preview && !dependency.isOptional ? try await neverSeen(dependency) : nil

@@ -19,8 +19,8 @@ struct Dependency {
     var carriers: LogQuery
     /// The query also makes sense if no line ever had it: it is one of several alternatives, or is tested for being empty.
     var isOptional = false
-    /// Whether a rule measures or groups by it. A field in a condition may appear only in an incident.
-    var isInResult = false
+    /// Whether a rule measures it, and so cannot fire without it. A field in a condition may appear only in an incident.
+    var isMeasured = false
 
     /// The lines that have it, whether or not they pass the query's filters.
     var carriersInStreams: LogQuery {
@@ -74,7 +74,7 @@ struct Dependency {
 
     private static func all(ofQuantity name: String, in lines: LogQuery) -> [Dependency] {
         var present = presence(of: name, .value, in: lines)
-        present.isInResult = true
+        present.isMeasured = true
         let conversions = [LabelFilter.Comparison.less, .greaterOrEqual].flatMap { half -> [LabelFilter] in
             [.number(name: name, half, 1), .duration(name: name, half, 1), .bytes(name: name, half, 1)]
         }
@@ -141,7 +141,7 @@ struct Dependency {
         var carriers = lines
         let searched = search == nil ? nil : Stage.searching(name, anyOf: [.string(Matcher(name, .matches, ".+"))])
         carriers.stages.append(searched ?? .labelFilter(.string(Matcher(name, .notEqual, ""))))
-        return Dependency(name: name, use: use, population: lines, carriers: carriers, isInResult: use == .grouping)
+        return Dependency(name: name, use: use, population: lines, carriers: carriers)
     }
 
     /// The lines that pass these stages, including those that a parser cannot read: their format may be what has changed.

@@ -1,9 +1,14 @@
 // What a row shows of an access log after its headline: the duration, and the other fields.
-import { unitInName } from "../charts/named-units.js";
 import { number } from "../common/text.js";
 
-/** Fields with the duration, in seconds or milliseconds. */
-const durationNames = ["target_s", "time_taken", "request_time", "total_ms", "duration_ms"];
+/** Fields with the duration, and their unit in milliseconds. */
+const durationUnits = {
+    target_s: 1000,
+    time_taken: 1000,
+    request_time: 1000,
+    total_ms: 1,
+    duration_ms: 1,
+};
 
 /** @param {number} milliseconds */
 const durationText = (milliseconds) =>
@@ -18,8 +23,8 @@ export function requestDetails({ metadata, text, reading }, fields) {
     const values = { ...(fromMetadata ? metadata : Object.fromEntries(fields)) };
     if (seconds && !fromMetadata) values.time_taken = seconds;
     // A load balancer logs -1 if no target has responded.
-    const key = durationNames.find((name) => Number(values[name] || -1) >= 0) ?? "";
-    const unit = unitInName(key) === "s" ? 1000 : 1;
+    const [key = "", unit = 0] =
+        Object.entries(durationUnits).find(([name]) => Number(values[name] || -1) >= 0) ?? [];
     const duration = key && ` in ${durationText(values[key] * unit)}`;
     if (format === "text" && !fromMetadata) return { duration, details: [[text]] };
     const words = headline.split(" ").filter((word) => !word.includes("://"));

@@ -39,6 +39,7 @@ SETTINGS = {
     "s3.orphan_grace": f"{ORPHAN_GRACE_SECONDS}s", "limits.query_timeout": f"{ORPHAN_GRACE_SECONDS - 1}s",
 }
 FIRST_RELEASE_WITH_REDACTIONS = (0, 6, 0)
+FIRST_RELEASE_WITH_TAGS = (0, 7, 0)
 
 
 def start_load(round: Round, seed: int) -> None:
@@ -116,6 +117,8 @@ def check_pending_redactions(round: Round) -> None:
         redactions.check_pending(caller)
         # The first node is upgraded first, and the last one last.
         has_older_peers = node.binary == round.nodes[0].binary != round.nodes[-1].binary
+        oldest = replace(round.deployment.program, path=round.nodes[-1].binary)
+        has_older_peers = has_older_peers and version_of(oldest) < FIRST_RELEASE_WITH_TAGS
         redactions.check_processed(caller, has_late=True, has_older_peers=has_older_peers)
 
 

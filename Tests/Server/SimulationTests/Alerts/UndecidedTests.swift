@@ -23,9 +23,9 @@ import Testing
     private static let plain = "rules:\n"
     private static let auto = "max_lateness: auto\nrules:\n"
 
-    private static func during(_ minutes: Range<Int>, _ mood: UndecidedWorld.Mood = .failing) -> (
-        Int
-    ) -> UndecidedWorld.Mood {
+    private static func during(_ minutes: Range<Int>, _ mood: UndecidedWorld.Mood = .failing)
+        -> @Sendable (Int) -> UndecidedWorld.Mood
+    {
         { minutes.contains($0) ? mood : .healthy }
     }
 

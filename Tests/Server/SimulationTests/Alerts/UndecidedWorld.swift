@@ -25,7 +25,7 @@ final class UndecidedWorld: @unchecked Sendable {
         var retries = true
         /// Whether the server knows of its lateness.
         var isMeasured = true
-        var mood: (Int) -> Mood = { _ in .healthy }
+        var mood: @Sendable (Int) -> Mood = { _ in .healthy }
         /// The first minute whose lines it has not delivered.
         var next = -30
 
@@ -60,6 +60,8 @@ final class UndecidedWorld: @unchecked Sendable {
     private var arrivals = Arrivals(since: 0)
     private var evidence = SourceEvidence()
     private var lastOutage = Int.min
+    /// The mark of the arrivals at which the rules were loaded.
+    private var loadedAt: UInt64 = 0
 
     init(_ yaml: String, _ services: [Service], limit: Int = 60) throws {
         run = try GroupRun(RuleGroupReader().group(Array("name: g\n\(yaml)".utf8)).group)
@@ -89,6 +91,15 @@ final class UndecidedWorld: @unchecked Sendable {
         let text = try #require(GroupSnapshot(run).text)
         run = try GroupSnapshot(restoring: edit(text), into: run).run
         arrivals = Arrivals(since: 0)
+        loadedAt = 0
+    }
+
+    /// Replaces the group's rules.
+    func edit(_ yaml: String) throws {
+        var edited = try GroupRun(RuleGroupReader().group(Array("name: g\n\(yaml)".utf8)).group)
+        edited.inherit(run, at: Self.time(now))
+        run = edited
+        loadedAt = arrivals.mark
     }
 
     private func deliver() {
@@ -177,7 +188,7 @@ final class UndecidedWorld: @unchecked Sendable {
                 streams.filter { $0.value.contains { time.contains($0.time) } }.map(\.key)
             })
         var data = RuleData(
-            arrivalMark: { 0 },
+            arrivalMark: { [self] in loadedAt },
             history: { [self] _ in
                 SnapshotHistory(
                     tenant: "t", arrivals: arrivals, mark: arrivals.mark, now: Self.time(now))

@@ -112,8 +112,8 @@ let folders: KeyValuePairs<String, [Target]> = [
             "TenantData", .warm,
             uses: [
                 "APIParameters", "BuildInfo", "Documents", "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel",
-                "LogQL", "LogRetention", "LogScan", "LogSnapshots", "LogStorage", "Logging", "LokiAPI", "ServerConfig", "ServerSupport",
-                "WorkScheduling",
+                "LogQL", "LogRetention", "LogScan", "LogSnapshots", "LogStorage", "Logging", "LokiAPI", "Rules", "ServerConfig",
+                "ServerSupport", "WorkScheduling",
             ]),
         module(
             "Ruler", .cold,

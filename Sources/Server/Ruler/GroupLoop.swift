@@ -34,6 +34,7 @@ final class GroupLoop: Sendable {
     private let dependencies: Dependencies
     private let evaluation: RuleEvaluation
     private let blindness: BlindnessWatch?
+    private let sources: SourceCheck?
     /// The monotonic time of its last evaluation, or at which it began to wait for the first.
     private let progressAt = Mutex<Int64?>(nil)
     private let task = Mutex<Task<Void, Never>?>(nil)
@@ -75,6 +76,9 @@ final class GroupLoop: Sendable {
             ("tenant", key.tenant), ("namespace", key.namespace), ("group", key.name),
         ] {
             log[metadataKey: name] = "\(value)"
+        }
+        sources = data.map {
+            SourceCheck($0, dependencies.evaluation, clock: dependencies.clock, log: log)
         }
         blindness = data.map { [slots] in
             BlindnessWatch($0.probe, interval: slots.interval, clock: dependencies.clock, log: log)
@@ -192,9 +196,10 @@ final class GroupLoop: Sendable {
     {
         if Task.isCancelled { return nil }
         let before = state.begin()
-        let evaluated = try? await dependencies.work().run {
+        let evaluated = try? await dependencies.work().run { [sources] in
             var draft = before
             draft.samples = await draft.run.evaluate(at: time, evaluation)
+            await sources?.complete(&draft.run, samples: &draft.samples, at: time)
             return draft
         }
         // Queries that were cancelled have said nothing.

@@ -13,6 +13,8 @@ final class RuleResultQueue: Sendable {
         var labels: Labels
         var time: Timestamp
         var line: String
+        /// Nil for the end of a series.
+        var source: ResultSource?
     }
 
     private struct State {
@@ -50,7 +52,9 @@ final class RuleResultQueue: Sendable {
         let entries = samples.compactMap { sample -> Entry? in
             guard let name = sample.labels["__name__"], names.contains(name) || sample.isEnd && previous.contains(name) else { return nil }
             let line = sample.isEnd ? SampleLine.end : SampleLine.text(sample.value)
-            return Entry(group: key, series: sample.isEnd ? nil : name, labels: sample.streamLabels, time: sample.time, line: line)
+            return Entry(
+                group: key, series: sample.isEnd ? nil : name, labels: sample.streamLabels, time: sample.time, line: line,
+                source: sample.isEnd ? nil : sample.source ?? .everything)
         }
         let recorded = Set(entries.map(\.series))
         state.withLock { state in
@@ -67,7 +71,7 @@ final class RuleResultQueue: Sendable {
         // Self-alerts have no group, whichever node reports them.
         let group = key.namespace.isEmpty ? "" : key.name
         let entries = transitions.map {
-            Entry(group: key, labels: $0.streamLabels, time: $0.time, line: $0.line(namespace: key.namespace, group: group))
+            Entry(group: key, labels: $0.streamLabels, time: $0.time, line: $0.line(namespace: key.namespace, group: group), source: $0.source)
         }
         add(entries, tenant: key.tenant)
     }
@@ -106,7 +110,8 @@ final class RuleResultQueue: Sendable {
         for entry in entries { streams[entry.labels, default: EntryColumns()].append(time: entry.time, line: entry.line) }
         let batches = streams.sorted { $0.key < $1.key }.map { StreamBatch(labels: $0.key, entries: $0.value) }
         do throws(StorageError) {
-            let rejected = try await store(PushedEntries(batches), tenant)
+            let sources = entries.map { StoredResult(labels: $0.labels, time: $0.time, source: $0.source) }
+            let rejected = try await store(PushedEntries(batches), sources, tenant)
             state.change { state in
                 Self.setErrors(of: entries, in: &state) { rejected[$0.labels] }
                 state.count -= entries.count
@@ -139,7 +144,7 @@ final class RuleResultQueue: Sendable {
 
 extension Ruler {
     /// Makes internal streams durable, and returns the reason for each that it rejects for good.
-    public typealias ResultStore = @Sendable (PushedEntries, _ tenant: String) async throws(StorageError) -> [Labels: String]
+    public typealias ResultStore = @Sendable (PushedEntries, [StoredResult], _ tenant: String) async throws(StorageError) -> [Labels: String]
 
     /// Sets where recorded series and alert history go; call it before ``load(conditions:)``.
     public func storeResults(log: Logger, in store: @escaping ResultStore) { stateWriter.results.attach(store, log: log) }

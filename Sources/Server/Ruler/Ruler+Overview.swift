@@ -36,11 +36,11 @@ extension Ruler {
     public func countsJSON(_ view: RuleView, at now: Timestamp) -> [UInt8] {
         func failures(_ state: GroupState) -> Int { state.run.rules.count { $0.health == .err } }
         let all = states(of: view.tenant)
-        let active = all.filter { (failures($0) > 0 || !$0.run.activeLabels.isEmpty) && view.shows($0.run.group) }
+        let active = all.filter { (failures($0) > 0 || !$0.run.activeAlerts.isEmpty) && view.shows($0.run) }
         var object = JSONObject()
         overview(of: active, view, at: now).writeCounts(to: &object)
         object.int("failing", active.reduce(0) { $0 + failures($1) })
-        object.bool("hasRules", all.contains { view.shows($0.run.group) })
+        object.bool("hasRules", all.contains { view.shows($0.run) })
         return object.closed
     }
 
@@ -48,7 +48,7 @@ extension Ruler {
     public func run(_ view: RuleView, namespace: String, group: String) -> GroupRun? {
         let key = Key(tenant: view.tenant, namespace: namespace, name: group)
         guard let run = states(of: view.tenant).first(where: { $0.key == key })?.run else { return nil }
-        return view.shows(run.group) ? run : nil
+        return view.shows(run) ? run : nil
     }
 
     /// Applies the edit to the group as it is stored at that moment, whichever node has stored it. A group without rules is removed.

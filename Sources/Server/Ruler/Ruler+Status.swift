@@ -9,7 +9,7 @@ extension Ruler {
     /// The body of `GET /sigyn/api/v1/receivers`. Notifications are counted from the groups' state, which all nodes share.
     public func receiversJSON(_ view: RuleView) -> [UInt8] {
         let tenant = view.tenant
-        let shown = (states(of: tenant, includesRemoved: true) + selfAlerts.reports(of: tenant)).filter { view.shows($0.run.group) }
+        let shown = (states(of: tenant, includesRemoved: true) + selfAlerts.reports(of: tenant)).filter { view.shows($0.run) }
         let outboxes = shown.map(\.outbox)
         var object = JSONObject()
         object.objects("receivers", notifier.channels.filter { $0.receiver.isFor(tenant) }) { channel, object in
@@ -36,16 +36,19 @@ extension Ruler {
     public func silencesJSON(_ view: RuleView, at now: Timestamp) -> [UInt8] {
         let tenant = view.tenant
         let routes = notifier.routes(of: tenant)
-        let ofGroups = states(of: tenant).map(\.run).filter { view.shows($0.group) }.flatMap(\.activeLabels)
+        let ofGroups = states(of: tenant).map(\.run).filter { view.shows($0) }.flatMap(\.activeAlerts)
         let reports = view.showsAll ? selfAlerts.reports(of: tenant) : []
-        let ofServer = Set(reports.flatMap(\.run.activeLabels)).subtracting(ofGroups)
-        let alerts = (ofGroups + ofServer).map(routes.outgoing)
+        var seen = Set(ofGroups.map(\.labels))
+        let ofServer = reports.flatMap(\.run.activeAlerts).filter { seen.insert($0.labels).inserted }
+        let alerts = (ofGroups + ofServer).map { (labels: routes.outgoing($0.matchedLabels), source: $0.source) }
         var object = JSONObject()
         object.objects("silences", silences.all(of: tenant).filter(view.shows)) { silence, object in
             silence.write(to: &object)
             object.string("selector", silence.selector)
             object.object("status") { $0.string("state", silence.state(at: now).rawValue) }
-            object.int("matchingAlerts", silence.state(at: now) == .expired ? 0 : alerts.count(where: silence.covers))
+            if silence.grant?.hasAllStreams == false { object.bool("restricted", true) }
+            let isExpired = silence.state(at: now) == .expired
+            object.int("matchingAlerts", isExpired ? 0 : alerts.count { silence.covers($0.labels, source: $0.source) })
         }
         return object.closed
     }

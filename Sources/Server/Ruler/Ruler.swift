@@ -307,6 +307,13 @@ public final class Ruler: Sendable {
         }
     }
 
+    /// Returns what the tenant's rules read, if their results are stored.
+    public func inputs(of tenant: String) -> [RuleInputs] {
+        states(of: tenant).map(\.run).flatMap { run in
+            run.withPausedRules.rules.map(\.compiled).filter { $0.rule.kind == .alert || !run.group.isRemoteWriteOnly }.map(\.inputs)
+        }
+    }
+
     /// Sorted by namespace and name.
     private func live(_ tenant: String) -> [GroupLoop] {
         groups.withLock { $0.filter { $0.key.tenant == tenant }.map(\.value.loop) }.filter { !$0.state.isRemoved }.sorted { a, b in
@@ -321,30 +328,30 @@ public final class Ruler: Sendable {
     public func list(_ view: RuleView, namespace: String? = nil) -> [(name: String, groups: [RuleGroup])] {
         let held = live(in: view).map(\.state).filter { namespace == nil || $0.key.namespace == namespace }
         return Dictionary(grouping: held, by: \.key.namespace).sorted { Labels.bytesLess($0.key, $1.key) }
-            .map { ($0, $1.map(\.run.group).filter(view.shows)) }
+            .map { ($0, $1.map(\.run).filter { view.shows($0) }.map(\.group)) }
     }
 
     public func group(_ view: RuleView, namespace: String, name: String) -> RuleGroup? {
         let state = groups.withLock { $0[Key(tenant: view.tenant, namespace: namespace, name: name)]?.loop.state }
         guard let state, !state.isRemoved else { return nil }
-        let group = state.run.group
-        return view.shows(group) ? group : nil
+        let run = state.run
+        return view.shows(run) ? run.group : nil
     }
 
     /// Prometheus' form of each group, sorted by namespace and name.
     public func states(_ view: RuleView, _ filter: RuleFilter) -> [[UInt8]] {
         live(view.tenant).compactMap { loop in
             let run = loop.state.run.withPausedRules
-            return view.shows(run.group) ? run.json(namespace: loop.state.key.namespace, interval: loop.interval, filter: filter) : nil
+            return view.shows(run) ? run.json(namespace: loop.state.key.namespace, interval: loop.interval, filter: filter) : nil
         }
     }
 
     public func alerts(_ view: RuleView) -> [[UInt8]] {
-        let ofRules = live(view.tenant).map(\.state.run).filter { view.shows($0.group) }.flatMap(\.alertsJSON)
+        let ofRules = live(view.tenant).map(\.state.run).filter { view.shows($0) }.flatMap(\.alertsJSON)
         return ofRules + (view.showsAll ? GroupRun.agentAlertsJSON(of: selfAlerts.reports(of: view.tenant).map(\.run)) : [])
     }
 
-    func live(in view: RuleView) -> [GroupLoop] { live(view.tenant).filter { view.shows($0.state.run.group) } }
+    func live(in view: RuleView) -> [GroupLoop] { live(view.tenant).filter { view.shows($0.state.run) } }
 
     /// Durable, and evaluated from its next time on, when it returns.
     public func set(_ group: RuleGroup, in view: RuleView, namespace: String) async throws(APIError) {
@@ -365,16 +372,17 @@ public final class Ruler: Sendable {
             }
             run = try GroupRun(group)
         } catch { throw APIError(400, "\(error)\n") }
-        guard view.shows(group) else { throw RuleView.groupOutside }
+        guard view.shows(run) else { throw RuleView.groupOutside }
         return run
     }
 
     /// Must run in ``DocumentStore/change(_:)``.
     func put(_ run: GroupRun, _ key: Key, in view: RuleView, expecting: [Key: String] = [:]) throws(APIError) {
         let replaced = states(of: key.tenant).first { $0.key == key }
-        guard replaced.map({ view.shows($0.run.group) }) ?? (view.showsAll || invalid.withLock { $0[key] == nil }) else {
+        guard replaced.map({ view.shows($0.run) }) ?? (view.showsAll || invalid.withLock { $0[key] == nil }) else {
             throw RuleView.nameTaken
         }
+        try view.checkSeries(of: run.group, replacing: replaced?.run.group, among: states(of: key.tenant).map(\.run))
         try checkLimits(run.group, key)
         try refuseFiles(key.tenant, key.namespace)
         var change = RuleChange()
@@ -417,7 +425,7 @@ public final class Ruler: Sendable {
     public func remove(in view: RuleView, namespace: String, name: String?) async throws(APIError) -> Bool {
         let tenant = view.tenant
         func isNamed(_ key: Key) -> Bool { key.tenant == tenant && key.namespace == namespace && (name == nil || key.name == name) }
-        let removed = states(of: tenant).filter { isNamed($0.key) && view.shows($0.run.group) }
+        let removed = states(of: tenant).filter { isNamed($0.key) && view.shows($0.run) }
         // One that cannot be parsed can still be deleted.
         let keys = removed.map(\.key) + (view.showsAll ? invalid.withLock { $0.keys.filter(isNamed) } : [])
         if keys.isEmpty { return false }

@@ -12,13 +12,14 @@ extension SilenceTable {
 
     /// Mutes all of the groups or none. Blocks until that is durable.
     public func mute(_ keys: [ErrorKey], by author: String, in view: RuleView) throws(APIError) {
-        let existing = Set(mutes(of: view.tenant).map(\.silence.matching.matchers))
+        let existing = Dictionary(grouping: mutes(of: view.tenant), by: \.silence.matching.matchers)
         var changed: [Silence] = []
         do throws(RegexError) {
             for key in Set(keys) {
                 let silence = try ErrorMute.silence(
                     of: key, id: Self.newID(), by: author, at: clock.now())
-                if !existing.contains(silence.matching.matchers) { changed.append(silence) }
+                let isMuted = existing[silence.matching.matchers]?.contains { $0.covers(key) }
+                if isMuted != true { changed.append(silence.limited(to: view.grant)) }
             }
         } catch { throw APIError(400, "cannot mute an error: \(error)\n") }
         try checkRoom(for: changed.count, tenant: view.tenant)

@@ -40,12 +40,11 @@ public struct SilenceTable: Sendable {
         let now = clock.now()
         let request: Silence.Request
         do throws(Silence.Invalid) {
-            request = try Silence.Request(json: json, newID: Self.newID(), now: now)
+            request = try Silence.Request(json: json, newID: Self.newID(), now: now, author: view.grant)
         } catch { throw APIError(400, "\(error)\n") }
-        guard view.shows(request.silence) else { throw RuleView.silenceOutside }
+        guard view.grant.covers(request.silence.matching.matchers) else { throw RuleView.silenceOutside }
         var changed = [request.silence]
         if let id = request.editedID { changed = request.editing(try find(id, in: view), at: now) }
-        changed[changed.count - 1].hasExactNames = !view.allowsAliases(in: request.silence)
         try checkRoom(for: 1, replacing: request.editedID, tenant: tenant)
         try put(changed, tenant: tenant)
         return changed[changed.count - 1]

@@ -48,6 +48,10 @@ extension RuleQueries {
         data.sources = {
             await evidence.evidence(of: tenant, selectors: $0, lookback: $1, list: streams)
         }
+        data.resultSources = { matchers, time in
+            // Without their sources, only unrestricted readers see the rule's results.
+            do { return try await resultSources(matchers, in: time, for: tenant) } catch { return nil }
+        }
         data.errors = { reading in
             try await run(.log(reading.query), for: tenant) { queries, source, work in
                 try await queries.withErrors(

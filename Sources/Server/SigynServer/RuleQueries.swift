@@ -38,6 +38,14 @@ struct RuleQueries: Sendable {
         } catch { return .failed("\(error)") }
     }
 
+    /// Returns the stored series and history that a selector matches, with their sources.
+    func resultSources(_ matchers: [Matcher], in time: TimeRange, for tenant: String) async throws -> [Labels: [ResultSource]] {
+        let scope = try AccessScope(.ruler, tenants: [tenant], table: tenants)
+        return try await run(.log(LogQuery(matchers: matchers)), for: tenant, countsAsQueried: false) { _, _, _ in
+            try await dataSource.sources(of: matchers, in: time, scope: scope)
+        }
+    }
+
     func run<T: Sendable>(
         _ query: Query, for tenant: String, countsAsQueried: Bool = true, queue: String = "rules",
         _ body: @escaping @Sendable (QueryService, QueryService.Source, Work) async throws -> T

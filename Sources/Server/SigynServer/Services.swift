@@ -102,7 +102,9 @@ final class Services: Sendable {
         }
         context.tenantMetrics.admit(usage.storedBytes)
         let history = usage.history
-        source = QueryDataSource(store: store, deletes: deletes, history: history, clock: clock, acceptsGaps: config.cluster.partialAnswers)
+        let resultRules = ResultRules(config.series)
+        source = QueryDataSource(
+            store: store, deletes: deletes, history: history, rules: resultRules, clock: clock, acceptsGaps: config.cluster.partialAnswers)
         let internalStreams = InternalStreamWriter(config.series, deletes: deletes)
         intake = PushIntake(
             context, store: store, writer: EntryWriter(deletes), internalStreams: internalStreams, ledger: usage.ledger,
@@ -119,15 +121,17 @@ final class Services: Sendable {
         } purgeJournal: { [cluster] in
             try cluster?.session.catalog?.purgeEndedRedactions()
         }
-        let completeSource = QueryDataSource(store: store, deletes: deletes, history: history, clock: clock, acceptsGaps: false)
+        let completeSource = QueryDataSource(
+            store: store, deletes: deletes, history: history, rules: resultRules, clock: clock, acceptsGaps: false)
         let rules = RuleQueries(queryService, context: context, source: completeSource, clock: clock)
         ruler = try Ruler(
             config, tenants: tenants, scheduler: scheduler, log: log, documents: documents, diskPlan: store.diskPlan,
             work: { [store] in !isPassive && store.cluster.node == store.cluster.work.node ? store.cluster.work : nil },
             refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
             logs: { CauseQueries(access: .rule(rules, tenant: $0)) })
-        ruler.storeResults(log: log) { (entries, tenant) async throws(StorageError) in
-            let excess = try await internalStreams.append(entries, tenant: tenant, origin: .ruler)
+        resultRules.follow { [weak ruler] in ruler?.inputs(of: $0) ?? [] }
+        ruler.storeResults(log: log) { (entries, results, tenant) async throws(StorageError) in
+            let excess = try await internalStreams.append(entries, tenant: tenant, origin: .ruler(results))
             return Dictionary(uniqueKeysWithValues: excess.map { ($0, internalStreams.limitMessage(for: $0)) })
         }
         store.retention.checkSizeLimit()

@@ -30,7 +30,7 @@ struct BackfillCommand: ParsableCommand {
     func run() throws {
         var range = try time.range()
         range.end = min(range.end, WallClock.system.now())
-        let source = try BacktestCommand.Source(server)
+        let source = try BacktestCommand.Source(server, headers: ["\(Backfill.header): 1"])
         let interval = try TimeArguments.duration(interval, flag: "--interval")
         let tenant = try server.settings()["org-id"]?.text ?? "fake"
         var rows: [[String]] = []

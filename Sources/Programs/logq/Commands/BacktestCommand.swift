@@ -70,7 +70,9 @@ struct BacktestCommand: ParsableCommand {
         let warnings = Mutex(Set<String>())
         private let client: Mutex<LokiClient>
 
-        init(_ server: ServerOptions) throws { client = Mutex(try ServerSettings.client(server.settings())) }
+        init(_ server: ServerOptions, headers: [String] = []) throws {
+            client = Mutex(try ServerSettings.client(server.settings(), headers: headers))
+        }
 
         /// What the preview of each search rule warns of, such as a field that no line has.
         func warnings(ofSearchRulesIn group: RuleGroup, over range: TimeRange) -> [String] {

@@ -68,6 +68,7 @@ extension GroupRun {
                 var condition = SelfAlertCondition(labels, summary: summary, state: .due, since: finding.lastSeen ?? lastTime ?? 0)
                 condition.cause = "blind " + finding.name
                 condition.isUrgent = true
+                condition.source = run.compiled.inputs.failureSource
                 return condition
             }
         }

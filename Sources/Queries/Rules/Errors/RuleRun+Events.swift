@@ -70,7 +70,7 @@ extension RuleRun {
         for news in reading.news {
             var alert = try await alert(for: news.sample, at: time, evaluation, &answers)
             describe(news, in: &alert)
-            if planner.recipients(of: alert.labels).isEmpty {
+            if planner.recipients(of: alert).isEmpty {
                 if ledger.skip(news) { skipped.append(alert) }
             } else {
                 alerts[news.sighting.id] = alert

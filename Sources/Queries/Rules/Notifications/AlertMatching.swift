@@ -61,15 +61,19 @@ extension CompiledRule {
     public func matchedLabels(_ labels: Labels) -> Labels {
         labels.selecting(service: selectedService)
     }
+
+    /// Returns the source of one of its alerts. Releases up to 0.7.0 have stored none.
+    func source(of alert: Alert) -> ResultSource { alert.source ?? inputs.source(of: alert.series) }
 }
 
 extension RuleRun {
-    /// All its alerts, with ``Alert/selectedService``, in no order.
+    /// All its alerts, with ``Alert/selectedService`` and ``Alert/source``, in no order.
     var matchableAlerts: [Alert] {
         let service = compiled.selectedService
         return book.alerts.values.map { alert in
             var alert = alert
             alert.selectedService = service
+            alert.source = compiled.source(of: alert)
             return alert
         }
     }
@@ -77,7 +81,7 @@ extension RuleRun {
 
 extension Alert {
     /// Its labels as routes and silences see them.
-    var matchedLabels: Labels { labels.selecting(service: selectedService) }
+    public var matchedLabels: Labels { labels.selecting(service: selectedService) }
 
     var service: String? { matchedLabels.label(aliased: LabelAlias.service)?.value }
 }

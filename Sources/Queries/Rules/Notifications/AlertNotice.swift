@@ -23,6 +23,8 @@ public struct AlertNotice: Equatable, Sendable {
     public var silenceURL = ""
     /// See ``CompiledRule/selectedService``.
     var selectedService: String?
+    /// Decides which silences of restricted editors apply to it.
+    var source: ResultSource?
     /// The key of the incident that it shares with other alerts.
     public var incident: String?
     /// A line that has caused it.
@@ -54,6 +56,7 @@ public struct AlertNotice: Equatable, Sendable {
             labels: labels, annotations: alert.annotations, value: alert.value, startsAt: alert.firedAt ?? alert.activeAt,
             endsAt: alert.resolvedAt ?? validUntil, isResolved: alert.state == .resolved)
         selectedService = alert.selectedService
+        source = alert.source
         activeAt = alert.activeAt
         clearedAt = alert.missingSince
     }

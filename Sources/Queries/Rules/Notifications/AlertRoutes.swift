@@ -122,7 +122,7 @@ public struct AlertRoutes: Sendable {
         if byName.isEmpty { return [] }
         let unrouted = run.allAlerts.filter { alert in
             alert.state == .firing && receivers(of: alert.matchedLabels).isEmpty
-                && !silences.cover(outgoing(alert.matchedLabels), at: time)
+                && !silences.cover(alert, self, at: time)
         }
         return unrouted.map(\.labels)
     }

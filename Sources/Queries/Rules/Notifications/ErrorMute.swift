@@ -44,7 +44,9 @@ public struct ErrorMute: Sendable {
     }
 
     public func covers(_ key: ErrorKey) -> Bool {
-        silence.matching.matchers.enumerated().allSatisfy { index, matcher in
+        // Otherwise the errors of some of the service's streams are still announced.
+        guard silence.grant?.covers(key.query.matchers) ?? true else { return false }
+        return silence.matching.matchers.enumerated().allSatisfy { index, matcher in
             switch matcher.name {
             case ErrorLabel.service, LabelAlias.service: silence.matching.holds(index, key.service)
             case ErrorLabel.fingerprint: silence.matching.holds(index, key.fingerprint)
@@ -70,9 +72,6 @@ public struct ErrorMute: Sendable {
         let exceptions = group.suffix(1).map {
             Matcher($0.name, $0.operation.isRegex ? .notMatches : .notEqual, $0.value)
         }
-        return Silence(
-            id: silence.id, matching: try LabelMatching(silence.matching.matchers + exceptions),
-            time: TimeRange(start: silence.startsAt, end: silence.endsAt),
-            comment: silence.comment, createdBy: silence.createdBy)
+        return try silence.adding(exceptions)
     }
 }

@@ -94,6 +94,7 @@ extension AlertNotice {
         if let event { object.object("event") { event.write(to: &$0) } }
         if let incident { object.string("incident", incident) }
         if let selectedService { object.string("service", selectedService) }
+        object.resultSource(source, relativeTo: labels)
         object.int("active", Int(activeAt))
         if let clearedAt { object.int("cleared", Int(clearedAt)) }
         if let reading { object.object("reading") { reading.write(to: &$0) } }
@@ -113,6 +114,7 @@ extension AlertNotice {
         silenceURL = json["silence"]?.string ?? ""
         incident = json["incident"]?.string
         selectedService = json["service"]?.string
+        source = try json.resultSource(relativeTo: labels)
         activeAt = try json.optional("active", \.integer) ?? startsAt
         clearedAt = try json.optional("cleared", \.integer)
         if let stored = json["reading"] { reading = try AlertReading(stored) }

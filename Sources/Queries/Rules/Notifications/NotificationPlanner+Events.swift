@@ -8,9 +8,9 @@ extension NotificationPlanner {
     /// The quoted lines are the newest, so the link to all errors begins before them.
     private static let inboxLead: Int64 = 3600 * .nanosecondsPerSecond
 
-    /// Returns the receivers that would be told of an event with these labels now.
-    public func recipients(of labels: Labels) -> [String] {
-        silences.cover(routes.outgoing(labels), at: now) ? [] : routes.receivers(of: labels)
+    /// Returns the receivers that would be told of an event now.
+    public func recipients(of alert: Alert) -> [String] {
+        silences.cover(alert, routes, at: now) ? [] : routes.receivers(of: alert.labels)
     }
 
     /// Returns one digest for each receiver and each value of its `group_by`.
@@ -18,7 +18,7 @@ extension NotificationPlanner {
         var notices: [String: [AlertNotice]] = [:]
         for event in events {
             let notice = notice(of: event)
-            for name in recipients(of: event.alert.labels)
+            for name in recipients(of: event.alert)
             where event.receivers?.contains(name) != false {
                 notices[name, default: []].append(notice)
             }

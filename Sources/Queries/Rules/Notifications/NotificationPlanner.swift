@@ -62,7 +62,7 @@ public struct NotificationPlanner {
         }
         if alert.state == .resolved { return true }
         if alert.isKnown(to: key) && !wantsRepeats(receiver.name) { return false }
-        let isSilenced = silences.cover(routes.outgoing(alert.matchedLabels), at: now)
+        let isSilenced = silences.cover(alert, routes, at: now)
         return !isSilenced && routes.sends(alert.matchedLabels, to: receiver.name)
     }
 

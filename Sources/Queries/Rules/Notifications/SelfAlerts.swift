@@ -34,6 +34,8 @@ public struct SelfAlertCondition: Sendable {
     public var isOfServer = false
     /// At a pager, conditions with the same name here are one incident.
     public var incident: String?
+    /// Nil: only unrestricted readers see and silence it.
+    public var source: ResultSource?
     /// It is announced once it has been due for this time.
     public private(set) var pendingTime: Int64 = 0
     private var isAboutFile = false
@@ -69,6 +71,7 @@ public struct SelfAlertCondition: Sendable {
     var alert: Alert {
         let annotations = ([Label("summary", summary ?? "")] + details).sorted()
         var alert = Alert(labels: labels, annotations: annotations, value: 1, activeAt: since)
+        alert.source = source
         alert.series["cause"] = cause
         alert.series["urgent"] = isUrgent ? "true" : nil
         alert.series["server"] = isOfServer ? "true" : nil
@@ -107,6 +110,7 @@ extension GroupRun {
             let summary = "Rule \(name) cannot be evaluated: \(run.lastError.cut(to: 1000))"
             var condition = SelfAlertCondition(
                 Labels(pairs.map { Label($0, $1) }), summary: summary, state: .pending, since: time)
+            condition.source = run.compiled.inputs.failureSource
             // Errors that differ only in a count or a position have the same cause.
             condition.cause =
                 run.isUnavailable
@@ -153,6 +157,7 @@ extension GroupRun {
                 alert.labels, summary: alert.annotation("summary") ?? "", state: state,
                 since: alert.activeAt)
             condition.details = alert.annotations.filter { $0.name != "summary" }
+            condition.source = alert.source
             condition.cause = alert.cause
             condition.incident = alert.sharedIncident
             return condition

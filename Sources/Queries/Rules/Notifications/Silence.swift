@@ -12,18 +12,24 @@ public struct Silence: Sendable {
     }
 
     public private(set) var id: String
-    public let matching: LabelMatching
+    public private(set) var matching: LabelMatching
     public var startsAt: Timestamp
     public var endsAt: Timestamp
     public let comment: String
     public let createdBy: String
-    /// Its names are no aliases, which would reach beyond the streams that its author may read.
-    public var hasExactNames = false
+    /// It applies only to alerts whose source this covers. Nil: a release up to 0.7.0 has stored it without its author's grant.
+    public private(set) var grant: ReadGrant? = .all
+    /// Its names are no aliases. Releases up to 0.7.0 have set this for some restricted authors.
+    private(set) var hasExactNames = false
     /// The edition of `fingerprint` when it was set.
     private var grouping = Silence.currentGrouping
 
     /// Raised by a release that corrects error groups.
     private static let currentGrouping = 2
+    /// Releases up to 0.7.0 ignore the grant. This stored matcher, which no alert satisfies, keeps them from silencing too much.
+    private static let restrictionMarker = Matcher("__restricted__", .equal, "true")
+    /// Rules set these labels, so their absence says nothing about streams.
+    private static let ruleLabels = ["severity", RuleFailure.label, ErrorLabel.fingerprint, ErrorLabel.variant, ErrorLabel.title]
 
     /// Whether it mutes an error by a fingerprint that a later release may have corrected.
     public var hasEarlierGrouping: Bool {
@@ -35,6 +41,12 @@ public struct Silence: Sendable {
         let json = try Self.parse(Array(text.utf8))
         grouping = json["grouping"]?.integer.map { Int($0) } ?? 1
         hasExactNames = json["exact_names"] == .boolean(true)
+        grant = nil
+        guard let storedGrant = json["grant"] else { return }
+        do {
+            grant = try ReadGrant(storedGrant)
+            matching = try LabelMatching(matching.matchers.filter { $0 != Self.restrictionMarker || grant?.hasAllStreams == true })
+        } catch { throw Invalid(description: "invalid grant: \(error)") }
     }
 
     init(id: String, matching: LabelMatching, time: TimeRange, comment: String, createdBy: String) {
@@ -48,8 +60,31 @@ public struct Silence: Sendable {
 
     public func state(at time: Timestamp) -> State { time >= endsAt ? .expired : time < startsAt ? .pending : .active }
 
-    /// Whether its matchers select an alert.
-    public func covers(_ labels: Labels) -> Bool { hasExactNames ? matching.matches(labels) : matching.matches(alert: labels) }
+    /// Whether its matchers select an alert, and its author may silence that.
+    public func covers(_ labels: Labels, source: ResultSource?) -> Bool {
+        guard hasExactNames ? matching.matches(labels) : matching.matches(alert: labels) else { return false }
+        let source = source ?? .everything
+        if let grant { return grant.covers(source) }
+        // The author may have been restricted by a matcher that holds only because the alert lacks its label.
+        return matching.matchers.enumerated().allSatisfy { index, matcher in
+            labels.label(aliased: matcher.name) != nil || Self.ruleLabels.contains(matcher.name)
+                || source.parts.allSatisfy { $0.satisfies(index, of: matching) }
+        }
+    }
+
+    /// Returns it as it applies when the holder of a grant sets it.
+    public func limited(to author: ReadGrant) -> Silence {
+        var limited = self
+        limited.grant = (grant ?? .all).intersection(streamsOf: author)
+        return limited
+    }
+
+    /// Returns it with further matchers.
+    func adding(_ matchers: [Matcher]) throws(RegexError) -> Silence {
+        var narrowed = self
+        narrowed.matching = try LabelMatching(matching.matchers + matchers)
+        return narrowed
+    }
 
     public var selector: String { LogQuery(matchers: matching.matchers).description }
 
@@ -76,14 +111,14 @@ public struct Silence: Sendable {
 
     /// A client's request to add or edit a silence.
     public struct Request: Sendable {
-        /// With a new ID.
+        /// With a new ID, and limited to its author's grant.
         public let silence: Silence
         /// The ID of the silence to edit.
         public let editedID: String?
         private let hasStart: Bool
 
-        public init(json bytes: [UInt8], newID: String, now: Timestamp) throws(Invalid) {
-            silence = try Silence(id: newID, json: bytes, now: now)
+        public init(json bytes: [UInt8], newID: String, now: Timestamp, author: ReadGrant = .all) throws(Invalid) {
+            silence = try Silence(id: newID, json: bytes, now: now).limited(to: author)
             if silence.state(at: now) == .expired { throw Invalid(description: "invalid endsAt: expected a time in the future") }
             let json = try Silence.parse(bytes)
             hasStart = json["startsAt"] != nil
@@ -99,7 +134,9 @@ public struct Silence: Sendable {
         /// As in Alertmanager, a silence keeps its ID unless the edit would change what was silenced in the past. Then it is expired, and a
         /// new one begins.
         public func editing(_ old: Silence, at now: Timestamp) -> [Silence] {
-            var edited = silence
+            // An administrator who extends a team's silence must not widen it to the other teams.
+            let keepsGrant = old.matching.matchers.allSatisfy(silence.matching.matchers.contains)
+            var edited = keepsGrant ? silence.limited(to: old.grant ?? .all) : silence
             let keepsHistory: Bool
             switch old.state(at: now) {
             case .pending: keepsHistory = edited.startsAt >= now
@@ -146,9 +183,11 @@ public struct Silence: Sendable {
         return Matcher(try json.required("name", \.string), operation, try json.required("value", \.string))
     }
 
-    package func write(to object: inout JSONObject) {
+    package func write(to object: inout JSONObject) { write(to: &object, matchers: matching.matchers) }
+
+    private func write(to object: inout JSONObject, matchers: [Matcher]) {
         object.string("id", id)
-        object.objects("matchers", matching.matchers) { matcher, object in
+        object.objects("matchers", matchers) { matcher, object in
             object.string("name", matcher.name)
             object.string("value", matcher.value)
             object.bool("isRegex", matcher.operation.isRegex)
@@ -167,11 +206,24 @@ public struct Silence: Sendable {
         object.int("v", 1)
         object.int("grouping", grouping)
         if hasExactNames { object.bool("exact_names", true) }
-        write(to: &object)
+        if let grant { object.raw("grant", Array(grant.json.text.utf8)) }
+        write(to: &object, matchers: matching.matchers + (needsGrant ? [Self.restrictionMarker] : []))
         return String(decoding: object.closed, as: UTF8.self)
+    }
+
+    /// Whether its matchers alone select alerts whose labels are outside its grant.
+    private var needsGrant: Bool {
+        let exact = matching.matchers.filter { LabelAlias.labels(for: $0.name).count == 1 }
+        return grant?.covers(exact.ofRequiredLabels) == false
     }
 }
 
 extension [Silence] {
-    func cover(_ labels: Labels, at time: Timestamp) -> Bool { contains { $0.state(at: time) == .active && $0.covers(labels) } }
+    func cover(_ labels: Labels, source: ResultSource?, at time: Timestamp) -> Bool {
+        contains { $0.state(at: time) == .active && $0.covers(labels, source: source) }
+    }
+
+    func cover(_ alert: Alert, _ routes: AlertRoutes, at time: Timestamp) -> Bool {
+        cover(routes.outgoing(alert.matchedLabels), source: alert.source, at: time)
+    }
 }

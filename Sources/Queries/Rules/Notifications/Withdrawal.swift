@@ -20,7 +20,7 @@ public struct Withdrawal: Sendable {
         self.record = record
         remaining = notices.filter { $0.isResolved || isReport || run.hasRule(for: $0) }
         if notices.first?.event != nil {
-            remaining.removeAll { silences.cover($0.labels, at: now) }
+            remaining.removeAll { silences.cover($0.labels, source: $0.source, at: now) }
             return
         }
         // An Alertmanager has silences of its own.
@@ -37,11 +37,15 @@ public struct Withdrawal: Sendable {
         }
         remaining = remaining.filter { notice in
             if notice.isResolved { return true }
-            let alerts = members[notice.incidentKey]?.map(\.matchedLabels) ?? [notice.matchedLabels]
-            guard alerts.allSatisfy({ silences.cover(routes.outgoing($0), at: now) }) else {
-                return true
+            let alerts = members[notice.incidentKey]
+            let isSilenced =
+                alerts?.allSatisfy { silences.cover($0, routes, at: now) }
+                ?? silences.cover(
+                    routes.outgoing(notice.matchedLabels), source: notice.source, at: now)
+            guard isSilenced else { return true }
+            if !notice.isRepeat {
+                silenced.formUnion(alerts?.map(\.matchedLabels) ?? [notice.matchedLabels])
             }
-            if !notice.isRepeat { silenced.formUnion(alerts) }
             return false
         }
     }

@@ -19,6 +19,7 @@ struct ActiveAlerts: Equatable, Sendable {
             if var known = alerts[alert.labels], known.state != .resolved {
                 (known.value, known.valueAt, known.series) = (alert.value, alert.valueAt, alert.series)
                 known.annotations = alert.annotations
+                known.source = alert.source
                 known.missingSince = nil
                 alerts[alert.labels] = known
             } else if let replaced = alerts.updateValue(alert, forKey: alert.labels) {

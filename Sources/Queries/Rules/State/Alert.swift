@@ -35,6 +35,8 @@ public struct Alert: Equatable, Sendable {
     public var labels: Labels
     /// Of the query's series, before the rule has changed them.
     var series = Labels()
+    /// Nil for a self-alert about the server, and in the state of releases up to 0.7.0.
+    public var source: ResultSource?
     /// Sorted by name.
     public var annotations: [Label]
     public var value: Double

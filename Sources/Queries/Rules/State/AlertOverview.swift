@@ -31,7 +31,8 @@ public struct AlertOverview {
     private func item(_ alert: Alert, of rule: CompiledRule? = nil) -> Item {
         if alert.state == .pending { return Item(alert: alert, state: .pending) }
         let labels = AlertNotice(alert, externalLabels: externalLabels, validUntil: 0).labels
-        let end = silences.filter { $0.covers(rule?.matchedLabels(labels) ?? labels) }.map(\.endsAt).max()
+        let source = rule?.source(of: alert) ?? alert.source
+        let end = silences.filter { $0.covers(rule?.matchedLabels(labels) ?? labels, source: source) }.map(\.endsAt).max()
         return Item(alert: alert, state: end == nil ? .firing : .silenced, silencedUntil: end)
     }
 

@@ -8,6 +8,7 @@ public struct CompiledRule: Sendable {
     /// The query as Loki prints it.
     public let shownQuery: String
     public let meaning: RuleMeaning
+    public let inputs: RuleInputs
     let baseline: Baseline?
     let labels: [(name: String, template: AlertTemplate)]
     let annotations: [(name: String, template: AlertTemplate)]
@@ -21,6 +22,7 @@ public struct CompiledRule: Sendable {
         do throws(SyntaxError) { query = try Query(parsing: rule.expression) } catch { throw RuleMistake("\(error)") }
         shownQuery = query.description
         meaning = RuleMeaning(rule, query: query)
+        inputs = RuleInputs(rule, query: query)
         baseline = try Baseline(meaning)
         if rule.kind == .record {
             labels = []

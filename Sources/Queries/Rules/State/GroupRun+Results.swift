@@ -8,6 +8,8 @@ public struct AlertTransition: Sendable {
     let isFiring: Bool
     public let time: Timestamp
 
+    public var source: ResultSource { alert.source ?? .everything }
+
     /// An error's title is text of its line, which the history outlives. An alert from before variants must end in its own stream.
     private var omitsTitle: Bool { alert.isEvent && alert.labels[ErrorLabel.variant] != nil }
 

@@ -79,10 +79,10 @@ public struct GroupRun: Sendable {
         return samples
     }
 
-    /// The labels of its pending and firing alerts, including those about its own failures.
-    public var activeLabels: [Labels] {
+    /// Its pending and firing alerts, including those about its own failures.
+    public var activeAlerts: [Alert] {
         let ownFailures = failures.active.filter { !$0.labels.has(RuleFailure.label) }
-        return (allAlerts.filter { $0.state != .resolved } + ownFailures).map(\.matchedLabels)
+        return allAlerts.filter { $0.state != .resolved } + ownFailures
     }
 
     public var firingLabels: [Labels] { rules.flatMap(\.alerts).filter { $0.state == .firing }.map(\.labels) }

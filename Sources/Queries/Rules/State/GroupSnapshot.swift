@@ -129,6 +129,7 @@ extension Alert {
         object.pairs("labels", labels.pairs)
         object.pairs("annotations", annotations)
         object.pairs("of", series.pairs)
+        object.resultSource(source, relativeTo: series)
         // A text: JSON has no word for NaN.
         object.string("value", "\(value)")
         object.string("state", state.rawValue)
@@ -159,6 +160,7 @@ extension Alert {
             value: Double(try json.optional("value", \.string) ?? "0") ?? .nan,
             activeAt: try json.required("active", \.integer))
         series = Labels(try json.optional("of", \.stringPairs) ?? [])
+        source = try json.resultSource(relativeTo: series)
         state = State(rawValue: try json.required("state", \.string)) ?? .pending
         firedAt = try json.optional("fired", \.integer)
         resolvedAt = try json.optional("resolved", \.integer)

@@ -7,6 +7,8 @@ public struct RecordedSample: Equatable, Sendable {
     public var time: Timestamp
     /// Of the number: what ends a series is a NaN that is told by its bits.
     public var bits: UInt64
+    /// ``SourceCheck`` sets it for the values that Sigyn stores.
+    public var source: ResultSource?
 
     /// Prometheus' stale marker.
     public static let end: UInt64 = 0x7FF0_0000_0000_0002

@@ -6,7 +6,7 @@ extension MetricQuery {
     public var resultMatchers: [Matcher] {
         switch self {
         case .range(let range):
-            var known = range.log.matchers.filter { matcher in !range.log.stages.contains { $0.mayChange(matcher.name) } }
+            var known = range.log.matchers.filter { matcher in range.log.stages.allSatisfy { $0.keptLabels.contains(matcher.name) } }
             known.removeAll { $0.name == range.unwrap?.label || $0.name == range.countedLabel }
             if range.operation == .absentOverTime { known.removeAll { $0.operation != .equal } }
             if range.operation == .newErrors { known.removeAll { $0.name != ErrorLabel.service } }
@@ -33,16 +33,4 @@ extension MetricQuery {
 
 extension Grouping {
     fileprivate func kept(of matchers: [Matcher]) -> [Matcher] { matchers.filter { labels.contains($0.name) != without } }
-}
-
-extension Stage {
-    /// Parsers do not replace the labels of a stream.
-    fileprivate func mayChange(_ label: String) -> Bool {
-        switch self {
-        case .labelFormat(let formats): formats.contains { $0.name == label || $0.source == .label(label) }
-        case .drop(let dropped): dropped.contains { $0.name == label }
-        case .keep(let kept): !kept.contains { $0.name == label && $0.matcher == nil }
-        default: false
-        }
-    }
 }

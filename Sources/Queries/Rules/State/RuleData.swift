@@ -13,6 +13,8 @@ public struct RuleData: Sendable {
     public var errors: ErrorSource.Reader?
     /// Call it before the query, whose range plus offset is the lookback.
     public var sources: @Sendable (_ selectors: [[Matcher]], _ lookback: Int64) async -> SourceEvidence = { _, _ in SourceEvidence() }
+    /// Returns the stored series and history that a selector matches, with their sources; nil if they cannot be read.
+    public var resultSources: @Sendable ([Matcher], TimeRange) async -> [Labels: [ResultSource]]? = { _, _ in nil }
 
     public init(
         arrivalMark: @escaping @Sendable () -> UInt64, history: @escaping @Sendable (RowDemand) async -> SnapshotHistory?,

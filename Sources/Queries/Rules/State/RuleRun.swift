@@ -312,6 +312,7 @@ public struct RuleRun: Sendable {
         var alert = Alert(
             labels: labels, annotations: annotations, value: sample.value, activeAt: time)
         alert.series = sample.labels
+        alert.source = compiled.inputs.source(of: sample.labels)
         return alert
     }
 

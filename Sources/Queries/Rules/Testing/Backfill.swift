@@ -12,6 +12,9 @@ public struct Backfill: Sendable {
         public var existing = 0
     }
 
+    /// With the value 1, it marks a push as results of a rule, which the server does not judge as streams (decision 0100).
+    public static let header = "X-Sigyn-Backfill"
+
     private static let batchSamples = 10_000
 
     /// Replaces the samples that exist, which must have lower revisions. It never removes one.

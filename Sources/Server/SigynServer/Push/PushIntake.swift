@@ -6,6 +6,7 @@ import LogModel
 import LogStorage
 import LokiAPI
 import NIOCore
+import Rules
 import ServerConfig
 import ServerSupport
 import Synchronization
@@ -59,6 +60,7 @@ final class PushIntake: Sendable {
         var received: ReceivedPush?
 
         var limits: Config.Limits { tenantLimits.limits }
+        var isBackfill: Bool { request.header(Backfill.header) == "1" }
         var isImport: Bool { request.header(ImportHeader.name) == "1" }
 
         /// See ``StreamProgress/client``.
@@ -254,7 +256,7 @@ final class PushIntake: Sendable {
             recordWait(of: push.entries, since: start, attempt)
             return refusal
         }
-        let excess = try await internalStreams.append(push.entries, tenant: attempt.tenant, origin: .push)
+        let excess = try await internalStreams.append(push.entries, tenant: attempt.tenant, origin: attempt.isBackfill ? .backfill : .push)
         // Not 429: an agent would retry for a day, and hold back its other streams.
         let refusal = excess.min().map { APIError(400, internalStreams.limitMessage(for: $0)) }
         let offered = push.entries.count

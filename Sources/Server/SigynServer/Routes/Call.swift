@@ -98,9 +98,7 @@ struct Call: Sendable {
             view.showsServer = scope.mayReadAuditLog
             return view
         }
-        let restriction = RuleView.Restriction(
-            coversQuery: { [scope] in scope.covers($0, of: tenant, delay: $1) }, coversSelector: scope.streams(of: tenant).covers)
-        return RuleView(tenant, restriction: restriction)
+        return RuleView(tenant, restriction: scope.grant(of: tenant))
     }
 
     /// Parameters of URL and form; a form's come first, as in Go's ParseForm.

@@ -1,6 +1,7 @@
 import LogModel
 import LogQL
 import LokiAPI
+import Rules
 import ServerConfig
 
 /// What one request may read: who sends it, and which tenants, streams and times it reaches. ``QueryDataSource`` returns data for
@@ -80,17 +81,8 @@ public struct AccessScope: Sendable {
         identity.tenants.contains(tenant) && identity.lookback == 0 && streams(of: tenant).allowsAll
     }
 
-    /// Whether a query reads only what this scope may, whoever runs it and whenever.
-    ///
-    /// - Parameter delay: the nanoseconds by which its evaluation lags.
-    public func covers(_ query: MetricQuery, of tenant: String, delay: Int64) -> Bool {
-        query.rangeAggregations.allSatisfy { aggregation in
-            let range = aggregation.operation == .newErrors ? .max : aggregation.range
-            let age = range.saturatingAdd(aggregation.offset).saturatingAdd(delay)
-            let coversStreams = aggregation.log.withSubqueries.allSatisfy { streams(of: tenant).covers($0.matchers) }
-            return coversStreams && (identity.lookback == 0 || age <= identity.lookback)
-        }
-    }
+    /// Returns the streams and times of a tenant that the results of rules may come from.
+    public func grant(of tenant: String) -> ReadGrant { ReadGrant(clauses: streams(of: tenant).clauses, lookback: identity.lookback) }
 
     /// Whether both reach the same streams and times of the request's tenants.
     public func hasSameReach(as other: AccessScope) -> Bool {

@@ -7,17 +7,21 @@ struct Restriction: Sendable, Equatable {
     var policy = StreamPolicy.all
     /// The time of the oldest visible entry.
     var oldest = Timestamp.min
+    /// For series and alert history, it decides in place of the policy.
+    var results: VisibleResults?
 
     static let none = Restriction()
 
     /// Returns the stored data without what is hidden.
     func hiding(in stored: StoreSnapshot) -> StoreSnapshot {
+        if let results { return stored.restricted(since: oldest, cacheVariant: [], to: results.hasEntries) }
         guard !policy.allowsAll else { return recent(stored) }
         return stored.restricted(since: oldest, cacheVariant: cacheVariant) { [policy] in policy.allows($0) }
     }
 
     /// The same for queries, whose statistics must not describe hidden streams either.
     func apply(to stored: StoreSnapshot) -> any LogSnapshot {
+        if let results { return VisibleResultsSnapshot(inner: hiding(in: stored), results: results) }
         if policy.allowsAll { return recent(stored) }
         return RestrictedSnapshot(visible: hiding(in: stored), allStreams: recent(stored), policy: policy)
     }

@@ -1,6 +1,7 @@
 import LogModel
 import LogQL
 import LokiAPI
+import Rules
 import ServerSupport
 
 /// The streams that a reader may see (label-based access control).
@@ -72,37 +73,17 @@ public struct StreamPolicy: Sendable, Equatable {
     }
 
     /// Whether every stream that the selector can ever match is visible. False also where that is merely not evident.
-    public func covers(_ selector: [Matcher]) -> Bool {
-        let isCovered = clauses.allSatisfy { clause in
-            clause.contains { allowed in allowed.matchers.indices.allSatisfy { Self.verdict(of: $0, in: allowed, given: selector) == true }
-            }
-        }
-        // An interrupted match has an arbitrary result.
-        return isCovered && !Budget.isExhausted
-    }
+    public func covers(_ selector: [Matcher]) -> Bool { ReadGrant(clauses: clauses).covers(selector) }
 
     /// Returns one selector for the visible streams of another; nil if there are none, or if one selector cannot express them.
     func narrowing(_ selector: [Matcher]) -> [Matcher]? {
         var narrowed = selector
         for clause in clauses where !StreamPolicy(clauses: [clause]).covers(narrowed) {
-            let possible = clause.filter { allowed in
-                allowed.matchers.indices.allSatisfy { Self.verdict(of: $0, in: allowed, given: narrowed) != false }
-            }
+            let possible = clause.filter { !$0.excludes(narrowed) }
             guard possible.count == 1 else { return nil }
             narrowed += possible[0].matchers
         }
         return narrowed
-    }
-
-    /// Whether a matcher holds for the streams of a selector; nil if that depends on the stream.
-    private static func verdict(of index: Int, in allowed: LabelMatching, given selector: [Matcher]) -> Bool? {
-        let matcher = allowed.matchers[index]
-        // Swift's equality of strings would also accept another Unicode normalization.
-        for given in selector where Labels.bytesEqual(given.name, matcher.name) {
-            if given.operation == .equal { return allowed.holds(index, given.value) }
-            if given.operation == matcher.operation && Labels.bytesEqual(given.value, matcher.value) { return true }
-        }
-        return nil
     }
 }
 

@@ -3,6 +3,7 @@ import LogEngine
 import LogModel
 import LogQL
 import LokiAPI
+import Rules
 
 extension DeleteParameters {
     /// Returns the request limited to what a scope reaches. The limit becomes part of its query, so every release carries it out alike.
@@ -17,6 +18,13 @@ extension DeleteParameters {
         let policy = scope.streams(of: tenant)
         if policy.allowsAll { return self }
         var log = try DeleteRequests.tombstone(query, start, end).query
+        // An aggregation may have dropped a label, so only those that the results must have show whose they are.
+        let ofResults = (policy.narrowing(log.matchers) ?? log.matchers).ofRequiredLabels
+        guard InternalStream.selected(by: log.matchers).isEmpty || policy.covers(ofResults) else {
+            let selectors = (policy.selectors ?? []).joined(separator: " or ")
+            throw APIError(
+                403, "cannot delete series or alert history: the selector needs an allowed value of each label of \(selectors)\n")
+        }
         if policy.covers(log.matchers) { return self }
         guard let narrowed = policy.narrowing(log.matchers) else {
             let selectors = (policy.selectors ?? []).joined(separator: " or ")

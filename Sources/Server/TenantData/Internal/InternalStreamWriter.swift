@@ -3,13 +3,21 @@ import LogScan
 import LogSnapshots
 import LogStorage
 import LokiAPI
+import Rules
 import ServerConfig
 import ServerSupport
 import Synchronization
 
 /// Stores series and alert history in the internal tenants of their owner, within the limit of series.
 public final class InternalStreamWriter: Sendable {
-    public enum Origin: Sendable { case push, ruler }
+    public enum Origin: Sendable {
+        case push
+        /// A push of a rule's past results, whose source is not known.
+        case backfill
+        case ruler([StoredResult])
+
+        var isRuler: Bool { if case .ruler = self { true } else { false } }
+    }
 
     private struct Day: Hashable {
         var tenant: String
@@ -29,12 +37,14 @@ public final class InternalStreamWriter: Sendable {
 
     private let countMax: Int
     private let deletes: DeleteRequests
+    private let sources: SourceRecordWriter
     private let clock: WallClock
     private let censuses = Mutex<[Day: Census]>([:])
 
     public init(_ config: Config.Series, deletes: DeleteRequests, clock: WallClock = .system) {
         countMax = config.countMax
         self.deletes = deletes
+        sources = SourceRecordWriter(deletes.store)
         self.clock = clock
     }
 
@@ -49,7 +59,7 @@ public final class InternalStreamWriter: Sendable {
         for stream in entries.streams {
             let part: InternalTenant = InternalStream(stream.labels) == .series ? .series : .alertHistory
             // The memory for the state of rules limits their alerts.
-            let isLimited = countMax > 0 && (part == .series || origin == .push)
+            let isLimited = countMax > 0 && (part == .series || !origin.isRuler)
             let days = isLimited ? Set(entries.columns.timestamps[stream.rows].map(UTCDay.number)) : []
             guard try await admit(stream.hash, to: part.name(of: tenant), on: days.sorted()) else {
                 excess.insert(stream.labels)
@@ -64,10 +74,12 @@ public final class InternalStreamWriter: Sendable {
                 if !rows.isEmpty { parts[copy.part, default: PushedEntries()].append(stream.labels, rows, rows: 0..<rows.count) }
             }
         }
+        // No entry may exist without the record of its source.
+        try await sources.record(entries, except: excess, origin: origin, tenant: tenant)
         // The copies come first. A backfill skips the samples that exist, so none may exist without its copy.
         for part in [InternalTenant.sixHourEnds, .hourEnds, .series, .alertHistory] {
             guard let entries = parts[part] else { continue }
-            try await EntryWriter(deletes).append(entries, tenant: part.name(of: tenant), isRecord: origin == .ruler)
+            try await EntryWriter(deletes).append(entries, tenant: part.name(of: tenant), isRecord: origin.isRuler)
         }
         return excess
     }

@@ -5,6 +5,7 @@ import LogScan
 import LogSnapshots
 import LogStorage
 import LokiAPI
+import Rules
 import ServerConfig
 import ServerSupport
 import WorkScheduling
@@ -57,11 +58,15 @@ public struct QueryDataSource: Sendable {
     private let store: LogStore
     private let deletes: DeleteRequests
     private let history: QueryHistory
-    private let clock: WallClock
+    let clock: WallClock
     /// `cluster.partial_answers`
     private let acceptsGaps: Bool
+    let rules: ResultRules
 
-    public init(store: LogStore, deletes: DeleteRequests, history: QueryHistory, clock: WallClock, acceptsGaps: Bool) {
+    public init(
+        store: LogStore, deletes: DeleteRequests, history: QueryHistory, rules: ResultRules, clock: WallClock, acceptsGaps: Bool
+    ) {
+        self.rules = rules
         self.store = store
         self.deletes = deletes
         self.history = history
@@ -81,14 +86,15 @@ public struct QueryDataSource: Sendable {
         let selected = demand.selections.map { InternalStream.selected(by: $0.matchers) }
         let kinds = Set(selected.joined())
         let isOnlyInternal = !kinds.isEmpty && !selected.contains([])
-        var data = try await read(nil, scope, demand, takesParts, countsAsQueried: countsAsQueried && !isOnlyInternal, warningsIn: time)
+        var data = try await read(.logs, scope, demand, takesParts, countsAsQueried: countsAsQueried && !isOnlyInternal, warningsIn: time)
         data.isLabelled = isLabelled
         data.hasInternalStreams = !kinds.isEmpty
         for kind in kinds {
             let part: InternalTenant = kind == .alertHistory ? .alertHistory : SeriesReading.part
             // A row that fails a filter, or lies beyond the limit, may still replace one that does not.
             let whole = RowDemand(selections: demand.selections.map { RowDemand.Selection($0.matchers) }, in: demand.time, demand.detail)
-            let stored = try await read(part, scope, whole, takesParts, countsAsQueried: false, warningsIn: time)
+            var stored = try await read(.results(part), scope, whole, takesParts, countsAsQueried: false, warningsIn: time)
+            try await restrict(&stored, of: kind, to: scope, for: whole, takesParts: takesParts)
             for place in data.tenants.indices {
                 try data.tenants[place].add(stored.tenants[place], as: kind, isAlone: isOnlyInternal && kinds.count == 1, in: demand.time)
             }
@@ -96,22 +102,39 @@ public struct QueryDataSource: Sendable {
         return data
     }
 
-    /// - Parameter part: nil: the logs.
-    private func read(
-        _ part: InternalTenant?, _ scope: AccessScope, _ demand: RowDemand, _ takesParts: Bool, countsAsQueried: Bool,
+    /// What a tenant stores.
+    enum Part: Equatable {
+        case logs
+        case results(InternalTenant)
+        case sourceRecords
+
+        func name(of owner: String) -> String {
+            switch self {
+            case .logs: owner
+            case .results(let part): part.name(of: owner)
+            case .sourceRecords: SourceRecord.tenant(of: owner)
+            }
+        }
+    }
+
+    func read(
+        _ part: Part, _ scope: AccessScope, _ demand: RowDemand, _ takesParts: Bool, countsAsQueried: Bool,
         warningsIn time: TimeRange?
     ) async throws(APIError) -> QueryData {
         let owners = try Self.tenants(of: scope)
-        let names = owners.map { part?.name(of: $0) ?? $0 }
+        let names = owners.map(part.name)
         let now = clock.now()
-        let restrictions = owners.map { scope.restriction(of: $0, at: now, isInternal: part != nil) }
+        let restrictions = owners.map {
+            part == .sourceRecords ? Restriction.none : scope.restriction(of: $0, at: now, isInternal: part != .logs)
+        }
         var demand = demand
         for place in demand.selections.indices where names.count > 1 {
             demand.selections[place].matchers.removeAll { $0.name == TenantUnion.label }
         }
         while true {
             demand = names.reduce(demand, widening)
-            let demands = restrictions.map { $0.narrowing(demand) }
+            // The labels of a result do not show who may see it.
+            let demands = restrictions.map { (part == .logs ? $0 : Restriction(oldest: $0.oldest)).narrowing(demand) }
             let fetched = await fetch(names, demands)
             let requests = names.map(deletes.all)
             let tombstones = names.map(deletes.tombstones)

@@ -71,7 +71,9 @@ final class RuleResultQueue: Sendable {
         // Self-alerts have no group, whichever node reports them.
         let group = key.namespace.isEmpty ? "" : key.name
         let entries = transitions.map {
-            Entry(group: key, labels: $0.streamLabels, time: $0.time, line: $0.line(namespace: key.namespace, group: group), source: $0.source)
+            Entry(
+                group: key, labels: $0.streamLabels, time: $0.time, line: $0.line(namespace: key.namespace, group: group), source: $0.source
+            )
         }
         add(entries, tenant: key.tenant)
     }
@@ -144,7 +146,8 @@ final class RuleResultQueue: Sendable {
 
 extension Ruler {
     /// Makes internal streams durable, and returns the reason for each that it rejects for good.
-    public typealias ResultStore = @Sendable (PushedEntries, [StoredResult], _ tenant: String) async throws(StorageError) -> [Labels: String]
+    public typealias ResultStore =
+        @Sendable (PushedEntries, [StoredResult], _ tenant: String) async throws(StorageError) -> [Labels: String]
 
     /// Sets where recorded series and alert history go; call it before ``load(conditions:)``.
     public func storeResults(log: Logger, in store: @escaping ResultStore) { stateWriter.results.attach(store, log: log) }

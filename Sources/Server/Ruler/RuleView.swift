@@ -13,7 +13,10 @@ public struct RuleView: Sendable {
             + "ranges must be within its lookback, and templates cannot use `query`. "
             + "Write a search with its selector, as in {team=\"web\"} | errors\n")
     static let nameTaken = APIError(403, "cannot replace a group that reads beyond the credential's restriction: choose another name\n")
-    static let silenceOutside = APIError(403, "cannot set a silence beyond the allowed streams: add the matchers of an allowed selector\n")
+    static let silenceOutside = APIError(
+        403,
+        "cannot set a silence beyond the allowed streams: select an alert or a rule that the credential sees, "
+            + "or add the matchers of an allowed selector\n")
 
     public let tenant: String
     /// Whether it includes the self-alerts of the whole server, whichever tenant they are sent for.
@@ -38,6 +41,8 @@ public struct RuleView: Sendable {
 
     /// Whether the caller may read and change the definition of a group.
     func shows(_ run: GroupRun) -> Bool { restriction?.covers(run) ?? true }
+
+    func visible(_ run: GroupRun) -> VisibleGroup { VisibleGroup(run, to: restriction) }
 
     public func shows(_ group: RuleGroup) -> Bool {
         if showsAll { return true }

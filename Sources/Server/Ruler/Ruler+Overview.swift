@@ -8,47 +8,48 @@ import Rules
 extension Ruler {
     private static let editAttempts = 5
 
-    private func overview(of states: [GroupState], _ view: RuleView, at now: Timestamp) -> AlertOverview {
+    private func overview(of groups: [(key: Key, group: VisibleGroup)], _ view: RuleView, at now: Timestamp) -> AlertOverview {
         var overview = AlertOverview(
-            silences: silences.all(of: view.tenant), externalLabels: notifier.routes(of: view.tenant).externalLabels, now: now)
-        for state in states { overview.addAlerts(of: state.run, namespace: state.key.namespace) }
-        if view.showsAll { overview.addSelfAlerts(of: selfAlerts.reports(of: view.tenant).map(\.run)) }
-        if view.showsServer { overview.addSelfAlerts(of: selfAlerts.reports(of: nil).map(\.run), onlyOfServer: true) }
+            silences: silences.all(of: view.tenant), externalLabels: notifier.routes(of: view.tenant).externalLabels,
+            isRestricted: !view.showsAll, now: now)
+        for (key, group) in groups { overview.addAlerts(of: group, namespace: key.namespace) }
+        overview.addSelfAlerts(of: selfAlerts.reports(of: view.tenant).map { view.visible($0.run) })
+        if view.showsServer { overview.addSelfAlerts(of: selfAlerts.reports(of: nil).map { view.visible($0.run) }, onlyOfServer: true) }
         return overview
     }
 
     /// The body of `GET /sigyn/api/v1/alerts`.
     public func overviewJSON(_ view: RuleView, mayChange: Bool, at now: Timestamp) -> [UInt8] {
-        let loops = live(in: view)
-        var overview = overview(of: loops.map(\.state), view, at: now)
-        for loop in loops {
-            let key = loop.state.key
+        let loops = live(view.tenant)
+        let groups = loops.map { (key: $0.state.key, group: view.visible($0.state.run)) }
+        var overview = overview(of: groups, view, at: now)
+        for (loop, (key, group)) in zip(loops, groups) {
             var reason = mayChange ? nil : "your credential lacks the `rules` permission"
             if let name = file(of: key.tenant, key.namespace)?.split(separator: "/").last {
                 reason = "it comes from the file \(name) in ruler.directory, which the server only reads: change it there"
             }
-            overview.addRules(of: loop.state.run, namespace: key.namespace, interval: loop.interval, readOnlyReason: reason)
+            if !group.isWhole { reason = "its group also reads streams or times that your credential cannot read" }
+            overview.addRules(of: group, namespace: key.namespace, interval: loop.interval, readOnlyReason: reason)
         }
         return overview.json
     }
 
     /// The body of `GET /sigyn/api/v1/alerts/count`. Every open page polls it, so access is checked only for groups that add to a count.
     public func countsJSON(_ view: RuleView, at now: Timestamp) -> [UInt8] {
-        func failures(_ state: GroupState) -> Int { state.run.rules.count { $0.health == .err } }
-        let all = states(of: view.tenant)
-        let active = all.filter { (failures($0) > 0 || !$0.run.activeAlerts.isEmpty) && view.shows($0.run) }
+        func isFailing(_ run: GroupRun) -> Bool { run.rules.contains { $0.health == .err } }
+        let all = states(of: view.tenant).map { (key: $0.key, run: $0.run) }
+        let active = all.filter { isFailing($0.run) || !$0.run.activeAlerts.isEmpty }.map { (key: $0.key, group: view.visible($0.run)) }
         var object = JSONObject()
         overview(of: active, view, at: now).writeCounts(to: &object)
-        object.int("failing", active.reduce(0) { $0 + failures($1) })
-        object.bool("hasRules", all.contains { view.shows($0.run) })
+        object.int("failing", active.filter { isFailing($0.group.run) }.flatMap(\.group.rules).count(where: \.isFailing))
+        object.bool("hasRules", all.contains { view.showsAll || !view.visible($0.run).rules.isEmpty })
         return object.closed
     }
 
-    /// Returns a group with its alerts, if the caller may see it.
-    public func run(_ view: RuleView, namespace: String, group: String) -> GroupRun? {
+    /// Returns what the caller may see of a group.
+    public func visibleGroup(_ view: RuleView, namespace: String, group: String) -> VisibleGroup? {
         let key = Key(tenant: view.tenant, namespace: namespace, name: group)
-        guard let run = states(of: view.tenant).first(where: { $0.key == key })?.run else { return nil }
-        return view.shows(run) ? run : nil
+        return states(of: view.tenant).first { $0.key == key }.map { view.visible($0.run) }
     }
 
     /// Applies the edit to the group as it is stored at that moment, whichever node has stored it. A group without rules is removed.

@@ -9,8 +9,8 @@ extension Ruler {
     /// The body of `GET /sigyn/api/v1/receivers`. Notifications are counted from the groups' state, which all nodes share.
     public func receiversJSON(_ view: RuleView) -> [UInt8] {
         let tenant = view.tenant
-        let shown = (states(of: tenant, includesRemoved: true) + selfAlerts.reports(of: tenant)).filter { view.shows($0.run) }
-        let outboxes = shown.map(\.outbox)
+        let all = states(of: tenant, includesRemoved: true) + selfAlerts.reports(of: tenant)
+        let outboxes = all.filter { view.shows($0.run) }.map(\.outbox)
         var object = JSONObject()
         object.objects("receivers", notifier.channels.filter { $0.receiver.isFor(tenant) }) { channel, object in
             let name = channel.receiver.name
@@ -26,34 +26,17 @@ extension Ruler {
             if channel.receiver.route.isDefault { object.bool("default", true) }
             if channel.receiver.isStored { object.bool("stored", true) }
         }
-        let unrouted = unrouted(shown.map(\.run), tenant: tenant, at: notifier.now)
-        if !unrouted.isEmpty { object.objects("unrouted", unrouted) { $1.labels("labels", $0) } }
+        let unrouted = all.map(\.run).flatMap { run in
+            let visible = Set(view.visible(run).activeAlerts.map(\.labels))
+            return self.unrouted([run], tenant: tenant, at: notifier.now).filter(visible.contains)
+        }
+        if !unrouted.isEmpty { object.objects("unrouted", Set(unrouted).sorted()) { $1.labels("labels", $0) } }
         if !notifier.isCurrent { object.bool("reloadFailed", true) }
         return object.closed
     }
 
-    /// The body of `GET /sigyn/api/v1/silences`.
-    public func silencesJSON(_ view: RuleView, at now: Timestamp) -> [UInt8] {
-        let tenant = view.tenant
-        let routes = notifier.routes(of: tenant)
-        let ofGroups = states(of: tenant).map(\.run).filter { view.shows($0) }.flatMap(\.activeAlerts)
-        let reports = view.showsAll ? selfAlerts.reports(of: tenant) : []
-        var seen = Set(ofGroups.map(\.labels))
-        let ofServer = reports.flatMap(\.run.activeAlerts).filter { seen.insert($0.labels).inserted }
-        let alerts = (ofGroups + ofServer).map { (labels: routes.outgoing($0.matchedLabels), source: $0.source) }
-        var object = JSONObject()
-        object.objects("silences", silences.all(of: tenant).filter(view.shows)) { silence, object in
-            silence.write(to: &object)
-            object.string("selector", silence.selector)
-            object.object("status") { $0.string("state", silence.state(at: now).rawValue) }
-            if silence.grant?.hasAllStreams == false { object.bool("restricted", true) }
-            let isExpired = silence.state(at: now) == .expired
-            object.int("matchingAlerts", isExpired ? 0 : alerts.count { silence.covers($0.labels, source: $0.source) })
-        }
-        return object.closed
-    }
-
-    public func write(to page: inout MetricsPage) {
+    /// - Parameter showsTenant: whether the reader may know the receivers of a tenant.
+    public func write(to page: inout MetricsPage, showsTenant: (String) -> Bool) {
         let held = states(of: nil).map(\.run)
         page.gauge("sigyn_rule_groups", "Rule groups loaded.", Double(held.count))
         page.gauge("sigyn_rules", "Rules loaded.", Double(held.reduce(0) { $0 + $1.rules.count }))
@@ -72,12 +55,14 @@ extension Ruler {
         if let mistakes { page.gauge("sigyn_rule_files_wrong", "Invalid rule files.", Double(mistakes.count)) }
         metrics.write(to: &page)
         page.counter("sigyn_rule_state_failures_total", "Failures to save alert state.", stateWriter.failures)
-        writeReceivers(to: &page)
+        writeReceivers(to: &page) { $0.tenants.isEmpty || $0.tenants.contains(where: showsTenant) }
         writeRouting(to: &page)
     }
 
-    private func writeReceivers(to page: inout MetricsPage) {
-        let all = notifier.channels.map { (name: $0.receiver.name, status: $0.status) }
+    private func writeReceivers(to page: inout MetricsPage, where isShown: (Receiver) -> Bool) {
+        let senders = notifier.senders.filter { isShown($0.channel.receiver) }
+        let writers = writers.filter { isShown($0.channel.receiver) }
+        let all = notifier.channels.filter { isShown($0.receiver) }.map { (name: $0.receiver.name, status: $0.status) }
         page.family("sigyn_receiver_up", .gauge, "0 if the last request to the receiver failed, and otherwise 1.")
         for (name, status) in all { page.sample("sigyn_receiver_up", status.failures.isEmpty ? 1 : 0, ["receiver": name]) }
         page.family("sigyn_receiver_dropped_total", .counter, "Notifications and remote-write requests that are lost, by reason.")
@@ -91,13 +76,13 @@ extension Ruler {
             }
         }
         page.family("sigyn_alert_requests_total", .counter, "Notification requests, by receiver and result.")
-        for sender in notifier.senders {
+        for sender in senders {
             let (name, status) = (sender.channel.receiver.name, sender.channel.status)
             page.sample("sigyn_alert_requests_total", Double(status.accepted), ["receiver": name, "taken": "true"])
             page.sample("sigyn_alert_requests_total", Double(status.rejected + status.failed), ["receiver": name, "taken": "false"])
         }
         page.family("sigyn_notifications_waiting_bytes", .gauge, "Notifications in this node's queue, by receiver.")
-        for sender in notifier.senders {
+        for sender in senders {
             page.sample("sigyn_notifications_waiting_bytes", Double(sender.queue.bytes), ["receiver": sender.channel.receiver.name])
         }
         if writers.isEmpty { return }

@@ -315,7 +315,7 @@ public final class Ruler: Sendable {
     }
 
     /// Sorted by namespace and name.
-    private func live(_ tenant: String) -> [GroupLoop] {
+    func live(_ tenant: String) -> [GroupLoop] {
         groups.withLock { $0.filter { $0.key.tenant == tenant }.map(\.value.loop) }.filter { !$0.state.isRemoved }.sorted { a, b in
             let (a, b) = (a.state.key, b.state.key)
             return a.namespace == b.namespace ? Labels.bytesLess(a.name, b.name) : Labels.bytesLess(a.namespace, b.namespace)
@@ -341,13 +341,12 @@ public final class Ruler: Sendable {
     /// Prometheus' form of each group, sorted by namespace and name.
     public func states(_ view: RuleView, _ filter: RuleFilter) -> [[UInt8]] {
         live(view.tenant).compactMap { loop in
-            let run = loop.state.run.withPausedRules
-            return view.shows(run) ? run.json(namespace: loop.state.key.namespace, interval: loop.interval, filter: filter) : nil
+            loop.state.run.json(namespace: loop.state.key.namespace, interval: loop.interval, filter: filter, for: view.restriction)
         }
     }
 
     public func alerts(_ view: RuleView) -> [[UInt8]] {
-        let ofRules = live(view.tenant).map(\.state.run).filter { view.shows($0) }.flatMap(\.alertsJSON)
+        let ofRules = live(view.tenant).flatMap { view.visible($0.state.run).alertsJSON }
         return ofRules + (view.showsAll ? GroupRun.agentAlertsJSON(of: selfAlerts.reports(of: view.tenant).map(\.run)) : [])
     }
 

@@ -32,7 +32,11 @@ public struct SilenceTable: Sendable {
 
     /// Adds a silence, or edits the one whose `id` the JSON has. Blocks until that is durable, and
     /// returns it with the ID that it has now.
-    public func set(_ json: [UInt8], in view: RuleView) throws(APIError) -> Silence {
+    ///
+    /// - Parameter isAllowed: whether the caller may choose these matchers.
+    func set(
+        _ json: [UInt8], in view: RuleView, isAllowed: (Silence) -> Bool
+    ) throws(APIError) -> Silence {
         let tenant = view.tenant
         guard json.count <= Self.bytesMax else {
             throw APIError(400, "a silence may have at most \(Self.bytesMax) bytes\n")
@@ -40,11 +44,14 @@ public struct SilenceTable: Sendable {
         let now = clock.now()
         let request: Silence.Request
         do throws(Silence.Invalid) {
-            request = try Silence.Request(json: json, newID: Self.newID(), now: now, author: view.grant)
+            request = try Silence.Request(
+                json: json, newID: Self.newID(), now: now, author: view.grant)
         } catch { throw APIError(400, "\(error)\n") }
-        guard view.grant.covers(request.silence.matching.matchers) else { throw RuleView.silenceOutside }
-        var changed = [request.silence]
-        if let id = request.editedID { changed = request.editing(try find(id, in: view), at: now) }
+        var old: Silence?
+        if let id = request.editedID { old = try find(id, in: view) }
+        let keepsMatchers = old?.matching.matchers == request.silence.matching.matchers
+        guard keepsMatchers || isAllowed(request.silence) else { throw RuleView.silenceOutside }
+        let changed = old.map { request.editing($0, at: now) } ?? [request.silence]
         try checkRoom(for: 1, replacing: request.editedID, tenant: tenant)
         try put(changed, tenant: tenant)
         return changed[changed.count - 1]

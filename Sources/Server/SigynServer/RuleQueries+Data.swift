@@ -50,7 +50,9 @@ extension RuleQueries {
         }
         data.resultSources = { matchers, time in
             // Without their sources, only unrestricted readers see the rule's results.
-            do { return try await resultSources(matchers, in: time, for: tenant) } catch { return nil }
+            do { return try await resultSources(matchers, in: time, for: tenant) } catch {
+                return nil
+            }
         }
         data.errors = { reading in
             try await run(.log(reading.query), for: tenant) { queries, source, work in

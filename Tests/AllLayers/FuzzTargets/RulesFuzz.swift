@@ -58,7 +58,7 @@ private enum RulesRun {
 
     /// Returns the notifications that are due, and the responses of the rule routes.
     private static func bodies(_ run: inout GroupRun, at time: Timestamp, interval: Int64) -> [[UInt8]] {
-        var bodies = run.alertsJSON + [run.json(namespace: "n", interval: interval)].compactMap { $0 }
+        var bodies = VisibleGroup(run, to: nil).alertsJSON + [run.json(namespace: "n", interval: interval)].compactMap { $0 }
         var routes = AlertRoutes()
         (routes.alertmanagers, routes.direct) = (["a"], [DirectReceiver(name: "c", wantsContext: true)])
         for notification in NotificationPlanner(routes, at: time, interval: interval).plan(&run) {

@@ -241,7 +241,9 @@ class CauseTest(SharingTest):
         erased = '{service_name="api"}'
         self.user.send("POST", LOKI + "delete", query=erased, start=10**9).checked("the erasure")
         self.assertNotRegex(str(self.cause("proxy")), "pool|version")
-        self.assert_response(edge.send("GET", route, **alert), 404)
+        # The rule now reads all services.
+        self.assertIn("GET /rooms 500", str(edge.get(route, **alert)))
+        self.assertNotIn("api", str(edge.get(route, **self.alert("api"))["errors"]))
 
     def test_a_bucket_that_hangs_does_not_hold_a_message(self) -> None:
         bucket = self.fake_aws()

@@ -132,17 +132,17 @@ class AccessTest(SharingTest):
         for path in ("rules/theirs", "rules/theirs/group"):
             shop.send("DELETE", LOKI + path)
         self.until(lambda: sorted(alert["app"] for alert in self.admin.alerts()), equals=["auth", "shop", "shop"])
-        self.assertEqual([alert["app"] for alert in shop.alerts()], ["shop"])
+        self.assertEqual([alert["app"] for alert in shop.alerts()], ["shop", "shop"])
 
         def silence(client, matchers, **more):
             return client.send("POST", SIGYN + "silences", {"matchers": matchers, "duration": "1h", "comment": "c"} | more)
 
         foreign = json.loads(silence(self.admin, '{app="auth"}').body)["silenceID"]
-        self.assert_response(silence(shop, '{alertname="Seen"}'), 403)
+        self.assert_response(silence(shop, '{alertname="Seen", app="auth"}'), 403)
         self.assert_response(silence(shop, '{app="shop"}', id=foreign), 404)
         self.assert_response(shop.send("DELETE", SIGYN + "silences/" + foreign), 404)
         self.assert_response(silence(shop, '{app="shop"}'), 200)
-        self.assertEqual([one["matchingAlerts"] for one in shop.get(SIGYN + "silences")["silences"]], [1])
+        self.assertEqual([one["matchingAlerts"] for one in shop.get(SIGYN + "silences")["silences"]], [2])
 
     def test_nothing_reads_past_the_lookback(self):
         self.set_overrides(b={"max_query_lookback": "1h"})

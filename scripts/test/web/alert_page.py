@@ -6,6 +6,7 @@ import time
 from aggregating import look
 from alerting import await_text, click, load, row
 from browser import push, test
+from inbox import guarded, signed_in
 from playwright.sync_api import expect
 from searching import typed
 
@@ -142,3 +143,29 @@ def alert_page_states(web):
     expect(top.locator(".pill")).to_have_text("undecided")
     expect(top).to_contain_text("a source is late")
     expect(page.locator(".value")).to_contain_text(" at ")
+
+
+@test
+def alert_page_of_a_team(web):
+    """a team sees and silences its alert of a shared rule, and no hidden alert has ended"""
+    server, administrator = guarded(web), {"Authorization": "Bearer administrator"}
+    rules = [
+        {"alert": "Outage", "search": "is:error", "by": "service", "above": 0, "window": "1h"},
+        {"alert": "Total", "search": "is:error", "above": 0, "window": "1h"},
+    ]
+    group = {"name": "g", "interval": "1s", "rules": rules}
+    server.send("POST", "/loki/api/v1/rules/n", group, administrator).checked("the rule group")
+    until(lambda: server.get("/sigyn/api/v1/alerts/count", administrator)["firing"] == 3, "alerts")
+    page = signed_in(web, "shopkeeper", "alerts/Outage?l.service_name=shop").page
+    top = page.locator(".alert-page .top")
+    expect(top.locator(".pill")).to_have_text("firing")
+    expect(region(page, "Top errors")).to_contain_text("the till is down")
+    click(page, "Silence for 2 hours")
+    expect(top.locator(".pill")).to_have_text("silenced")
+
+    page.goto(server.url + "/#/alerts/Outage?l.service_name=bank")
+    expect(top.locator(".pill")).to_have_text("unknown")
+    expect(top).to_contain_text("it may be firing for others")
+    page.goto(server.url + "/#/alerts/Total")
+    page.get_by_text("This alert is not visible").wait_for()
+    server.send("DELETE", "/loki/api/v1/rules/n", None, administrator).checked("the removal")

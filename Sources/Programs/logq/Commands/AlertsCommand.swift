@@ -32,10 +32,12 @@ struct AlertsCommand: ParsableCommand {
         if history {
             let found = try AlertListing.history(server.client(), in: times.range(), limit: limit, zone: figures.zone)
             listing = found.table
+            server.warn(AlertListing.warnings(try ServerStatus.optional("/sigyn/api/v1/alerts/count", server.client()) ?? .null))
             server.warn(found.warnings + (listing.rows.count == limit ? ["only the newest \(limit) rows are shown: raise --limit"] : []))
         } else {
             let overview = try server.json("/sigyn/api/v1/alerts")
             listing = rules ? AlertListing.rules(overview) : AlertListing.alerts(overview, zone: figures.zone)
+            server.warn(AlertListing.warnings(overview))
         }
         try table.print(listing.names, listing.rows.map { $0.map { figures.text(.text($0)) } })
     }

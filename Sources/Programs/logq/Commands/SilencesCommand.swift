@@ -66,7 +66,8 @@ struct SilencesCommand: ParsableCommand {
                 }
                 let (state, alerts) = (silence["status"]?["state"]?.string ?? "", silence["matchingAlerts"]?.text ?? "")
                 if state == "expired" && !expired { return nil }
-                return [text("id"), state, time("startsAt"), time("endsAt"), alerts, text("selector"), text("createdBy"), text("comment")]
+                let selector = text("selector") + (silence["restricted"] == .boolean(true) ? " in its author's streams" : "")
+                return [text("id"), state, time("startsAt"), time("endsAt"), alerts, selector, text("createdBy"), text("comment")]
             }
             try table.print(["id", "state", "start", "end", "alerts", "selector", "author", "comment"], rows)
         }

@@ -17,7 +17,7 @@ extension Tool {
         let overview = try answered { () throws(LokiClientError) in try call.client.json(call.client.get("/sigyn/api/v1/alerts")) }
         let history = try AlertListing.history(call.client, in: range, limit: limit + 1, zone: call.zone)
         var result = call.result(for: range)
-        result.warn(history.warnings)
+        result.warn(AlertListing.warnings(overview) + history.warnings)
         result.set("alerts", rows: AlertListing.alerts(overview, zone: call.zone).objects, limit: limit, remedy: "raise `limit`")
         result.set("history", rows: history.table.objects, limit: limit, isComplete: false, remedy: "raise `limit`, or narrow the range")
         result.set("rules", rows: AlertListing.rules(overview).objects, limit: limit, remedy: "raise `limit`")

@@ -35,8 +35,10 @@ struct ServerStatus {
                 "newest_line",
                 streams.first?.entries.first.map { zone.milliseconds($0.time) } ?? "none")
         }
-        let alerts = try Self.optional("/sigyn/api/v1/alerts", client)?["alerts"]?.array
+        let overview = try Self.optional("/sigyn/api/v1/alerts", client) ?? .null
+        let alerts = overview["alerts"]?.array
         add("firing_alerts", alerts.map { "\($0.count { $0["state"]?.string == "firing" })" })
+        add("hidden_alerts", AlertListing.warnings(overview).first)
     }
 
     private mutating func add(_ name: String, _ value: String?) {
@@ -44,7 +46,7 @@ struct ServerStatus {
     }
 
     /// Nil if the server lacks the route, or the user the permission.
-    private static func optional(_ path: String, _ client: LokiClient) throws(CommandFailure)
+    static func optional(_ path: String, _ client: LokiClient) throws(CommandFailure)
         -> JSONValue?
     {
         do throws(LokiClientError) { return try client.json(client.get(path)) } catch {

@@ -16,6 +16,12 @@ enum AlertListing {
         return Table(names: ["state", "name", "since", "value", "labels", "summary"], rows: rows)
     }
 
+    /// Says that the lists lack the alerts that the credential may not see.
+    static func warnings(_ overview: JSONValue) -> [String] {
+        guard overview["restricted"] == .boolean(true) else { return [] }
+        return ["the credential is restricted: alerts that depend on other streams are not listed, and may be firing"]
+    }
+
     static func rules(_ overview: JSONValue) -> Table {
         let rows = (overview["rules"]?.array ?? []).map { rule -> [String] in
             let members = ["state", "name", "namespace", "group", "lastError"].map { text(rule[$0]) }

@@ -10,15 +10,17 @@ public struct CauseReport: Sendable {
     private let query: CauseQuery
     private let runbook: String
 
-    /// Returns nil if the group has no such alerting rule.
+    /// Returns nil if the group has no such alerting rule that the reader may see.
     ///
     /// - Parameters:
     ///   - revision: tells rules of the same name apart.
     ///   - time: from when the alert became active until its end, or now.
-    public init?(_ run: GroupRun, name: String, revision: String?, labels: Labels, time: TimeRange)
-    {
+    public init?(
+        _ group: VisibleGroup, name: String, revision: String?, labels: Labels, time: TimeRange
+    ) {
+        let run = group.run
         let named = zip(run.group.rules, run.withPausedRules.rules).filter {
-            $0.0.name == name && $0.0.kind == .alert
+            $0.0.name == name && $0.0.kind == .alert && group.isListed($0.1)
         }
         let exact = named.first { run.group.revision(of: $0.0) == revision }
         let alike = named.first { $0.0.labels.allSatisfy { labels[$0.name] == $0.value } }
@@ -26,7 +28,7 @@ public struct CauseReport: Sendable {
         rule = evaluated.compiled
         var labels = labels
         labels["alertname"] = name
-        let alert = evaluated.book.alerts[labels]
+        let alert = group.alert(labels, of: evaluated)
         let series = alert?.series ?? rule.series(of: labels)
         query = CauseQuery(rule, series: series, in: time, offset: run.group.queryOffset)
         runbook = rule.runbook(for: series, at: time.start)

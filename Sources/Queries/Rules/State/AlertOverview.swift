@@ -20,10 +20,13 @@ public struct AlertOverview {
 
     private let silences: [Silence]
     private let externalLabels: Labels
+    /// Whether alerts may be hidden from the reader.
+    private let isRestricted: Bool
     private var items: [Item] = []
     private var rules: [[UInt8]] = []
 
-    public init(silences: [Silence], externalLabels: Labels, now: Timestamp) {
+    public init(silences: [Silence], externalLabels: Labels, isRestricted: Bool, now: Timestamp) {
+        self.isRestricted = isRestricted
         self.silences = silences.filter { $0.state(at: now) == .active }
         self.externalLabels = externalLabels
     }
@@ -36,10 +39,11 @@ public struct AlertOverview {
         return Item(alert: alert, state: end == nil ? .firing : .silenced, silencedUntil: end)
     }
 
-    public mutating func addAlerts(of run: GroupRun, namespace: String) {
+    public mutating func addAlerts(of group: VisibleGroup, namespace: String) {
+        let run = group.run
         for (written, rule) in zip(run.group.rules.filter { !$0.isPaused }, run.rules) where !rule.alerts.isEmpty {
             let revision = run.group.revision(of: written)
-            for alert in rule.alerts {
+            for alert in group.alerts(of: rule) {
                 var item = item(alert, of: rule.compiled)
                 item.origin = (namespace, run.group.name, revision, rule.compiled)
                 items.append(item)
@@ -48,15 +52,17 @@ public struct AlertOverview {
     }
 
     /// Several nodes may report the same alert.
-    public mutating func addSelfAlerts(of reports: [GroupRun], onlyOfServer: Bool = false) {
+    public mutating func addSelfAlerts(of reports: [VisibleGroup], onlyOfServer: Bool = false) {
         var seen = Set(items.filter { $0.origin == nil }.map(\.alert.labels))
-        let alerts = reports.flatMap(\.announced.active).filter { !onlyOfServer || $0.isOfServer }
+        let alerts = reports.flatMap(\.selfAlerts).filter { !onlyOfServer || $0.isOfServer }
         for alert in alerts where seen.insert(alert.labels).inserted { items.append(item(alert)) }
     }
 
     /// - Parameter readOnlyReason: nil if the caller can change these rules.
-    public mutating func addRules(of run: GroupRun, namespace: String, interval: Int64, readOnlyReason: String?) {
-        for (rule, evaluated) in zip(run.group.rules, run.withPausedRules.rules) {
+    public mutating func addRules(of group: VisibleGroup, namespace: String, interval: Int64, readOnlyReason: String?) {
+        let run = group.run
+        for evaluated in group.rules {
+            let rule = evaluated.written
             var object = JSONObject()
             object.string("namespace", namespace)
             object.string("group", run.group.name)
@@ -68,7 +74,7 @@ public struct AlertOverview {
             object.string("name", rule.name)
             object.string("expr", rule.bareExpression)
             if let source = rule.source { object.raw("source", Array(source.text.utf8)) }
-            object.raw("meaning", Array(evaluated.compiled.meaning.json.text.utf8))
+            object.raw("meaning", Array(evaluated.run.compiled.meaning.json.text.utf8))
             object.string("for", DurationText.prometheus(rule.pendingTime))
             object.string("keepFiringFor", DurationText.prometheus(rule.keepFiringTime))
             object.pairs("groupLabels", run.group.labels)
@@ -77,18 +83,19 @@ public struct AlertOverview {
             object.string("state", rule.isPaused ? "paused" : state(of: evaluated))
             object.string("lastError", evaluated.lastError)
             if let undecided = evaluated.undecided { object.raw("undecided", undecided.json) }
+            if evaluated.isPartial { object.bool("partial", true) }
             if let readOnlyReason { object.string("readOnly", readOnlyReason) }
             rules.append(object.closed)
         }
     }
 
-    private func state(of rule: RuleRun) -> String {
-        switch rule.health {
+    private func state(of rule: VisibleGroup.ShownRule) -> String {
+        switch rule.run.health {
         case .unknown: return "unknown"
         case .err: return "failing"
         case .ok:
-            let states = Set(rule.alerts.map { item($0).state })
-            return State.allCases.first(where: states.contains)?.rawValue ?? (rule.rule.kind == .alert ? "inactive" : "recording")
+            let states = Set(rule.alerts.map { item($0, of: rule.run.compiled).state })
+            return State.allCases.first(where: states.contains)?.rawValue ?? (rule.written.kind == .alert ? "inactive" : "recording")
         }
     }
 
@@ -99,6 +106,7 @@ public struct AlertOverview {
             let events = alerts.count(where: \.alert.isEvent)
             object.int(state.rawValue, alerts.count - events + min(events, 1))
         }
+        if isRestricted { object.bool("restricted", true) }
     }
 
     /// Alerts are sorted by state, and then the newest first.
@@ -107,6 +115,7 @@ public struct AlertOverview {
         var object = JSONObject()
         object.objects("alerts", sorted, Self.write)
         object.array("rules", rules)
+        if isRestricted { object.bool("restricted", true) }
         return object.closed
     }
 

@@ -15,12 +15,13 @@ extension GroupRun {
     /// The group as Prometheus' API has it; nil where no rule passes the filter.
     ///
     /// - Parameter interval: nanoseconds between evaluations.
-    public func json(namespace: String, interval: Int64, filter: RuleFilter = RuleFilter()) -> [UInt8]? {
+    public func json(namespace: String, interval: Int64, filter: RuleFilter = RuleFilter(), for grant: ReadGrant? = nil) -> [UInt8]? {
         func passes(_ name: String, _ names: [String]) -> Bool { names.isEmpty || names.contains(name) }
         guard passes(namespace, filter.files), passes(group.name, filter.groups) else { return nil }
-        let shown = rules.filter { passes($0.rule.name, filter.names) && (filter.kind == nil || $0.rule.kind == filter.kind) }
+        let visible = VisibleGroup(self, to: grant)
+        let shown = visible.rules.filter { passes($0.written.name, filter.names) && (filter.kind == nil || $0.written.kind == filter.kind) }
         // A group without rules is there as long as nobody looks for some.
-        if shown.isEmpty && !(rules.isEmpty && filter.kind == nil && filter.names.isEmpty) { return nil }
+        if shown.isEmpty && !(visible.isWhole && group.rules.isEmpty && filter.kind == nil && filter.names.isEmpty) { return nil }
         var object = JSONObject()
         object.string("name", group.name)
         object.string("file", namespace)
@@ -32,10 +33,7 @@ extension GroupRun {
         return object.closed
     }
 
-    /// Alerts that are pending or firing, one object each.
-    public var alertsJSON: [[UInt8]] { rules.flatMap { $0.alerts.map(\.json) } }
-
-    /// The same for the self-alerts about agents. Like a rule's alerts, they concern the tenant's own systems, and not the server.
+    /// Returns one object for each of the self-alerts about agents. Like a rule's alerts, they concern the tenant's own systems, and not the server.
     public static func agentAlertsJSON(of reports: [GroupRun]) -> [[UInt8]] {
         let names = [SelfAlertCondition.sourceFailing, SelfAlertCondition.agentDown]
         var seen: Set<Labels> = []
@@ -44,20 +42,26 @@ extension GroupRun {
     }
 }
 
-extension RuleRun {
+extension VisibleGroup {
+    /// Alerts that are pending or firing, one object each.
+    public var alertsJSON: [[UInt8]] { run.rules.flatMap { alerts(of: $0).map(\.json) } }
+}
+
+extension VisibleGroup.ShownRule {
     /// `unknown` before the first evaluation, else the gravest of its alerts.
     private var state: String {
-        if evaluatedAt == nil { return "unknown" }
+        if run.evaluatedAt == nil { return "unknown" }
         let states = Set(alerts.map(\.state))
         return states.contains(.firing) ? "firing" : states.contains(.pending) ? "pending" : "inactive"
     }
 
     fileprivate var json: [UInt8] {
         var object = JSONObject()
+        let rule = run.rule
         let isAlert = rule.kind == .alert
         if isAlert { object.string("state", state) }
         object.string("name", rule.name)
-        object.string("query", compiled.shownQuery)
+        object.string("query", run.compiled.shownQuery)
         if isAlert {
             object.double("duration", Double(rule.pendingTime) / 1e9)
             if rule.keepFiringTime > 0 { object.double("keepFiringFor", Double(rule.keepFiringTime) / 1e9) }
@@ -67,12 +71,13 @@ extension RuleRun {
             object.pairs("annotations", rule.annotations)
             object.array("alerts", alerts.map(\.json))
         }
-        object.string("health", health.rawValue)
+        object.string("health", run.health.rawValue)
         object.string("lastError", lastError)
         if let undecided { object.raw("undecided", undecided.json) }
+        if isPartial { object.bool("partial", true) }
         object.string("type", isAlert ? "alerting" : "recording")
-        object.time("lastEvaluation", evaluatedAt)
-        object.double("evaluationTime", seconds)
+        object.time("lastEvaluation", run.evaluatedAt)
+        object.double("evaluationTime", run.seconds)
         return object.closed
     }
 }

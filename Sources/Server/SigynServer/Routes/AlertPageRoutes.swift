@@ -54,8 +54,9 @@ enum AlertPageRoutes {
         let labels = try Ruler.alertLabels(form["labels"] ?? "{}")
         let time = try DetectedLabelsParameters(form, now: services.clock.now()).range
         await services.documents.follow()
-        let run = services.ruler.run(view, namespace: try required("namespace", in: form), group: try required("group", in: form))
-        guard let run, let report = CauseReport(run, name: name, revision: form["revision"], labels: labels, time: time) else {
+        let namespace = try required("namespace", in: form)
+        let group = services.ruler.visibleGroup(view, namespace: namespace, group: try required("group", in: form))
+        guard let group, let report = CauseReport(group, name: name, revision: form["revision"], labels: labels, time: time) else {
             throw APIError(404, "cannot find the alerting rule \(GoQuote.quoted(name)) in this group\n")
         }
         return .json(try await report.json(from: CauseQueries(access: .reader(try call.queries(), call.source(), call.work))))

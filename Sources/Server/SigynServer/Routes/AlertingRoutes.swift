@@ -21,7 +21,7 @@ enum AlertingRoutes {
             let view = call.ruleView(tenant)
             if call.request.method == .get { return json(ruler.silencesJSON(view, at: try call.ready().clock.now())) }
             let body = Array(call.body.readableBytesView)
-            let silence = try await ruler.documents.change { () throws(APIError) in try ruler.silences.set(body, in: view) }
+            let silence = try await ruler.documents.change { () throws(APIError) in try ruler.setSilence(body, in: view) }
             call.trace.update { facts in
                 facts.object = silence.id
                 facts.query = silence.selector

@@ -75,7 +75,7 @@ enum StatusRoutes {
         call.server.tls?.write(to: &page)
         call.server.scheduler.write(to: &page)
         call.services?.writeQueries(to: &page)
-        call.services?.ruler.write(to: &page)
+        call.services?.ruler.write(to: &page, showsTenant: call.scope.identity.tenants.contains)
         call.services?.senders.write(to: &page)
         call.services?.store.metrics.write(to: &page)
         call.services?.backups.write(to: &page)

@@ -11,7 +11,7 @@ import { loadEvidence, section } from "./evidence.js";
 import { episodeTable } from "./history.js";
 import { openAlertDialog } from "./newalert.js";
 import { Silencer } from "./silencer.js";
-import { stateOf, status, timeText } from "./status.js";
+import { hiddenText, stateOf, status, timeText } from "./status.js";
 import { loadSubject } from "./subject.js";
 import { durationText, labelText, measureText, ruleText, valueText } from "./words.js";
 
@@ -178,7 +178,10 @@ class AlertPage {
             this.#curve.replaceChildren(
                 ...drawCurves(rule.meaning, curves, { episodes, hint: "", pick }),
             );
-            if (range.isPast) this.#value.replaceChildren();
+            // Without a visible series, a count would read 0.
+            const isUnknown = subject.mayBeHidden && !curves.series.length;
+            this.chart.hidden ||= isUnknown;
+            if (range.isPast || isUnknown) this.#value.replaceChildren();
             else this.#showValue(curves, rule);
         } catch (error) {
             if (context.signal.aborted || load !== this.#loads.curve) return;
@@ -198,13 +201,13 @@ class AlertPage {
 
     /** It stays while the user reads, until the page is about another firing. */
     async #showEvidence() {
-        const { rule, labels, span, alert } = this.subject;
-        const key = JSON.stringify([rule?.revision, labels, `${span?.start}`]);
+        const { rule, labels, span, alert, mayBeHidden } = this.subject;
+        const key = JSON.stringify([rule?.revision, labels, `${span?.start}`, mayBeHidden]);
         if (key === this.#loads.evidence) return;
         this.#loads.evidence = key;
         const runbook = alert?.annotations.runbook_url ?? alert?.annotations.runbook;
         this.#showRunbook(runbook);
-        if (!rule) return;
+        if (!rule || mayBeHidden) return;
         this.#errors.replaceChildren(
             section("Top errors", "", el("p", { class: "loading" }, "Loading…")),
         );
@@ -283,8 +286,16 @@ export async function showPage(context) {
     if (rule || alert || episodes.length || historyError)
         return new AlertPage(context, subject).mount();
     const content = [
-        el("h2", {}, "This alert was not found"),
-        quoted("p", {}, `The rule ${name} was deleted or renamed, or you may not read it.`),
+        el(
+            "h2",
+            {},
+            subject.mayBeHidden ? "This alert is not visible" : "This alert was not found",
+        ),
+        quoted(
+            "p",
+            {},
+            subject.mayBeHidden ? hiddenText : `The rule ${name} was deleted or renamed.`,
+        ),
         listLink(),
     ];
     box.replaceChildren(el("div", { class: "error-page" }, el("div", { class: "empty" }, content)));

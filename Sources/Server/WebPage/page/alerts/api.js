@@ -21,8 +21,8 @@ import { quote } from "../logql/query.js";
  * @typedef {{namespace: string, group: string, revision: string, type: "alert" | "record",
  *     name: string, expr: string, meaning: Meaning, for: string, keepFiringFor: string,
  *     maxLateness: string, groupLabels: Labels, labels: Labels, annotations: Labels, state: string,
- *     lastError: string, undecided?: {since: string, reason: string}, readOnly?: string}} Rule
- *     `readOnly` is the reason
+ *     lastError: string, undecided?: {since: string, reason: string}, readOnly?: string,
+ *     partial?: boolean}} Rule `readOnly` is the reason; a partial rule may have hidden alerts
  */
 
 export const styles = loadStyles("alerts/alerts.css");

@@ -112,7 +112,7 @@ async function offerRecommended(done) {
 /** @param {import("../app.js").Context} context */
 export async function showPage({box, signal, session, state, update, show, refresh}) {
     const {from, to, label, isRelative} = range(), {zone} = scope;
-    const [{alerts, rules}, {silences}, {receivers, unrouted = []}, past] = await Promise.all([
+    const [{alerts, rules, restricted}, {silences}, {receivers, unrouted = []}, past] = await Promise.all([
         get("alerts", signal), get("silences", signal), get("receivers", signal),
         // What fires now matters most when queries fail.
         loadHistory(from, to, signal).catch((/** @type {Error} */ error) => ({episodes: [], isTruncated: false, error})), styles,
@@ -123,7 +123,7 @@ export async function showPage({box, signal, session, state, update, show, refre
     if (signal.aborted) return;
     const episodes = withCurrent(past.episodes, alerts, from, to);
     const unroutedSelectors = new Set(unrouted.map((/** @type {Alert} */ {labels}) => selector(labels)));
-    const restriction = session.selectors ? " Your credential sees only the history of alerts whose labels match its selectors." : "";
+    const restriction = restricted ? " Your credential sees only the alerts of its own streams; others may be firing." : "";
     /** @type {Page} */
     const page = {
         from, to, zone, signal, alerts, rules, show, refresh, episodes, openEnd: isRelative ? "still firing" : "past this range",
@@ -140,7 +140,7 @@ export async function showPage({box, signal, session, state, update, show, refre
     const focused = [...box.querySelectorAll("button")].indexOf(/** @type {HTMLButtonElement} */ (document.activeElement));
     box.replaceChildren(el("div", {class: "alerts"},
         el("div", {class: "heading"}, el("h2", {}, "Alerts"), button("New silence", () => openSilence({}, page), !page.mayChange)),
-        section("Now", alerts.length ? "" : `No alert is firing.${rules.length ? "" : " No rule watches your logs yet: add one below."}`,
+        section("Now", restriction || (alerts.length ? "" : `No alert is firing.${rules.length ? "" : " No rule watches your logs yet: add one below."}`),
             alertList(unroutedSelectors, page)),
         section("Rules", ["To add one, ", el("a", {href: linkTo("search", {text: "is:error"})}, "run a search"), " and choose Create alert."], ruleList(rules, page),
             lacksRecommended && button("Add recommended rules", () => offerRecommended(refresh), !page.mayChange)),

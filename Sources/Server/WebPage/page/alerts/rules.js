@@ -24,6 +24,7 @@ const expanded = new Map();
 function describe(rule) {
     const {sigyn_paused: _, ...labels} = {...rule.groupLabels, ...rule.labels};
     return [
+        rule.partial && "only the results of your streams are shown",
         rule.for !== "0s" && `for ${rule.for}`,
         /^[1-9]/.test(rule.maxLateness) && `lines up to ${rule.maxLateness} late`, labelText(labels),
         rule.group === rule.name ? rule.namespace : `${rule.namespace} / ${rule.group}`,
@@ -60,7 +61,7 @@ async function showDetails(box, rule, {from, to, zone, signal, episodes, openEnd
     const drawn = rule.type === "record" ? {...rule.meaning, query: stored, threshold: null} : rule.meaning;
     const own = episodes.filter(({name, namespace, group}) => name === rule.name && namespace === rule.namespace && group === rule.group);
     const chart = el("div", {class: "curve"}, el("p", {}, "Loading…"));
-    const fired = own.length ? `Fired ${plural(own.length, "time")} in this range.` : "No firing in the history of this range.";
+    const fired = own.length ? `Fired ${plural(own.length, "time")} in this range.` : `No firing${rule.partial ? " for your streams" : ""} in the history of this range.`;
     const history = rule.type === "alert" ? [el("p", {}, fired), episodeTable(own.slice(-episodesListed), zone, openEnd)] : [];
     box.replaceChildren(chart, ...history);
     /** @type {import("../charts/plot.js").Options["pick"]} */

@@ -101,7 +101,8 @@ export class Silencer {
             .filter(({ status }) => status.state === "active")
             .find((silence) => silence.id === this.#id || isExactly(silence, target));
         const until = alert?.silencedUntil ?? own?.endsAt;
-        this.action.replaceChildren(!until && (rule || isSelfAlert) ? this.#offer(subject) : "");
+        const isOffered = !until && !subject.mayBeHidden && (alert || rule || isSelfAlert);
+        this.action.replaceChildren(isOffered ? this.#offer(subject) : "");
         this.banner.replaceChildren(this.#failure && problem(this.#failure));
         if (!until) return;
         const author = own?.createdBy ? ` by ${own.createdBy}` : "";

@@ -11,7 +11,8 @@ import { button, instant, prefix, row } from "./api.js";
 /**
  * @typedef {{name: string, value: string, isRegex: boolean, isEqual: boolean}} Matcher
  * @typedef {{id: string, selector: string, matchers: Matcher[], comment: string, createdBy: string,
- *     startsAt: string, endsAt: string, status: {state: string}, matchingAlerts: number}} Silence
+ *     startsAt: string, endsAt: string, status: {state: string}, matchingAlerts: number,
+ *     restricted?: boolean}} Silence
  * @typedef {import("./page.js").Page} Page
  */
 
@@ -125,6 +126,7 @@ export function silenceRow(silence, page) {
         el("b", { title: selector }, matchers.map(matcherText).filter(Boolean).join(" · ")),
         el("p", {}, [comment, createdBy].filter(Boolean).join(" – ")),
         el("small", {}, `${start}until ${until}, matches ${plural(matchingAlerts, "alert")}`),
+        silence.restricted && el("small", {}, "Only for alerts of its author's streams."),
     ];
     const actions = [
         button("Edit", () => openSilence(silence, page)),

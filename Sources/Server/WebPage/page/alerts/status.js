@@ -9,6 +9,9 @@ import { durationText, labelTerms } from "./words.js";
 /** @typedef {import("./subject.js").Subject} Subject */
 
 const minute = 60n * second;
+export const hiddenText =
+    "Your credential sees only the alerts of its own streams. " +
+    "This alert is not active for them, but it may be firing for others.";
 
 /** @param {bigint} time has its day unless that is today */
 export function timeText(time) {
@@ -28,10 +31,11 @@ const undecidedReason = ({ alert, rule }) =>
 
 /** @param {Subject} subject a rule that is not evaluated cannot say that all is well */
 export function stateOf(subject) {
-    const { alert, rule, episodes, isSelfAlert } = subject;
+    const { alert, rule, episodes, isSelfAlert, isRestricted } = subject;
     if (alert) return alert.state;
-    if (!rule) return isSelfAlert ? "resolved" : "ended";
-    if (rule.state === "paused" || rule.state === "failing") return rule.state;
+    if (rule?.state === "paused" || rule?.state === "failing") return rule.state;
+    if (subject.mayBeHidden) return "unknown";
+    if (!rule) return isSelfAlert || isRestricted ? "resolved" : "ended";
     if (episodes.length) return "resolved";
     return rule.state === "unknown" || undecidedReason(subject) ? "undecided" : "not firing";
 }
@@ -50,12 +54,19 @@ function timeline({ alert, episode, span }) {
 }
 
 /** @param {Subject} subject */
+function missingRuleText({ alert, isRestricted }) {
+    if (alert) return "Its rule also reads streams that you may not read.";
+    return `Its rule was deleted or renamed${isRestricted ? ", or you may not read it" : ""}.`;
+}
+
+/** @param {Subject} subject */
 function remarks(subject) {
     const { name, labels, alert, rule, span, isSelfAlert, historyError } = subject;
     const reason = undecidedReason(subject);
     const texts = [
         reason && `Undecided: ${reason}. The latest time is evaluated when its lines arrive.`,
-        !rule && !isSelfAlert && "Its rule was deleted or renamed, or you may not read it.",
+        subject.mayBeHidden && hiddenText,
+        !rule && !isSelfAlert && missingRuleText(subject),
         rule?.state === "paused" && "Its rule is paused, so the problem may still be there.",
         rule?.state === "unknown" && "Its rule has not been evaluated yet.",
         rule?.lastError && `Its rule fails: ${rule.lastError}`,

@@ -51,7 +51,8 @@ export async function loadSubject(state, signal) {
     const linked = time && time < now ? time : null;
     const from = linked && linked < now - week ? linked : now - week;
     let historyError = "";
-    /** @type {[{alerts: Alert[], rules: Rule[]}, {silences: import("./silences.js").Silence[]}, any]} */
+    /** @type {[{alerts: Alert[], rules: Rule[], restricted?: boolean},
+     *     {silences: import("./silences.js").Silence[]}, any]} */
     const [overview, { silences }, past] = await Promise.all([
         get("alerts", signal),
         get("silences", signal),
@@ -70,6 +71,12 @@ export async function loadSubject(state, signal) {
     const episode = linked ? episodeAt(linked, candidates) : latest;
     const origin = alert ?? episode ?? latest;
     const labels = ownLabels(origin?.labels ?? wanted);
+    const rule = ruleOf({ ...origin, labels: { ...labels, alertname: name } }, overview.rules);
+    const episodes = candidates.filter((each) => hasLabels(each.labels, labels));
+    const last = episodes.at(-1);
+    // A link may be about a later firing than the last one that the reader sees.
+    const hasEnded = last?.end && !last.isEndUnknown && (!linked || episode);
+    const seesAll = !overview.restricted || (rule && !rule.partial);
     return {
         name,
         labels,
@@ -78,10 +85,13 @@ export async function loadSubject(state, signal) {
         silences,
         historyError,
         episode,
-        rule: ruleOf({ ...origin, labels: { ...labels, alertname: name } }, overview.rules),
+        rule,
+        /** The alert may be firing for streams that the reader cannot see. */
+        mayBeHidden: !alert && !seesAll && !hasEnded,
+        isRestricted: Boolean(overview.restricted),
         isSelfAlert: Boolean(origin && !origin.namespace),
         others: named.filter((other) => other !== alert),
-        episodes: candidates.filter((each) => hasLabels(each.labels, labels)),
+        episodes,
         span: spanOf(alert, episode, linked),
     };
 }

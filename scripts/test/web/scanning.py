@@ -4,7 +4,7 @@ import json
 import random
 import re
 import time
-from urllib.parse import parse_qsl, urlsplit
+from urllib.parse import parse_qsl, urlencode, urlsplit
 
 from browser import address, push, shared, test
 from playwright.sync_api import expect
@@ -104,6 +104,46 @@ def counted_from_lines(web):
         assert results[0] == results[1] == results[2]
         assert results[0][2] == [f"{LINES:,} lines"]
     assert not [request for request in view.requests if "topk" in (request.post_data or "")]
+
+
+@test
+def whole_range_stages(web):
+    """`in` and `distinct` are counted over exactly the range, also where it cuts a bar"""
+    server = web.server(
+        "scanning-whole", limits={"reject_old_samples": False, "max_query_length": 0}
+    )
+    bound = time.time_ns() // HOUR * HOUR - HOUR
+    end = bound + 10 * SECOND
+    levels = ["info", "warn", "error"]
+    # Requests start in one bar and end in the last, which the range cuts. Others lie after it.
+    for service, at, numbers in [
+        ("front", bound - SECOND, range(600)),
+        ("front", end, range(600, 900)),
+        ("back", bound, range(1200)),
+        ("back", end, range(600)),
+    ]:
+        lines = [(at + n, f"level={levels[n % 3]} id={n} part=p{n % 20}") for n in numbers]
+        push(server, lines, {"service": service})
+    view = web.view(server.url + "/ready", zone="Asia/Kathmandu", allow=(404,))
+    everything = '{service=~".+"} | logfmt'
+    queries = [
+        f'{everything} | id in ({{service="front"}} | logfmt)',
+        f"{everything} | json | sort id desc | distinct id # with errors of a parser",
+    ]
+    for query in queries:
+        for length, split, parts in [
+            (12 * SECOND, "", ["400"] * 3),
+            (HOUR, "", ["400"] * 3),
+            (HOUR, "part", ["60"] * 8 + ["720"]),
+            (48 * HOUR, "level", ["400"] * 3),
+            (12_000 * HOUR, "", ["400"] * 3),
+        ]:
+            limits = {"from": end - length, "to": end, "split": split}
+            view.visit(f"{server.url}/#/search?{urlencode({'q': query, **limits})}")
+            view.rows()
+            view.settled()
+            assert view.texts("#found b") == ["1,200 lines"], (query, limits)
+            assert sorted(view.texts("#legend b")) == parts, (query, limits)
 
 
 @test

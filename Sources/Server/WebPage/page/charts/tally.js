@@ -58,8 +58,12 @@ export class Tally {
     /** @param {AbortSignal} signal */
     async countPiece(signal) {
         const { high, pieceBars } = this;
-        const isLast = !this.isDivisible || high - this.low <= 1.5 * pieceBars;
-        const low = isLast ? this.low : high - pieceBars;
+        if (!this.isDivisible) {
+            this.bars = await (await import("../logql/counts.js")).countBars(this, signal);
+            this.high = 0;
+            return;
+        }
+        const low = high - this.low <= 1.5 * pieceBars ? this.low : high - pieceBars;
         const began = performance.now();
         // This size applies after a failure.
         this.pieceBars = Math.ceil((high - low) / 8);
@@ -98,8 +102,8 @@ export class Tally {
         const step = duration(this.step);
         const form = {
             query: this.#expression(step, ` offset ${shift + 1n}ns`),
-            start: startOf(low + (this.isDivisible && edges[0] ? 2 : 1)) + shift,
-            end: startOf(high - (this.isDivisible && edges.at(-1) ? 1 : 0)) + shift,
+            start: startOf(low + (edges[0] ? 2 : 1)) + shift,
+            end: startOf(high - (edges.at(-1) ? 1 : 0)) + shift,
             step,
         };
         const [inner, ...outer] = await Promise.all([

@@ -1,5 +1,7 @@
 // Aggregates over exactly the range of a question.
-import {aggregate} from "../common/api.js";
+import {aggregate, incidental, send} from "../common/api.js";
+import {duration} from "../common/time.js";
+import {withStats} from "../stats/compose.js";
 import {counting, dropErrors, withParsers} from "./query.js";
 
 /**
@@ -47,4 +49,45 @@ async function distinctCount(question, {name, sources}) {
 export async function countValues(question, field, limit) {
     const top = await topValues(question, field, limit + 1);
     return {top, estimate: top.length > limit ? Math.max(top.length, await distinctCount(question, field)) : 0};
+}
+
+/**
+ * Runs a search that ends in `| stats`, and returns all of its rows.
+ * @param {{query: string, start: bigint, end: bigint, timezone: string}} form
+ * @param {AbortSignal} signal
+ * @returns {Promise<import("../stats/result.js").Row[]>}
+ */
+async function allRows(form, signal) {
+    const {rows, groups} = await (await send("sigyn/api/v1/stats", {form, signal, more: incidental})).json();
+    return rows.length < groups ? allRows({...form, query: `${form.query.replace(/ \| head \d+$/, "")} | head ${groups}`}, signal) : rows;
+}
+
+/**
+ * Counts all bars of a query with `distinct` or `in`, whose lines depend on the range that it reads.
+ * A metric query reads only whole steps, whereas `stats` cuts the first and the last step to the range.
+ * @param {import("../charts/tally.js").Tally} tally
+ * @param {AbortSignal} signal
+ */
+export async function countBars({question, split, step, count, indexOf}, signal) {
+    const {query, by, filters = [""]} = split;
+    // The steps of `stats` follow the zone's clock, and its weeks start on another day than the bars.
+    const seconds = Math.min(step, 86400);
+    const range = {start: question.from, end: question.to, timezone: step < 1800 ? "" : question.zone};
+    /** @type {import("../charts/tally.js").Sample[][]} */
+    const bars = Array.from({length: count}, () => []);
+    for (const [position, filter] of filters.entries()) {
+        const isSplit = position === 0 && by !== "detected_level";
+        // In `stats`, some names and arrays have a meaning of their own, so the field is copied.
+        const stages = [filter && `| ${filter}`, isSplit && `| label_format bar_part="{{.${by}}}"`].filter(Boolean);
+        const clause = `count() by detected_level, ${isSplit ? "bar_part, " : ""}time(${duration(seconds)})`;
+        const rows = await allRows({...range, query: withStats([query, ...stages].join("\n"), clause)}, signal);
+        for (const {by: [level, part], points = []} of rows) {
+            for (const [start, value] of points) {
+                const middle = BigInt(Math.round((Number(start) + seconds / 2) * 1e6)) * 1000n;
+                const index = Math.max(0, Math.min(count - 1, indexOf(middle)));
+                bars[index].push({labels: {[by]: part ?? "", detected_level: level}, value: Number(value)});
+            }
+        }
+    }
+    return bars;
 }

@@ -18,8 +18,6 @@ final class RuleResultQueue: Sendable {
     }
 
     private struct State {
-        var store: Ruler.ResultStore?
-        var log: Logger?
         /// By tenant.
         var waiting: [String: [Entry]] = [:]
         /// Including those that are being written.
@@ -37,11 +35,13 @@ final class RuleResultQueue: Sendable {
     private static let countMax = 1 << 18
 
     private let state = Monitor(State())
-    private var log: Logger? { state.withLock { $0.log } }
+    private let store: Ruler.ResultStore?
+    private let log: Logger
+
+    /// - Parameter store: nil discards all results.
+    init(store: Ruler.ResultStore?, log: Logger) { (self.store, self.log) = (store, log) }
 
     var failures: Int { state.withLock { $0.failures } }
-
-    func attach(_ store: @escaping Ruler.ResultStore, log: Logger) { state.withLock { ($0.store, $0.log) = (store, log) } }
 
     func errors(of group: RuleGroupRecord.Key) -> [String: String] { state.withLock { $0.errors[group] ?? [:] } }
 
@@ -79,9 +79,8 @@ final class RuleResultQueue: Sendable {
     }
 
     private func add(_ entries: [Entry], tenant: String) {
-        if entries.isEmpty { return }
+        if entries.isEmpty || store == nil { return }
         let isFull = state.withLock { state in
-            guard state.store != nil else { return false }
             guard state.count + entries.count <= Self.countMax else {
                 state.failures += 1
                 Self.setErrors(of: entries, in: &state) { _ in "cannot store the series: \(Self.countMax) samples are waiting already" }
@@ -91,18 +90,18 @@ final class RuleResultQueue: Sendable {
             state.count += entries.count
             return false
         }
-        if isFull { log?.error("results of rules are lost: too many wait for the store", metadata: ["tenant": "\(tenant)"]) }
+        if isFull { log.error("results of rules are lost: too many wait for the store", metadata: ["tenant": "\(tenant)"]) }
     }
 
     /// Blocks for at most twice the timeout, and returns whether all that was added before is stored.
     func write(within timeout: Int64) -> Bool {
-        let taken = state.wait(nanoseconds: timeout) { state -> (Ruler.ResultStore?, [String: [Entry]])? in
+        guard let store else { return true }
+        let taken = state.wait(nanoseconds: timeout) { state -> [String: [Entry]]? in
             guard state.runningWrites == 0 else { return nil }
             state.runningWrites = state.waiting.count
-            return (state.store, exchange(&state.waiting, with: [:]))
+            return exchange(&state.waiting, with: [:])
         }
-        guard let (attached, batches) = taken else { return false }
-        guard let store = attached else { return true }
+        guard let batches = taken else { return false }
         for (tenant, entries) in batches { Task { await write(entries, of: tenant, to: store) } }
         return state.wait(nanoseconds: timeout) { $0.runningWrites == 0 ? $0.failingTenants.isEmpty : nil } ?? false
     }
@@ -129,7 +128,7 @@ final class RuleResultQueue: Sendable {
                 return state.failingTenants.insert(tenant).inserted
             }
             let metadata: Logger.Metadata = ["tenant": "\(tenant)", "error": "\(error.message)"]
-            if isNew { log?.error("cannot store the results of rules, retrying", metadata: metadata) }
+            if isNew { log.error("cannot store the results of rules, retrying", metadata: metadata) }
         }
     }
 
@@ -148,7 +147,4 @@ extension Ruler {
     /// Makes internal streams durable, and returns the reason for each that it rejects for good.
     public typealias ResultStore =
         @Sendable (PushedEntries, [StoredResult], _ tenant: String) async throws(StorageError) -> [Labels: String]
-
-    /// Sets where recorded series and alert history go; call it before ``load(conditions:)``.
-    public func storeResults(log: Logger, in store: @escaping ResultStore) { stateWriter.results.attach(store, log: log) }
 }

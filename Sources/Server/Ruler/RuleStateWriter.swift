@@ -2,6 +2,7 @@ import LogCatalog
 import LogModel
 import Logging
 import Rules
+import ServerSupport
 
 /// Makes the results of evaluations durable: first the samples, then the groups' state. So a crash repeats an evaluation at worst, and leaves no
 /// gap.
@@ -15,8 +16,6 @@ final class RuleStateWriter: Sendable {
         var groups: [RuleGroupRecord.Key: GroupState] = [:]
         /// The groups whose state is written at once, even if their samples cannot be.
         var urgent = Set<RuleGroupRecord.Key>()
-        var isRunning = false
-        var isStopping = false
         var failures = 0
     }
 
@@ -31,14 +30,16 @@ final class RuleStateWriter: Sendable {
     private let interval: Int64
     private let log: Logger
     private let state = Monitor(State())
-    let results = RuleResultQueue()
+    private let task = PeriodicTask(stopTimeout: nil)
+    let results: RuleResultQueue
 
     /// - Parameter interval: the time for which what is not urgent gathers.
     init(
-        _ writers: @autoclosure @escaping @Sendable () -> [RemoteWriter], interval: Int64, log: Logger,
+        _ writers: @autoclosure @escaping @Sendable () -> [RemoteWriter], interval: Int64, log: Logger, store: Ruler.ResultStore? = nil,
         commit: @escaping @Sendable (RuleChange) throws(CatalogError) -> Void
     ) {
         (currentWriters, self.interval, self.log, self.commit) = (writers, interval, log, commit)
+        results = RuleResultQueue(store: store, log: log)
     }
 
     var failures: Int { state.withLock { $0.failures } + results.failures }
@@ -58,31 +59,24 @@ final class RuleStateWriter: Sendable {
     }
 
     func save(_ group: GroupState, atOnce: Bool) {
-        let starts = state.change { state in
+        state.withLock { state in
             state.groups[group.key] = group
             if atOnce { state.urgent.insert(group.key) }
-            return !state.isStopping && !exchange(&state.isRunning, with: true)
         }
-        if starts { OwnThread.start { self.run() } }
+        if atOnce { task.wake() }
+        task.start(every: interval) { [self] in
+            task.sleep(nanoseconds: min(interval, flush() ? Self.spacing : .nanosecondsPerSecond))
+        }
     }
 
     /// Blocks until what is there has been written.
     func stop() {
-        state.change { $0.isStopping = true }
-        _ = state.wait { $0.isRunning ? nil : true }
+        task.stopAndWait()
         _ = flush()
     }
 
     /// After ``stop()``, whether the catalog lacks the group's last change.
     func isUnsaved(_ group: GroupState) -> Bool { state.withLock { $0.groups[group.key] != nil } }
-
-    private func run() {
-        defer { state.change { $0.isRunning = false } }
-        while state.wait(nanoseconds: interval, { $0.isStopping ? true : $0.urgent.isEmpty ? nil : false }) != true {
-            let pause = flush() ? min(interval, Self.spacing) : min(interval, .nanosecondsPerSecond)
-            _ = state.wait(nanoseconds: pause) { $0.isStopping ? true : nil }
-        }
-    }
 
     /// Returns false if something is left to do.
     private func flush() -> Bool {

@@ -13,7 +13,7 @@ import Synchronization
 import WorkScheduling
 
 /// Watches the logs by rules: keeps the groups, evaluates each at its times, and tells what comes of it. Without rules it does nothing.
-public final class Ruler: Sendable {
+public final class Ruler: Service {
     /// A group that is evaluated or has just been removed, and the file it comes from, if it does.
     private struct Held {
         var loop: GroupLoop
@@ -50,8 +50,8 @@ public final class Ruler: Sendable {
     let imports: ImportTable
     /// How long a window can stay undecided.
     var undecidedMax: Int64 { config.ruler.catchUpMax > 0 ? config.ruler.catchUpMax : LateSource.defaultLimit }
-    /// By tenant, what late evaluation and the blindness check read. It is set before ``load(conditions:)``.
-    public let data = Mutex<(@Sendable (String) -> RuleData)?>(nil)
+    /// By tenant, what late evaluation and the blindness check read.
+    private let data: @Sendable (String) -> RuleData
     private let query: @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer
     /// Which groups this server evaluates, of several; nil: none, because it is fenced or its store is a passive copy.
     private let work: @Sendable () -> SharedWork?
@@ -61,7 +61,7 @@ public final class Ruler: Sendable {
     private let reference = Reference()
     private let groups = Mutex<[Key: Held]>([:])
     private let folder: Mutex<RuleFolder?>
-    private let watch = Mutex<Task<Void, Never>?>(nil)
+    private let folderPolling = PeriodicTask()
     private let isStopped = Atomic(false)
     private let isLoaded = Atomic(false)
     /// The stored groups that cannot be parsed, so that each is reported once.
@@ -74,12 +74,14 @@ public final class Ruler: Sendable {
     /// - Parameters:
     ///   - query: a tenant's metric query at one time.
     ///   - logs: reads a tenant's lines for quotes and causes.
+    ///   - results: stores recorded series and alert history.
     /// - Throws: ``StorageError`` when what the configuration names cannot be used.
     public init(
         _ config: Config, tenants: TenantTable, scheduler: WorkScheduler, log: Logger, documents: DocumentStore, diskPlan: DiskPlan,
         work: @escaping @Sendable () -> SharedWork?, refreshWork: (@Sendable () -> Void)?, clock: WallClock,
         query: @escaping @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer,
-        logs: @escaping @Sendable (String) -> any CauseLogs
+        logs: @escaping @Sendable (String) -> any CauseLogs,
+        data: @escaping @Sendable (String) -> RuleData, results: @escaping ResultStore
     ) throws(StorageError) {
         self.config = config
         self.tenants = tenants
@@ -87,6 +89,7 @@ public final class Ruler: Sendable {
         self.clock = clock
         (self.work, self.refreshWork) = (work, refreshWork)
         self.query = query
+        self.data = data
         self.log = log
         let silences = SilenceTable(store: documents, clock: clock, log: log)
         let notifier: Notifier
@@ -100,7 +103,7 @@ public final class Ruler: Sendable {
         receivers = ReceiverTable(store: documents, notifier: notifier, log: log)
         context = GroupState.Context(
             silences: { silences.all(of: $0) }, otherAlerts: { [reference] in reference.ruler?.alerts(beside: $0) ?? [] }, logs: logs)
-        stateWriter = RuleStateWriter(notifier.writers, interval: config.ruler.batchSendDeadline, log: log) {
+        stateWriter = RuleStateWriter(notifier.writers, interval: config.ruler.batchSendDeadline, log: log, store: results) {
             change throws(CatalogError) in
             try documents.commit(change)
         }
@@ -126,13 +129,10 @@ public final class Ruler: Sendable {
         selfAlerts.start { [weak self] in self?.selfAlertSources(conditions) }
         if config.ruler.directory.isEmpty { return }
         let pause = config.ruler.pollInterval
-        watch.withLock { watch in
-            watch = Task { [weak self] in
-                while (try? await Task.sleep(for: .nanoseconds(pause))) != nil {
-                    guard let self else { return }
-                    _ = await Blocking.run { [self] () throws(Never) in self.pollFolder() }
-                }
-            }
+        folderPolling.start(after: pause) { [weak self] in
+            guard let self else { return nil }
+            pollFolder()
+            return pause
         }
     }
 
@@ -161,7 +161,7 @@ public final class Ruler: Sendable {
     }
 
     public func stop() async {
-        watch.withLock { $0?.cancel() }
+        await folderPolling.stop()
         isStopped.store(true, ordering: .relaxed)
         let held = groups.withLock { $0.values.map(\.loop) }
         await withTaskGroup(of: Void.self) { group in for loop in held { group.addTask { await loop.stop() } } }
@@ -250,10 +250,10 @@ public final class Ruler: Sendable {
             work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
             follow: { [documents] in await documents.follow() },
             metrics: metrics, clock: clock, log: log, undecidedMax: undecidedMax, backfills: config.ruler.catchUpMax > 0)
-        let data = data.withLock { $0 }?(key.tenant)
+        let data = data(key.tenant)
         if run?.rules.contains(where: { $0.compiled.newErrors != nil }) == true {
             // In a cluster, the entries of peers count as arrived when they are first fetched, however old they are.
-            dependencies.errorStart = ErrorRuleStart(time: setAt ?? clock.now(), mark: documents.isShared ? nil : data?.arrivalMark())
+            dependencies.errorStart = ErrorRuleStart(time: setAt ?? clock.now(), mark: documents.isShared ? nil : data.arrivalMark())
         }
         let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, dependencies, data: data, imports: imports)
         groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }

@@ -32,6 +32,17 @@ public enum Blocking {
         await run(body, on: OwnThread.start)
     }
 
+    /// Blocks the thread of a ``PeriodicTask`` until an asynchronous step has returned.
+    public static func wait<T: Sendable>(for body: @escaping @Sendable () async -> T) -> T {
+        let result = Monitor<T?>(nil)
+        Task {
+            let value = await body()
+            result.change { $0 = .some(value) }
+        }
+        guard let value = result.wait({ $0 }) else { preconditionFailure("a wait without a timeout has ended") }
+        return value
+    }
+
     private static func run<T: Sendable, E: Error>(
         _ body: @escaping @Sendable () throws(E) -> T, on start: (@escaping @Sendable () -> Void) -> Void
     ) async -> Result<T, E> {

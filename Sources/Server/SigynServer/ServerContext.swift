@@ -1,4 +1,3 @@
-import Glibc
 import HTTPServer
 import LogModel
 import LogStorage
@@ -94,13 +93,7 @@ final class ServerContext: Sendable {
     /// Looks for new certificates, credentials and receivers for ever, on a thread of its own.
     func watchFiles() {
         grants.record(access)
-        let microseconds = UInt32(clamping: loaded.config.server.reloadInterval / 1000)
-        OwnThread.start { [self] in
-            while true {
-                usleep(microseconds)
-                reloadWatchedFiles(isForced: false)
-            }
-        }
+        PeriodicTask().start(every: loaded.config.server.reloadInterval) { [self] in reloadWatchedFiles(isForced: false) }
     }
 
     private func reloadWatchedFiles(isForced: Bool) {

@@ -44,7 +44,9 @@ final class Services: Sendable {
     private let audit: AuditLog
     /// Whether the store is a ``PassiveCopy``.
     let isPassive: Bool
-    private let activation: ActivationWatch
+    private let log: Logger
+    /// In the order of their start.
+    private let running = Mutex<[any Service]>([])
 
     /// Opens the store; blocks until the write-ahead log is replayed.
     static func open(_ context: ServerContext) throws(StorageError) -> Services {
@@ -54,13 +56,13 @@ final class Services: Sendable {
     init(_ context: ServerContext) throws(StorageError) {
         config = context.loaded.config
         let log = context.log
+        self.log = log
         (store, cluster) = try Self.openStore(context, clock: clock)
         documents = DocumentStore(directory: config.storage.directory, shared: cluster?.session.catalog)
         let records: RuleState
         do throws(CatalogError) { records = try documents.read() } catch { throw StorageError(.cannotOpen, error.message) }
         let isPassive = records.isPassive
         self.isPassive = isPassive
-        activation = ActivationWatch(documents: documents, log: log)
         accounts = Accounts(config, documents: documents, clock: clock, log: log)
         searches = SavedSearchTable(store: documents, clock: clock, log: log)
         resolutions = ErrorResolutionTable(store: documents, log: log)
@@ -106,9 +108,6 @@ final class Services: Sendable {
         source = QueryDataSource(
             store: store, deletes: deletes, history: history, rules: resultRules, clock: clock, acceptsGaps: config.cluster.partialAnswers)
         let internalStreams = InternalStreamWriter(config.series, deletes: deletes)
-        intake = PushIntake(
-            context, store: store, writer: EntryWriter(deletes), internalStreams: internalStreams, ledger: usage.ledger,
-            activity: senders.activity, clock: clock)
         let scheduler = context.scheduler
         tails = TailService(config, source: source, scheduler: scheduler, clock: clock, metrics: context.metrics)
         queryService = QueryService(
@@ -124,22 +123,22 @@ final class Services: Sendable {
         let completeSource = QueryDataSource(
             store: store, deletes: deletes, history: history, rules: resultRules, clock: clock, acceptsGaps: false)
         let rules = RuleQueries(queryService, context: context, source: completeSource, clock: clock)
+        let evidence = EvidenceCollector(activity: senders.activity, watch: outageWatch, store: store, cluster: cluster, clock: clock)
         ruler = try Ruler(
             config, tenants: tenants, scheduler: scheduler, log: log, documents: documents, diskPlan: store.diskPlan,
             work: { [store] in !isPassive && store.cluster.node == store.cluster.work.node ? store.cluster.work : nil },
             refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
-            logs: { CauseQueries(access: .rule(rules, tenant: $0)) })
+            logs: { CauseQueries(access: .rule(rules, tenant: $0)) },
+            data: { [store] in rules.data(of: $0, in: store, evidence: evidence) },
+            results: { (entries, results, tenant) async throws(StorageError) in
+                let excess = try await internalStreams.append(entries, tenant: tenant, origin: .ruler(results))
+                return Dictionary(uniqueKeysWithValues: excess.map { ($0, internalStreams.limitMessage(for: $0)) })
+            })
         resultRules.follow { [weak ruler] in ruler?.inputs(of: $0) ?? [] }
-        ruler.storeResults(log: log) { (entries, results, tenant) async throws(StorageError) in
-            let excess = try await internalStreams.append(entries, tenant: tenant, origin: .ruler(results))
-            return Dictionary(uniqueKeysWithValues: excess.map { ($0, internalStreams.limitMessage(for: $0)) })
-        }
+        intake = PushIntake(
+            context, store: store, writer: EntryWriter(deletes), internalStreams: internalStreams, ledger: usage.ledger,
+            activity: senders.activity, ruler: ruler, clock: clock)
         store.retention.checkSizeLimit()
-        let evidence = EvidenceCollector(activity: senders.activity, watch: outageWatch, store: store, cluster: cluster, clock: clock)
-        ruler.data.withLock { [store] in $0 = { rules.data(of: $0, in: store, evidence: evidence) } }
-        intake.onImport.withLock { [ruler, store, clock] hook in
-            hook = { [weak ruler] in try await ruler?.noteImport($0, tenant: $1, node: store.cluster.node, now: clock.now()) }
-        }
         let disk = Monitor(DiskProbe(store: store, config: config))
         try ruler.load { [weak self, weak context] firing in
             guard let self, let context else { return [] }
@@ -205,20 +204,22 @@ final class Services: Sendable {
 
     func writeQueries(to page: inout MetricsPage) { queryService.write(to: &page) }
 
-    /// Begins what runs in the background besides the store's own threads.
+    /// Begins what runs in the background besides the store's own threads. ``close()`` stops it in reverse order.
     func start() {
-        if isPassive {
-            activation.start()
-        } else {
-            deleteWorker.start(interval: config.storage.maintenanceInterval)
-            backups.start { [store] in store.cluster.work.isOurs("backup") }
+        outageWatch.observeStart()
+        var started: [any Service] = [
+            senders.start { [weak self] in self?.notReadyReason != nil || self?.store.failures[.sharedCatalog].isFailing == true },
+            usage.start(), destruction.start(deletes),
+        ]
+        started += cluster?.start(store, following: documents) ?? []
+        started.append(audit.start())
+        if !isPassive {
+            started += backups.start { [store] in store.cluster.work.isOurs("backup") }
+            started.append(deleteWorker.start(interval: config.storage.maintenanceInterval))
         }
-        outageWatch.start()
-        audit.start()
-        usage.start()
-        senders.start { [weak self] in self?.notReadyReason != nil || self?.store.failures[.sharedCatalog].isFailing == true }
-        destruction.start(deletes)
-        cluster?.start(store) { [documents] in await documents.follow() }
+        started += [outageWatch.start(), ruler]
+        if isPassive { started.append(ActivationWatch(documents: documents, log: log).start()) }
+        running.withLock { [started] in $0 = started }
     }
 
     /// Rejects what a passive copy does not do.
@@ -247,17 +248,8 @@ final class Services: Sendable {
 
     /// Ends what runs in the background, flushes, and lets the folder go.
     func close() async throws(StorageError) {
-        activation.stop()
-        await ruler.stop()
-        outageWatch.stop()
-        await deleteWorker.stop()
-        backups.stop()
-        await audit.stop()
-        await cluster?.stop()
-        let result = await Blocking.runDedicated { [store, cluster, usage, senders, destruction] () throws(StorageError) in
-            destruction.stop()
-            usage.stop()
-            senders.stop()
+        for service in running.withLock({ $0 }).reversed() { await service.stop() }
+        let result = await Blocking.runDedicated { [store, cluster] () throws(StorageError) in
             try store.close()
             store.tails.serveLastPolls()
             // Nothing is left on this disk: any other may go on.

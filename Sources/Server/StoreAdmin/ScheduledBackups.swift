@@ -17,7 +17,6 @@ public final class ScheduledBackups: Sendable {
     private let clock: WallClock
     private let log: Logger
     private let failures: FailureRecord
-    private let isStopping = Monitor(false)
 
     /// - Parameter rules: as the catalog has them at the start.
     public init(
@@ -30,26 +29,25 @@ public final class ScheduledBackups: Sendable {
         self.log = log
     }
 
+    /// A shutdown does not wait for a running backup: the next one removes or reuses its files.
+    ///
     /// - Parameter isResponsible: whether this node makes the cluster's backups at present.
-    public func start(isResponsible: @escaping @Sendable () -> Bool) {
-        if config.backup.location.isEmpty { return recordIdle() }
+    public func start(isResponsible: @escaping @Sendable () -> Bool) -> [PeriodicTask] {
+        if config.backup.location.isEmpty {
+            recordIdle()
+            return []
+        }
         let startedAt = clock.monotonic()
-        repeatUntilStopped { [self] in
+        let backups = PeriodicTask().start(after: 0) { [self] in
             if isResponsible() { attempt(startedAt: startedAt) } else { recordIdle() }
             return pause
         }
         // A backup can take longer than the lease lasts.
-        repeatUntilStopped { [self] in
+        let lease = PeriodicTask().start(after: 0) { [self] in
             if isResponsible() { extendLease() }
             return min(config.backup.interval / 2, config.backup.leaseTime / 3)
         }
-    }
-
-    /// - Parameter step: returns the time until its next call.
-    private func repeatUntilStopped(_ step: @escaping @Sendable () -> Int64) {
-        OwnThread.start { [isStopping] in
-            while isStopping.wait(nanoseconds: step(), { $0 ? true : nil }) == nil {}
-        }
+        return [lease, backups]
     }
 
     /// The first retry comes early, because it decides whether the failure is reported.
@@ -57,9 +55,6 @@ public final class ScheduledBackups: Sendable {
         let minutes: Int64 = failures[.backup].failures == 1 ? 1 : 15
         return min(config.backup.interval / 2, minutes * Self.minute)
     }
-
-    /// Does not wait for a running backup: the next one removes or reuses its files.
-    public func stop() { isStopping.change { $0 = true } }
 
     public func write(to page: inout MetricsPage) {
         page.gauge(

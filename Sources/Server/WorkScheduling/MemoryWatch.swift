@@ -1,5 +1,4 @@
 import CShims
-import Glibc
 import LogModel
 import LokiAPI
 import ServerSupport
@@ -40,34 +39,32 @@ public final class MemoryWatch: Sendable {
     ///   - relieve: frees memory in the background; called once a second while new work is rejected.
     public func start(shed: @escaping @Sendable () -> Void, relieve: @escaping @Sendable () -> Void) {
         guard max > 0 else { return }
-        OwnThread.start { [self] in
-            var (lastTrim, lastRelief) = (ContinuousClock.now, ContinuousClock.now)
-            var smallest = look()
-            var shrinkEnd: ContinuousClock.Instant?
-            while true {
-                let bytes = look()
-                let share = bytes / Double(max)
-                smallest = Swift.min(smallest, bytes)
-                let now = ContinuousClock.now
-                let hasGrown = bytes - smallest > Self.growthMax && now - lastTrim >= .seconds(60)
-                if hasGrown || shrinkEnd.map({ now >= $0 }) == true {
-                    shim_malloc_shrink_arenas(hasGrown)
-                    shrinkEnd = hasGrown ? now + Self.shrinkTime : nil
-                }
-                // A trim holds a lock that all threads want for milliseconds.
-                if hasGrown || share > Self.trims && now - lastTrim >= (share > Self.resumes ? .milliseconds(100) : .seconds(1)) {
-                    shim_malloc_trim()
-                    trimmed.add(1, ordering: .relaxed)
-                    lastTrim = .now
-                    smallest = look()
-                    if smallest > Double(max) { shed() }
-                }
-                if isShort.load(ordering: .relaxed) && now - lastRelief >= .seconds(1) {
-                    relieve()
-                    lastRelief = now
-                }
-                usleep(share > Self.trims ? 20_000 : 100_000)
+        var (lastTrim, lastRelief) = (ContinuousClock.now, ContinuousClock.now)
+        var smallest = look()
+        var shrinkEnd: ContinuousClock.Instant?
+        PeriodicTask().start(after: 0) { [self] in
+            let bytes = look()
+            let share = bytes / Double(max)
+            smallest = Swift.min(smallest, bytes)
+            let now = ContinuousClock.now
+            let hasGrown = bytes - smallest > Self.growthMax && now - lastTrim >= .seconds(60)
+            if hasGrown || shrinkEnd.map({ now >= $0 }) == true {
+                shim_malloc_shrink_arenas(hasGrown)
+                shrinkEnd = hasGrown ? now + Self.shrinkTime : nil
             }
+            // A trim holds a lock that all threads want for milliseconds.
+            if hasGrown || share > Self.trims && now - lastTrim >= (share > Self.resumes ? .milliseconds(100) : .seconds(1)) {
+                shim_malloc_trim()
+                trimmed.add(1, ordering: .relaxed)
+                lastTrim = .now
+                smallest = look()
+                if smallest > Double(max) { shed() }
+            }
+            if isShort.load(ordering: .relaxed) && now - lastRelief >= .seconds(1) {
+                relieve()
+                lastRelief = now
+            }
+            return share > Self.trims ? 20_000_000 : 100_000_000
         }
     }
 

@@ -1,16 +1,11 @@
 import Delivery
 import LogModel
 import ServerSupport
+import Synchronization
 
 /// Calls a receiver at its interval while the server works, so that an outside service notices when
 /// it does not.
 final class HeartbeatSender: Sendable {
-    private struct State {
-        var isStopping = false
-        /// The monotonic time at which the server was last found healthy.
-        var healthyAt: Int64?
-    }
-
     static let request = ReceiverRequest(
         tenant: TenantHeader.withoutAuthentication, body: Array("{}".utf8))
 
@@ -21,32 +16,32 @@ final class HeartbeatSender: Sendable {
 
     let channel: ReceiverChannel
     private let clock: WallClock
-    private let state = Monitor(State())
+    private let task = PeriodicTask()
+    /// The monotonic time at which the server was last found healthy.
+    private let healthyAt = Mutex<Int64?>(nil)
 
     init(_ channel: ReceiverChannel, clock: WallClock) {
         self.channel = channel
         self.clock = clock
     }
 
-    func start() { OwnThread.start { self.run() } }
-
-    func stop() { state.change { $0.isStopping = true } }
-
-    func confirmHealth() { state.withLock { $0.healthyAt = clock.monotonic() } }
-
-    private func run() {
+    func start() {
         var last: (time: Int64, hasFailed: Bool)?
-        while state.wait(nanoseconds: Self.pollInterval, { $0.isStopping ? true : nil }) == nil {
+        task.start(every: Self.pollInterval) { [self] in
             let endpoint = channel.endpoint
             let now = clock.monotonic()
             guard case .heartbeat(let interval, _) = endpoint.receiver.kind else { return }
-            guard let healthyAt = state.withLock({ $0.healthyAt }) else { continue }
-            guard now - healthyAt <= Self.healthAgeMax else { continue }
+            guard let healthyAt = healthyAt.withLock({ $0 }) else { return }
+            guard now - healthyAt <= Self.healthAgeMax else { return }
             let pause = last?.hasFailed == true ? min(interval, Self.retryInterval) : interval
-            if let last, now - last.time < pause { continue }
+            if let last, now - last.time < pause { return }
             let response = channel.record(
                 endpoint.post(Self.request), tenant: Self.request.tenant, lane: "")
             last = (now, response.kind != .accepted)
         }
     }
+
+    func stop() { task.stopAndWait() }
+
+    func confirmHealth() { healthyAt.withLock { $0 = clock.monotonic() } }
 }

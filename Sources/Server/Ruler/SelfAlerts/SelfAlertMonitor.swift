@@ -2,6 +2,7 @@ import LogCatalog
 import LogModel
 import Logging
 import Rules
+import ServerSupport
 
 /// Turns the server's own failures into notifications (docs/decisions/0045-self-alerts.md).
 ///
@@ -45,7 +46,7 @@ final class SelfAlertMonitor: Sendable {
 
     private let dependencies: Dependencies
     private let state = Monitor(State())
-    private let thread = Monitor((isRunning: false, isStopping: false))
+    private let task = PeriodicTask(stopTimeout: nil)
 
     init(_ dependencies: Dependencies) { self.dependencies = dependencies }
 
@@ -59,20 +60,15 @@ final class SelfAlertMonitor: Sendable {
     /// - Parameter sources: nil ends the checks.
     func start(sources: @escaping @Sendable () -> SelfAlertSources?) {
         restoreFile()
-        thread.withLock { $0.isRunning = true }
-        OwnThread.start { [self] in
-            defer { thread.change { $0.isRunning = false } }
-            while thread.wait(nanoseconds: Self.checkInterval, { $0.isStopping ? true : nil }) == nil, let current = sources() {
-                check(current)
-            }
+        task.start(after: Self.checkInterval) { [self] in
+            guard let current = sources() else { return nil }
+            check(current)
+            return Self.checkInterval
         }
     }
 
     /// Blocks until a running check has ended.
-    func stop() {
-        thread.change { $0.isStopping = true }
-        _ = thread.wait { $0.isRunning ? nil : true }
-    }
+    func stop() { task.stopAndWait() }
 
     /// Takes the reports from a catalog that has just been read, and adopts those that are now this node's.
     func follow(_ bodies: [Key: String]) {

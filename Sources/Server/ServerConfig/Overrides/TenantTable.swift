@@ -68,12 +68,10 @@ public final class TenantTable: Sendable {
         if path.isEmpty { return }
         try file.load(read)
         let pause = config.limits.perTenantOverridePeriod
-        OwnThread.start { [weak self] in
-            while true {
-                OwnThread.sleep(seconds: Double(pause) / 1e9)
-                guard let self else { return }
-                self.poll()
-            }
+        PeriodicTask().start(after: pause) { [weak self] in
+            guard let self else { return nil }
+            poll()
+            return pause
         }
     }
 

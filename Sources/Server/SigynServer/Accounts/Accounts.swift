@@ -28,7 +28,7 @@ final class Accounts: Sendable {
     /// Keeps a commit small.
     private static let prunedMax = 100
     private static let readingPause: Duration = .milliseconds(200)
-    private static let markerRetrySeconds = 10.0
+    private static let markerRetryInterval = 10 * Int64.nanosecondsPerSecond
     private static let revision = DocumentKey("", AccessRecords.revisionID)
 
     let documents: DocumentStore
@@ -185,8 +185,8 @@ final class Accounts: Sendable {
         do { try AccessRecords.markDirectory(config, log: log) } catch {
             reportMarkerFailure(error)
         }
-        OwnThread.start { [weak self] in
-            while self?.markStore() == false { OwnThread.sleep(seconds: Self.markerRetrySeconds) }
+        PeriodicTask().start(after: 0) { [weak self] in
+            self?.markStore() == false ? Self.markerRetryInterval : nil
         }
     }
 

@@ -4,6 +4,7 @@ import Logging
 import LokiAPI
 import ObjectStores
 import ServerConfig
+import ServerSupport
 import Synchronization
 
 /// Writes the audit log as entries of the tenant `@audit` (decision 0053).
@@ -28,14 +29,13 @@ final class AuditLog: Sendable {
         var failures = 0
         var isFailing = false
         var store: LogStore?
-        var timer: Task<Void, Never>?
         /// Flushes run one after the other, so that a reader who has flushed misses nothing that was queued.
         var lastFlush: Task<StorageError?, Never>?
         var isEarlyFlushDue = false
     }
 
     /// In a cluster every batch is a request to the bucket. A crash loses the queries of at most this time.
-    private static let interval: Duration = .seconds(2)
+    private static let interval = 2 * Int64.nanosecondsPerSecond
     private static let earlyFlushBytes = 512 << 10
     /// What waits while the store rejects writes.
     private static let queueBytesMax = 4 << 20
@@ -63,17 +63,12 @@ final class AuditLog: Sendable {
     /// Records wait in memory until the store is open.
     func attach(_ store: LogStore) { state.withLock { $0.store = store } }
 
-    func start() {
-        if isDisabled { return }
-        let timer = Task { [self] in
-            while (try? await Task.sleep(for: Self.interval)) != nil { await flush(includesOpenFloods: false) }
+    func start() -> PeriodicTask {
+        PeriodicTask(stopTimeout: nil).start(every: Self.interval) { [self] in
+            _ = Blocking.wait { await self.flush(includesOpenFloods: false) }
+        } finish: { [self] in
+            _ = Blocking.wait { await self.flush(includesOpenFloods: true) }
         }
-        state.withLock { $0.timer = timer }
-    }
-
-    func stop() async {
-        state.withLock { $0.timer.take() }?.cancel()
-        await flush(includesOpenFloods: true)
     }
 
     /// Queues a record. Refusals are aggregated.

@@ -25,11 +25,10 @@ final class Cluster: Sendable {
     private let config: Config
     private let clock: WallClock
     private let log: Logger
-    private let isStopping = Monitor(false)
     private let shares = Mutex((onPeer: 0, takenBack: 0))
     private let lastClocks = Mutex(ClockComparison())
     private let loggedProblems = Mutex<[NodeProblem]>([])
-    private let worker = Mutex<Task<Void, Never>?>(nil)
+    private let historyCheck = PeriodicTask()
 
     init(_ config: Config, address: String, clock: WallClock, log: Logger) throws(CatalogError) {
         let session = try SharedCatalogSession(config, address: address, clock: clock, log: log)
@@ -41,13 +40,12 @@ final class Cluster: Sendable {
 
     /// Joins the catalog, and keeps reading it from then on: the replay of a WAL may take longer than a period of the rollback watch.
     func join() throws(CatalogError) -> any Catalog {
-        let (catalog, interval) = (try session.join(), config.cluster.heartbeatInterval)
-        repeatUntilStopped(after: interval) { [session, log] in
+        let catalog = try session.join()
+        historyCheck.start(every: config.cluster.heartbeatInterval) { [session, log] in
             // The heartbeat and the store's maintenance report the same failures.
             do throws(CatalogError) { try session.renewRollbackWatch() } catch {
                 log.debug("cannot verify the history of the catalog", metadata: ["error": "\(error)"])
             }
-            return interval
         }
         return catalog
     }
@@ -90,43 +88,28 @@ final class Cluster: Sendable {
         }
     }
 
-    /// - Parameter follow: called now and then, for what else others may have changed.
-    func start(_ store: LogStore, follow: @escaping @Sendable () async -> Void) {
-        guard let catalog = session.catalog else { return }
+    /// Each check is a task of its own, because any may hang. A shutdown waits only for the heartbeat.
+    func start(_ store: LogStore, following documents: DocumentStore) -> [PeriodicTask] {
+        guard let catalog = session.catalog else { return [historyCheck] }
         let detector = FailureDetector(
             catalog: catalog, store: store, address: session.address, deadAfter: config.cluster.deadAfter, clock: clock
         ) { [client] in client.isAlive($0) }
-        let task = Task { [self] in
-            while !isStopping.withLock({ $0 }) {
-                _ = await Blocking.runDedicated { [self] () throws(Never) in step(store, detector) }
-                await follow()
-                try? await Task.sleep(for: .nanoseconds(config.cluster.heartbeatInterval))
-            }
+        let interval = config.cluster.heartbeatInterval
+        let heartbeat = PeriodicTask(stopTimeout: nil).start(after: 0) { [self] in
+            step(store, detector)
+            _ = Blocking.wait { await documents.follow() }
+            return interval
         }
-        worker.withLock { $0 = task }
         let checks = HealthChecks(
             store: store, detector: detector, client: client, bucket: bucket, objects: objects, config: config, clock: clock)
-        let interval = config.cluster.heartbeatInterval
-        repeatUntilStopped(after: interval, checks.probeBucket)
-        repeatUntilStopped(after: interval) { [self] in
+        let bucketProbe = PeriodicTask().start(after: interval) { checks.probeBucket() }
+        let localChecks = PeriodicTask().start(after: interval) { [self] in
             checks.checkLocally()
             logProblems(store)
             return interval / 2
         }
-        repeatUntilStopped(after: Self.stallCheckInterval) {
-            store.cluster.rejectStalledPushes()
-            return Self.stallCheckInterval
-        }
-    }
-
-    /// Each has its own thread, because any may hang. A shutdown does not wait for them.
-    ///
-    /// - Parameter pass: returns the nanoseconds until its next call.
-    private func repeatUntilStopped(after first: Int64, _ pass: @escaping @Sendable () -> Int64) {
-        OwnThread.start { [isStopping] in
-            var pause = first
-            while isStopping.wait(nanoseconds: pause, { $0 ? true : nil }) == nil { pause = pass() }
-        }
+        let stallCheck = PeriodicTask().start(every: Self.stallCheckInterval) { store.cluster.rejectStalledPushes() }
+        return [heartbeat, historyCheck, bucketProbe, localChecks, stallCheck]
     }
 
     /// The peers' clocks, as of the last heartbeat.
@@ -155,13 +138,6 @@ final class Cluster: Sendable {
 
     /// For a peer that has lost the catalog. A failure that has just begun counts: it may be the same outage.
     func reportedHealth(_ store: LogStore) -> Health { store.failures[.sharedCatalog].isFailing ? .cannotRead : problems(store).health }
-
-    func stop() async {
-        isStopping.change { $0 = true }
-        let task = worker.withLock { $0 }
-        task?.cancel()
-        await task?.value
-    }
 
     private func step(_ store: LogStore, _ detector: FailureDetector) {
         client.keepConnections(to: store.cluster.neighbours)

@@ -27,7 +27,6 @@ final class OutageWatch: Sendable {
     private let lastEvaluation = Mutex<Timestamp?>(nil)
     /// Nil until the server accepts pushes.
     private let last = Mutex<Observation?>(nil)
-    private let isStopping = Monitor(false)
 
     /// Create it before the documents are read.
     init(
@@ -46,18 +45,14 @@ final class OutageWatch: Sendable {
         }
     }
 
-    /// It has its own thread, because a wait for the catalog would look like a freeze.
-    func start() {
+    /// Records the downtime. Call it before the first heartbeat, which may find a peer dead.
+    func observeStart() {
         observe()
         last.withLock { $0 = observation }
-        OwnThread.start { [self] in
-            while isStopping.wait(nanoseconds: Self.second, { $0 ? true : nil }) == nil {
-                observe()
-            }
-        }
     }
 
-    func stop() { isStopping.change { $0 = true } }
+    /// It is a task of its own, because a wait for the catalog would look like a freeze.
+    func start() -> PeriodicTask { PeriodicTask().start(every: Self.second, observe) }
 
     /// An evaluation calls it too, because it may be the first to run after a freeze.
     func observe() {

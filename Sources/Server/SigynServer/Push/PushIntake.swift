@@ -6,10 +6,10 @@ import LogModel
 import LogStorage
 import LokiAPI
 import NIOCore
+import Ruler
 import Rules
 import ServerConfig
 import ServerSupport
-import Synchronization
 import TenantData
 import WorkScheduling
 
@@ -77,8 +77,7 @@ final class PushIntake: Sendable {
     private let tenants: TenantTable
     private let options: PushDecodeOptions
     private let admission = PushAdmission()
-    /// Called before the entries of a push with ``ImportHeader`` are stored.
-    let onImport = Mutex<(@Sendable (PushedEntries, _ tenant: String) async throws -> Void)?>(nil)
+    private let ruler: Ruler
     private let hook: IngestHook
     private let rejections: RejectionLog
     /// Nil unless the WAL is in a bucket.
@@ -92,7 +91,7 @@ final class PushIntake: Sendable {
 
     init(
         _ context: ServerContext, store: LogStore, writer: EntryWriter, internalStreams: InternalStreamWriter, ledger: IngestionLedger,
-        activity: ActivityTable, clock: WallClock
+        activity: ActivityTable, ruler: Ruler, clock: WallClock
     ) {
         let config = context.loaded.config
         self.store = store
@@ -101,6 +100,7 @@ final class PushIntake: Sendable {
         self.clock = clock
         self.ledger = ledger
         self.activity = activity
+        self.ruler = ruler
         hook = IngestHook(context)
         rejections = context.rejections
         unbatched = config.keepsLog ? nil : UnbatchedClients(objectInterval: config.wal.objectInterval, log: context.log)
@@ -209,7 +209,7 @@ final class PushIntake: Sendable {
         let tenant = attempt.tenant
         let limits = attempt.limits
         let isImport = attempt.isImport
-        if isImport { try await onImport.withLock { $0 }?(push.entries, tenant) }
+        if isImport { try await ruler.noteImport(push.entries, tenant: tenant, node: store.cluster.node, now: now) }
         // Before the rate limits, whose buckets a push that is rejected anyway must not drain.
         var unstoredBytes = push.entries.byteCount
         do throws(IngestionLedger.QuotaExceeded) { try ledger.charge(unstoredBytes, to: tenant, quota: limits.dailyIngestionQuota) } catch {

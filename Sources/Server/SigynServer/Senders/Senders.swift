@@ -4,8 +4,9 @@ import LogModel
 import LogStorage
 import Logging
 import ServerSupport
+import Synchronization
 
-/// The agents and services that send logs, and the thread that stores them (decision 0075).
+/// The agents and services that send logs, and the task that stores them (decision 0075).
 final class Senders: Sendable {
     private static let interval = Timestamp.nanosecondsPerSecond
     private static let roundsPerActivitySave = 60
@@ -19,7 +20,7 @@ final class Senders: Sendable {
     private let store: LogStore
     private let clock: WallClock
     private let log: Logger
-    private let thread = Monitor((isRunning: false, isStopping: false, isFailing: false))
+    private let isFailing = Atomic(false)
 
     init(store: LogStore, documents: DocumentStore, clock: WallClock, log: Logger) {
         agents = AgentTable(documents: documents, clock: clock, log: log)
@@ -34,30 +35,19 @@ final class Senders: Sendable {
     var canStore: Bool { store.cluster.deduplicatesByTags }
 
     /// - Parameter isCutOff: whether reports may miss this node, or its view of the catalog.
-    func start(isCutOff: @escaping @Sendable () -> Bool) {
-        thread.withLock { $0.isRunning = true }
-        OwnThread.start { [self] in
-            defer { thread.change { $0.isRunning = false } }
-            var rounds = 0
-            var last = clock.now()
-            while thread.wait(nanoseconds: Self.interval, { $0.isStopping ? true : nil }) == nil {
-                let elapsed = clock.now().saturatingSubtract(exchange(&last, with: clock.now()))
-                if isCutOff() || elapsed > Self.roundTimeMax { agents.noteOutage() }
-                rounds += 1
-                let hasNews = activity.withProgress { $0.hasNews }
-                let period = hasNews ? Self.roundsPerNewsSave : Self.roundsPerActivitySave
-                save(includesActivity: rounds.isMultiple(of: period))
-            }
-            Budget.$current.withValue(Budget(timeout: Self.stopPatience)) {
-                save(includesActivity: true)
-            }
+    func start(isCutOff: @escaping @Sendable () -> Bool) -> PeriodicTask {
+        var rounds = 0
+        var last = clock.now()
+        return PeriodicTask(stopTimeout: Self.stopPatience).start(every: Self.interval) { [self] in
+            let elapsed = clock.now().saturatingSubtract(exchange(&last, with: clock.now()))
+            if isCutOff() || elapsed > Self.roundTimeMax { agents.noteOutage() }
+            rounds += 1
+            let hasNews = activity.withProgress { $0.hasNews }
+            let period = hasNews ? Self.roundsPerNewsSave : Self.roundsPerActivitySave
+            save(includesActivity: rounds.isMultiple(of: period))
+        } finish: { [self] in
+            save(includesActivity: true)
         }
-    }
-
-    /// Blocks briefly while the last changes are stored.
-    func stop() {
-        thread.change { $0.isStopping = true }
-        _ = thread.wait(nanoseconds: Self.stopPatience) { $0.isRunning ? nil : true }
     }
 
     private func save(includesActivity: Bool) {
@@ -65,11 +55,11 @@ final class Senders: Sendable {
         do throws(CatalogError) {
             try agents.save()
             if includesActivity { try activity.save() }
-            thread.withLock { $0.isFailing = false }
+            isFailing.store(false, ordering: .relaxed)
         } catch {
             if error.message.hasPrefix(CatalogError.changedConcurrently.message) { return }
             agents.noteOutage()
-            if thread.withLock({ exchange(&$0.isFailing, with: true) }) { return }
+            if isFailing.exchange(true, ordering: .relaxed) { return }
             log.warning(
                 "cannot store agents and services in the catalog, retrying",
                 metadata: ["error": "\(error)"])

@@ -1,6 +1,7 @@
 import LogModel
 import Logging
 import ServerConfig
+import ServerSupport
 import Synchronization
 
 /// The configured OpenID Connect provider: finds its endpoints and keys, and verifies its tokens.
@@ -29,8 +30,8 @@ final class Issuer: Sendable {
     /// Fetches the keys now and at intervals, for as long as the issuer exists.
     func start() {
         keys.allowSaving()
-        Task { [weak self] in
-            while let pause = await self?.refreshKeys() { try await Task.sleep(for: .nanoseconds(pause)) }
+        PeriodicTask().start(after: 0) { [weak self] in
+            self.map { Blocking.wait(for: $0.refreshKeys) }
         }
     }
 

@@ -85,9 +85,8 @@ public final class DeleteRequests: Sendable {
     private let hasNewlyProcessed = Atomic(false)
     private let log: Logger
     private let pool: MemoryPool
-    /// Told when there may be something to do.
-    let arrivals: AsyncStream<Void>
-    private let arrival: AsyncStream<Void>.Continuation
+    /// Runs the passes of the ``DeleteWorker``. It is woken when there may be something to do.
+    let passes = PeriodicTask(stopTimeout: nil)
 
     public init(
         _ config: Config.Deletes, store: LogStore, clock: WallClock, log: Logger, pool: MemoryPool = MemoryPool(),
@@ -103,7 +102,6 @@ public final class DeleteRequests: Sendable {
         self.newID = newID
         self.mayErase = mayErase
         self.removeQuotations = removeQuotations
-        (arrivals, arrival) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         self.log = log
         self.pool = pool
         known = Mutex(Dictionary(grouping: try store.erasure.deletes().map { Self.read($0, log, clock) }, by: \.record.tenant))
@@ -259,7 +257,7 @@ public final class DeleteRequests: Sendable {
                 known[new.record.tenant, default: []].append(new)
             }
         }
-        arrival.yield()
+        passes.wake()
     }
 
     /// Returns the requests that concern only streams which the policy allows.
@@ -342,10 +340,6 @@ public final class DeleteRequests: Sendable {
     }
 
     // MARK: for the worker
-
-    func stopWaiting() { arrival.finish() }
-
-    func wake() { arrival.yield() }
 
     /// Returns whether a request has been processed, on any node, since the last call.
     func takeNewlyProcessed() -> Bool { hasNewlyProcessed.exchange(false, ordering: .relaxed) }

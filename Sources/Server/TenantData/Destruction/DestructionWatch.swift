@@ -18,8 +18,6 @@ public final class DestructionWatch: Sendable {
         var alerting: [PendingDestruction]?
         /// Of the count in progress.
         var budget: Budget?
-        var isRunning = false
-        var isStopping = false
     }
 
     private static let second = Int64.nanosecondsPerSecond
@@ -33,6 +31,7 @@ public final class DestructionWatch: Sendable {
     /// Nil if there can be several tenants.
     private let onlyTenants: Set<String>?
     private let state = Monitor(State())
+    private let task = PeriodicTask(stopTimeout: countTime)
     /// Locked during a whole refresh.
     private let estimates = Monitor(EstimateCache())
 
@@ -108,7 +107,7 @@ public final class DestructionWatch: Sendable {
         let budget = Budget(pool: pool, timeout: 2 * Self.countTime, tenant: item.tenant)
         state.withLock { $0.budget = budget }
         defer { state.withLock { $0.budget = nil } }
-        if state.withLock({ $0.isStopping }) { return nil }
+        if task.isStopping { return nil }
         let count = DestructionCount(
             item: item, requests: requests, deadline: .now + .nanoseconds(Self.countTime))
         do {
@@ -137,27 +136,15 @@ public final class DestructionWatch: Sendable {
         }
     }
 
-    public func start(_ requests: DeleteRequests) {
-        state.withLock { $0.isRunning = true }
-        OwnThread.start { [self] in
-            defer { state.change { $0.isRunning = false } }
-            var pause: Int64
-            repeat {
-                let start = clock.monotonic()
-                refresh(requests)
-                // Even without counts, the list of a large catalog takes time.
-                pause = Self.second + min(20 * (clock.monotonic() - start), 9 * Self.second)
-            } while state.wait(nanoseconds: pause, { $0.isStopping ? true : nil }) == nil
+    public func start(_ requests: DeleteRequests) -> PeriodicTask {
+        task.start(after: 0) { [self] in
+            let start = clock.monotonic()
+            refresh(requests)
+            // Even without counts, the list of a large catalog takes time.
+            return Self.second + min(20 * (clock.monotonic() - start), 9 * Self.second)
+        } interrupt: { [state] in
+            state.withLock { $0.budget?.setTimeout(1) }
         }
-    }
-
-    /// Blocks briefly while a count is interrupted.
-    public func stop() {
-        state.change { state in
-            state.isStopping = true
-            state.budget?.setTimeout(1)
-        }
-        _ = state.wait(nanoseconds: Self.countTime) { $0.isRunning ? nil : true }
     }
 
     public func write(to page: inout MetricsPage) {

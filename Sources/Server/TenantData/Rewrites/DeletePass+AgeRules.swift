@@ -3,6 +3,7 @@ import LogCatalog
 import LogModel
 import LogStorage
 import Logging
+import ServerSupport
 
 extension DeletePass {
     /// After this time the pass ends, so that requests do not wait for a new rule's first run.
@@ -15,7 +16,7 @@ extension DeletePass {
         for tenant in tenants.shuffled() where store.cluster.work.isOurs(tenant) && hasTime() {
             logging(tenant) { try apply(rules, tenant, while: hasTime) }
         }
-        if !hasTime() { requests.wake() }
+        if !hasTime() { requests.passes.wake() }
     }
 
     private func apply(_ rules: AgeRules, _ tenant: String, while hasTime: () -> Bool) throws {

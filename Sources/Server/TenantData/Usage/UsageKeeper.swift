@@ -5,6 +5,7 @@ import LogSnapshots
 import LogStorage
 import Logging
 import ServerConfig
+import ServerSupport
 
 /// Keeps the ``IngestionLedger`` and the ``QueryHistory`` in the catalog, so that they survive a restart and all nodes share them
 /// (decision 0054). Without queries and quotas it makes no request.
@@ -16,8 +17,6 @@ public final class UsageKeeper: Sendable {
     }
 
     private struct State {
-        var isStopping = false
-        var isRunning = false
         /// Of the tenants with a size limit.
         var storedBytes: [String: Int] = [:]
         var exemptBytes: [String: Int] = [:]
@@ -61,23 +60,14 @@ public final class UsageKeeper: Sendable {
         if store.cluster.node == 0 { countStoredToday() }
     }
 
-    public func start() {
-        state.withLock { $0.isRunning = true }
-        OwnThread.start { [self] in
-            defer { state.change { $0.isRunning = false } }
-            var rounds = 0
-            while state.wait(nanoseconds: Self.interval, { $0.isStopping ? true : nil }) == nil {
-                rounds += 1
-                synchronize(savesAll: rounds.isMultiple(of: Self.roundsPerSave))
-            }
-            Budget.$current.withValue(Budget(timeout: Self.stopPatience)) { synchronize(savesAll: true) }
+    public func start() -> PeriodicTask {
+        var rounds = 0
+        return PeriodicTask(stopTimeout: Self.stopPatience).start(every: Self.interval) { [self] in
+            rounds += 1
+            synchronize(savesAll: rounds.isMultiple(of: Self.roundsPerSave))
+        } finish: { [self] in
+            synchronize(savesAll: true)
         }
-    }
-
-    /// Blocks briefly while the last changes are stored.
-    public func stop() {
-        state.change { $0.isStopping = true }
-        _ = state.wait(nanoseconds: Self.stopPatience) { $0.isRunning ? nil : true }
     }
 
     /// Takes what other nodes have stored; blocks.

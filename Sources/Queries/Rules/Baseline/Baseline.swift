@@ -16,13 +16,14 @@ struct Baseline: Sendable {
     /// In a longer window, the times of day that are compared would overlap.
     private static let windowMax = 2 * SeriesCounts.Span.hour
 
-    private let queries: SeriesCounts.Queries
+    private let queries: CandidateCounts.Queries
     private let isShare: Bool
     private let threshold: Double
     private let window: Int64
     private let minimumCount: Double
     /// The counts before each open alert. They can be queried again, so they are not stored.
-    private var beforeAlerts: [Labels: SeriesCounts] = [:]
+    private var beforeAlerts: [Labels: SeriesCounts.Known] = [:]
+    private var counts: CandidateCounts
 
     /// Nil for a rule without `unusual`.
     init?(_ meaning: RuleMeaning) throws(RuleMistake) {
@@ -37,6 +38,7 @@ struct Baseline: Sendable {
             throw RuleMistake("invalid window for 'unusual': expected 1s to 2h")
         }
         self.queries = queries
+        counts = CandidateCounts(queries, of: [], tooWide: [])
         isShare = limit.isAbove
         threshold = limit.value
         window = condition.window
@@ -53,10 +55,12 @@ struct Baseline: Sendable {
             open[alert.series] = Open(
                 since: alert.activeAt.saturatingSubtract(offset), value: alert.value)
         }
-        keep(Set(open.keys))
         let values = Dictionary(found.map { ($0.labels, $0.value) }) { first, _ in first }
+        let candidates = Set(values.keys).union(open.keys)
+        keep(candidates)
+        defer { forgetPresent() }
         var samples: [RuleSample] = []
-        for series in Set(values.keys).union(open.keys).sorted() {
+        for series in candidates.sorted() {
             let result = try await value(
                 of: series, sample: values[series], at: time, open: open[series], evaluation)
             if let result { samples.append(RuleSample(series, result)) }
@@ -64,9 +68,15 @@ struct Baseline: Sendable {
         return samples
     }
 
-    /// Forgets the counts of all other series.
+    /// Begins an evaluation of these series, and forgets the counts of all others.
     mutating func keep(_ series: Set<Labels>) {
         beforeAlerts = beforeAlerts.filter { series.contains($0.key) }
+        counts = CandidateCounts(queries, of: series, tooWide: counts.tooWide)
+    }
+
+    /// Ends an evaluation, and frees the counts that only it needed.
+    mutating func forgetPresent() {
+        counts = CandidateCounts(queries, of: [], tooWide: counts.tooWide)
     }
 
     /// Returns the value of one series, if it is unusual at a query time.
@@ -76,7 +86,7 @@ struct Baseline: Sendable {
         of series: Labels, sample: Double?, at time: Timestamp, open: Open?,
         _ evaluation: RuleEvaluation
     ) async throws(RuleRun.Failure) -> Double? {
-        var now = SeriesCounts(series, at: time, queries, evaluation)
+        var now = SeriesCounts(series, at: time, counts, evaluation)
         let silence = UnusualSilence(threshold: threshold, window: window)
         guard let open, time.saturatingSubtract(open.since) < Self.alertAgeMax else {
             guard let sample else { return nil }
@@ -85,9 +95,9 @@ struct Baseline: Sendable {
             return try await share.begins(share: sample) ? sample : nil
         }
         guard isShare else { return try await silence.continues(&now) }
-        var share = unusualShare(before: SeriesCounts(series, at: open.since, queries, evaluation))
+        var share = unusualShare(before: SeriesCounts(series, at: open.since, counts, evaluation))
         share.before.adopt(beforeAlerts[series])
-        defer { beforeAlerts[series] = share.before }
+        defer { beforeAlerts[series] = share.before.known }
         return try await share.continues(&now, last: open.value)
     }
 
@@ -96,13 +106,13 @@ struct Baseline: Sendable {
             threshold: threshold, window: window, minimumCount: minimumCount, before: before)
     }
 
-    private static func queries(of value: MetricQuery, isShare: Bool) -> SeriesCounts.Queries? {
+    private static func queries(of value: MetricQuery, isShare: Bool) -> CandidateCounts.Queries? {
         guard isShare else { return count(in: value).map { .init(all: $0, failed: $0) } }
         guard let share = value.share else { return nil }
         guard let failed = count(in: share.part), let all = count(in: share.whole) else {
             return nil
         }
-        return SeriesCounts.Queries(all: all, failed: failed)
+        return CandidateCounts.Queries(all: all, failed: failed)
     }
 
     /// Returns a sum of line counts, without the `or` and `> 0` that handle an empty window.

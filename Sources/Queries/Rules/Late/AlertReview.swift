@@ -151,9 +151,8 @@ struct AlertReview: Sendable {
             $0.state == .firing && $0.missingSince == nil ? $0 : $1
         }
         let all = Set(found.keys).union(active.keys)
-        let names = Set(all.flatMap { $0.pairs.map(\.name) })
         let losses =
-            all.isEmpty ? [] : await Loss.measured(by: rule, names: names, from: start, tick)
+            all.isEmpty ? [] : await Loss.measured(by: rule, series: all, from: start, tick)
         let imported =
             found.isEmpty || rule.firesOnSilence ? [] : await tick.imports(of: rule).map(\.steps)
 

@@ -12,14 +12,20 @@ struct BaselineReview: Sendable {
     private var baseline: Baseline
     /// By series and step, the values that have started no alert. Chronic errors have one at every step.
     private var ordinary: [Labels: [Timestamp: Double]] = [:]
+    /// The series that the current review has yet to judge, and the range queries that they share.
+    private var remaining: Set<Labels> = []
+    private var batched: RuleEvaluation?
 
     init(_ baseline: Baseline) { self.baseline = baseline }
 
+    /// Begins a review, which calls ``points(of:_:alert:_:)`` for each of these series.
     mutating func keep(_ series: Set<Labels>, from start: Timestamp) {
         ordinary = ordinary.filter { series.contains($0.key) }.mapValues {
             $0.filter { $0.key >= start }
         }
         baseline.keep(series)
+        remaining = series
+        batched = nil
     }
 
     /// Returns the points at which a series is unusual, except in the periods that are known.
@@ -34,7 +40,9 @@ struct BaselineReview: Sendable {
         let steps = stride(from: evidence.start, through: tick.time, by: Int(tick.interval)).filter(
             counts)
         let last = steps.last ?? tick.time
-        let batched = Self.batching(tick, from: evidence.start, through: last)
+        let batched = self.batched ?? Self.batching(tick, from: evidence.start)
+        self.batched = batched
+        defer { finish(labels) }
         let own = alert.flatMap { series.period(of: $0, evidence) }
         var current = own.flatMap { $0.last < evidence.start ? $0 : nil }
         var value = alert?.value ?? 0
@@ -73,13 +81,18 @@ struct BaselineReview: Sendable {
         return points
     }
 
-    /// Returns an evaluation that answers the queries of these steps from range queries.
-    private static func batching(_ tick: LateTick, from first: Timestamp, through last: Timestamp)
-        -> RuleEvaluation
-    {
+    private mutating func finish(_ series: Labels) {
+        remaining.remove(series)
+        guard remaining.isEmpty else { return }
+        batched = nil
+        baseline.forgetPresent()
+    }
+
+    /// Returns an evaluation that answers the queries of the steps from range queries.
+    private static func batching(_ tick: LateTick, from first: Timestamp) -> RuleEvaluation {
         let offset = tick.group.queryOffset
         let results = StepResults(
-            step: tick.interval, end: last.saturatingSubtract(offset), stepsMax: rangeStepsMax,
+            step: tick.interval, end: tick.time.saturatingSubtract(offset), stepsMax: rangeStepsMax,
             query: tick.source.data.range)
         var evaluation = tick.evaluation
         evaluation.query = { [instant = evaluation.query] metric, time in

@@ -44,9 +44,8 @@ struct LateRule: Sendable {
         let hasUnknown = periods.filter { labels, periods in !periods.allSatisfy { state.series[labels]?.knows($0) == true } }
         let undecided = Set(hasUnknown.keys).union(state.series.filter { $0.value.firing != nil }.keys).union(firing)
         let fills = try await windowFills(of: undecided, compiled, from: start, tick)
-        let names = Set(undecided.flatMap { $0.pairs.map(\.name) })
         let mayBlame = compiled.firesOnSilence && !undecided.isEmpty
-        let losses = mayBlame ? await Loss.measured(by: compiled, names: names, from: start, tick) : []
+        let losses = mayBlame ? await Loss.measured(by: compiled, series: undecided, from: start, tick) : []
         var findings: [Finding] = []
         for labels in undecided.sorted() {
             var evidence = Self.evidence(found[labels] ?? [], fills: fills, of: labels, rule, metric, tick)
@@ -145,11 +144,15 @@ struct LateRule: Sendable {
     ) async throws(RuleRun.Failure) -> [Labels: WindowFill]? {
         let previous = lines.take()
         guard let widest = compiled.widestAggregation, !series.isEmpty else { return nil }
-        let names = Set(series.flatMap { $0.pairs.map(\.name) })
-        let query = WindowFill.query(for: widest, by: names.sorted(), interval: tick.interval)
-        var timeline = previous.flatMap { $0.query == query ? $0 : nil } ?? Timeline(query)
+        let queries = WindowFill.queries(for: widest, of: series, compiled, interval: tick.interval)
+        var timeline = previous.flatMap { queries.contains($0.query) ? $0 : nil } ?? Timeline(queries[0])
         defer { lines = timeline }
-        try await timeline.refresh(from: start - WindowFill.steps(of: widest.range, interval: tick.interval) * tick.interval, tick)
+        let first = start - WindowFill.steps(of: widest.range, interval: tick.interval) * tick.interval
+        try await timeline.refresh(from: first, tick)
+        if timeline.query != queries[1] && timeline.errors.values.contains(where: { RuleRun.Failure(query: $0).isOverLimit }) {
+            timeline = Timeline(queries[1])
+            try await timeline.refresh(from: first, tick)
+        }
         guard timeline.errors.isEmpty else { return nil }
         let counted = timeline.series
         // Labels that `label_replace` has added are not those of lines.

@@ -34,9 +34,9 @@ struct Loss: Sendable {
 
     /// The same, without the series whose lines have arrived.
     ///
-    /// - Parameter names: the labels that tell series apart.
+    /// - Parameter series: those that have an alert or a result.
     static func measured(
-        by rule: CompiledRule, names: Set<String>, from start: Timestamp, _ tick: LateTick
+        by rule: CompiledRule, series: Set<Labels>, from start: Timestamp, _ tick: LateTick
     ) async -> [Loss] {
         guard var widest = rule.widestAggregation else { return [] }
         widest.offset = 0
@@ -47,11 +47,15 @@ struct Loss: Sendable {
             let end = min(loss.outage.end, tick.time)
             let length = min(end.saturatingSubtract(loss.outage.start), tick.limit)
             let quarter = max(length / 4_000_000, 1) * 1_000_000
-            let query = WindowFill.query(for: widest, by: names.sorted(), interval: quarter)
-            guard case .samples(let later) = await tick.evaluation.query(query, end - quarter),
-                case .samples(let earlier) = await tick.evaluation.query(query, end - 2 * quarter)
-            else { continue }
-            losses[index].delivered = Set(later.map(\.labels)).intersection(earlier.map(\.labels))
+            for query in WindowFill.queries(for: widest, of: series, rule, interval: quarter) {
+                guard case .samples(let later) = await tick.evaluation.query(query, end - quarter),
+                    case .samples(let earlier) = await tick.evaluation.query(
+                        query, end - 2 * quarter)
+                else { continue }
+                let delivered = Set(later.map(\.labels)).intersection(earlier.map(\.labels))
+                losses[index].delivered = delivered
+                break
+            }
         }
         return losses
     }

@@ -44,7 +44,7 @@ struct RecordingBacklog: Sendable {
         let steps = decidedSteps(owed, tick)
         let losses =
             steps.isEmpty
-            ? [] : await Loss.measured(by: run.compiled, names: [], from: steps[0], tick)
+            ? [] : await Loss.measured(by: run.compiled, series: [], from: steps[0], tick)
         let offset = tick.group.queryOffset
         let end = (steps.last ?? tick.time).saturatingSubtract(offset)
         let results = StepResults(

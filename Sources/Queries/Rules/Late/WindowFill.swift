@@ -52,10 +52,15 @@ struct WindowFill {
     static func steps(of range: Int64, interval: Int64) -> Int64 { min(max(range - 1, 0) / interval + 1, windowStepsMax) }
 
     /// Counts per step the lines of the streams that an aggregation reads, without its filters.
-    static func query(for aggregation: RangeAggregation, by labels: [String], interval: Int64) -> MetricQuery {
+    ///
+    /// - Returns: the query for all series, and the one for only these, in case the first has too many.
+    static func queries(for aggregation: RangeAggregation, of series: Set<Labels>, _ rule: CompiledRule, interval: Int64) -> [MetricQuery] {
+        let labels = Set(series.flatMap { $0.pairs.map(\.name) }).sorted()
         let log = LogQuery(matchers: aggregation.log.matchers, stages: aggregation.log.stages.filter { !$0.isFilter } + [.dropErrors])
         let count = RangeAggregation(operation: .countOverTime, log: log, range: interval, offset: aggregation.offset)
-        return .vector(VectorAggregation(operation: .sum, grouping: Grouping(without: false, labels: labels), inner: .range(count)))
+        let all = MetricQuery.vector(
+            VectorAggregation(operation: .sum, grouping: Grouping(without: false, labels: labels), inner: .range(count)))
+        return [all, all.narrowed(to: series.sorted(), derived: rule.metric?.derivedLabels ?? [])]
     }
 
     /// Whether lines after the window's end have arrived.

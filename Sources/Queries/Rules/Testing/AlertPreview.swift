@@ -8,6 +8,7 @@ import PlainSearch
 public struct AlertPreview {
     private static let stepsMax: Int64 = 2100
     private static let seriesMax = 20
+    private static let extremesMax = 3
     /// Lines that began so many steps ago are a new source and no incident, so the empty time
     /// before them is not what is usual.
     private static let newSourceStepsMin = 30
@@ -83,17 +84,37 @@ public struct AlertPreview {
         let start = range.end.saturatingSubtract(step * Int64(count - 1))
         // Servers align a range query to its step, so the query is moved instead.
         let shift = (step - start % step) % step
-        switch try await query(metric.looking(back: shift), start.saturatingAdd(shift), step, count)
-        {
+        metric = metric.looking(back: shift)
+        var result = try await query(metric, start.saturatingAdd(shift), step, count)
+        var isReduced = false
+        for reduced in extremes(of: metric) {
+            guard case .failed(let reason) = result, RuleRun.Failure(query: reason).isOverLimit
+            else { break }
+            result = try await query(reduced, start.saturatingAdd(shift), step, count)
+            isReduced = true
+        }
+        switch result {
         case .failed(let reason):
             warnings.append("cannot draw the curve: \(reason.withoutOuterSpace)")
             curve = json(of: [], start: start, step: step)
             try suggest(from: [])
         case .samples(let steps):
             curve = json(of: steps, start: start, step: step)
-            warn(of: steps)
+            warn(of: isReduced ? [] : steps)
+            if isReduced {
+                let which = isAbove ? "highest" : "lowest"
+                warnings.append("there are too many groups to draw: these are the \(which) values")
+            }
             try suggest(from: steps)
         }
+    }
+
+    /// Returns queries with ever fewer series, which keep the most extreme value of each step.
+    private func extremes(of metric: MetricQuery) -> [MetricQuery] {
+        let best = VectorAggregation(
+            operation: isAbove ? .topk : .bottomk, parameter: Self.extremesMax, inner: metric)
+        let bound = VectorAggregation(operation: isAbove ? .max : .min, inner: metric)
+        return [.vector(best), .vector(bound)]
     }
 
     private var isAbove: Bool { meaning.threshold?.isAbove ?? true }

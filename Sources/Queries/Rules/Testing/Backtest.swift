@@ -115,6 +115,9 @@ final class StepResults: Sendable {
     }
 
     private static let printedMax = 64
+    /// After so many different queries, further ones begin with few steps: those for the changing candidates of `unusual` are soon obsolete.
+    private static let lastingQueriesMax = 200
+    private static let passingQuerySteps = 4
 
     private let stepsMax: Int
     private let step: Int64
@@ -123,6 +126,7 @@ final class StepResults: Sendable {
     private let known = Mutex<[String: Fetched]>([:])
     /// Printing a long query would cost more than the rest of an evaluation.
     private let printed = Mutex<[(query: MetricQuery, text: String)]>([])
+    private let queryCount = Atomic(0)
     private let firstFailure = Mutex<(any Error)?>(nil)
 
     var failure: (any Error)? { firstFailure.withLock { $0 } }
@@ -134,7 +138,7 @@ final class StepResults: Sendable {
 
     func result(_ metric: MetricQuery, at time: Timestamp) async -> RuleAnswer {
         let text = self.text(of: metric)
-        var fetched = known.withLock { $0[text] } ?? Fetched(count: stepsMax)
+        var fetched = known.withLock { $0[text] } ?? Fetched(count: firstCount())
         let (place, rest) = time.saturatingSubtract(fetched.start).quotientAndRemainder(dividingBy: step)
         if rest == 0 && fetched.results.indices.contains(Int(place)) { return fetched.results[Int(place)] }
         do { try await fetch(metric, from: time, into: &fetched) } catch { firstFailure.withLock { $0 = $0 ?? error } }
@@ -143,6 +147,10 @@ final class StepResults: Sendable {
             known[text] = fetched
         }
         return fetched.results.first ?? .failed("")
+    }
+
+    private func firstCount() -> Int {
+        queryCount.add(1, ordering: .relaxed).newValue <= Self.lastingQueriesMax ? stepsMax : min(stepsMax, Self.passingQuerySteps)
     }
 
     private func text(of metric: MetricQuery) -> String {
@@ -174,8 +182,6 @@ final class StepResults: Sendable {
 extension MetricQuery {
     /// The same with every range so many nanoseconds earlier.
     func looking(back shift: Int64) -> MetricQuery {
-        guard case .range(var range) = self else { return mapChildren { $0.looking(back: shift) } }
-        range.offset = range.offset.saturatingAdd(shift)
-        return .range(range)
+        mapRanges { $0.offset = $0.offset.saturatingAdd(shift) }
     }
 }

@@ -37,10 +37,16 @@ public struct RuleTestRun: Sendable {
         let asPushed = TestSnapshot(pushing: streams)
         let compiled = try groups.flatMap(\.rules).map { rule throws(RuleMistake) in try CompiledRule(rule) }
         let searches = compiled.filter(\.meaning.isSearch).compactMap(\.meaning.value).flatMap(\.rangeAggregations).map(\.log)
+        let plain = compiled.filter { !$0.meaning.isSearch }.flatMap(\.aggregations).map(\.log)
         let clock = WallClock { test.start }
         let evaluation = RuleEvaluation(clock: clock, externalLabels: file.externalLabels, externalURL: file.externalURL) {
             [engine] metric, time in
-            let isSearch = metric.rangeAggregations.contains { searches.contains($0.log) }
+            // The queries of `unusual` add matchers and stages to a search.
+            let isSearch = metric.rangeAggregations.map(\.log).contains { log in
+                searches.contains(log)
+                    || !plain.contains(log)
+                        && searches.contains { log.matchers.starts(with: $0.matchers) && log.stages.starts(with: $0.stages) }
+            }
             // In other rules, the level and the service would be labels that their tests do not expect.
             let snapshot = isSearch ? asPushed : Query.metric(metric).testsErrors ? withLevels : asWritten
             do throws(QueryError) {

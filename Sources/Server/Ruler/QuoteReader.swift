@@ -55,10 +55,12 @@ struct QuoteReader: Sendable {
 }
 
 extension Notification {
-    /// A message shows only its first alerts, and a pager gets one more incident for the rest.
+    /// A message shows only its first alerts, the firing ones first, and a pager gets one more incident for the rest.
     fileprivate mutating func limitCauseQueries() {
         let asking = notices.indices.filter { notices[$0].causeQuery != nil }
-        for index in asking.dropFirst(ChatMessage.entriesMax + 1) {
+        let ordered =
+            asking.filter { !notices[$0].isResolved } + asking.filter { notices[$0].isResolved }
+        for index in ordered.dropFirst(ChatMessage.entriesMax + 1) {
             notices[index].causeQuery = nil
         }
     }

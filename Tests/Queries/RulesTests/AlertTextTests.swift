@@ -64,6 +64,33 @@ import Testing
         #expect(later == "shop: over after 1 d 2 h, from Jan 1 03:12 to Jan 2 05:17 UTC")
     }
 
+    /// Without the last line, as for an Alertmanager, only an empty window dates a silence.
+    @Test(arguments: [
+        (#"expr: 'absent_over_time({a="b"}[10m])'"#, "03:01"),
+        (#"expr: 'sum(count_over_time({a="b"}[10m] offset 1m)) or vector(0) == 0'"#, "03:12"),
+        (#"expr: '(sum(rate({a="b"}[10m] offset 1m)) or vector(0)) == 0'"#, "03:00"),
+        (#"expr: 'count_over_time({a="b"}[1h]) unless count_over_time({a="b"}[10m])'"#, "03:01"),
+        (#"expr: 'sum(rate({a="b"}[10m])) < 1'"#, "03:12"),
+        ("search: a=b, by: service, below: 1, window: 10m, filter: count() offset 1h > 9", "03:01"),
+        ("search: a=b, below: 1000, window: 10m", "03:12"),
+    ])
+    func `a silence begins with its last line, or else with its window`(keys: String, since: String)
+        throws
+    {
+        let yaml = "name: g\nrules: [{alert: A, \(keys)}]"
+        let rule = try CompiledRule(RuleGroupReader().group(Array(yaml.utf8)).group.rules[0])
+        var notice = notice("shop")
+        let alert = Alert(labels: notice.labels, annotations: [], value: 0, activeAt: Self.start)
+        notice.reading = AlertReading(of: alert, rule, offset: Self.minute)
+        #expect(notice.message(at: 0).contains("since \(since) UTC"))
+        #expect(
+            AlertNotice(summarizing: [notice, notice]).message(at: 0).contains("since \(since)"))
+        notice.cause?.lastLine = Self.start - 30 * Self.minute
+        #expect(notice.message(at: 0).contains("since 02:42 UTC"))
+        notice.isResolved = true
+        #expect(notice.message(at: 0).contains("from 02:42 to 03:32 UTC"))
+    }
+
     @Test func `a label cannot end the link to a runbook`() {
         let url = notice("shop", runbook: "https://wiki/a%20b?c=>) <!here>|@all").runbookURL
         #expect(url == "https://wiki/a%20b?c=%3E%29%20%3C%21here%3E%7C%40all")

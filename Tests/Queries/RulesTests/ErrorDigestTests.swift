@@ -78,6 +78,40 @@ extension Notification {
         #expect(message.teams.count <= 20_000)
     }
 
+    @Test(arguments: ["a", "&", "\u{1F525}", "\u{4E2D}\"", "`*"], [1, 20, 300])
+    func `every receiver's limit holds, and the rest is linked`(letter: String, count: Int) throws {
+        let long = String(repeating: letter, count: 2000)
+        let digest = try digest((0..<count).map { event("\($0)" + long, long) })
+        var alerts = digest
+        for index in alerts.notices.indices {
+            alerts.notices[index].event = nil
+            alerts.notices[index].silenceURL = "http://x/" + String(repeating: "q", count: 600_000)
+        }
+        func member(_ name: String, of body: [UInt8]) throws -> String {
+            try #require(try JSONValue(parsing: body)[name]?.string)
+        }
+        for notification in [digest, alerts] {
+            let message = ChatMessage(notification)
+            let sns = Dictionary(uniqueKeysWithValues: message.sns.map { ($0.name, $0.value) })
+            let texts = try [
+                (member("text", of: message.slack), 4000),
+                (member("content", of: message.discord), 2000),
+                (member("text", of: message.mattermost), 4000),
+                (member("sms", of: Array(sns["Message", default: ""].utf8)), 600),
+                (String(decoding: message.teams, as: UTF8.self), 28_000),
+            ]
+            for (text, limit) in texts {
+                #expect(text.utf8.count <= limit)
+                #expect(count == 1 || text.contains("http://x/#/errors"), "\(text)")
+            }
+            #expect(sns["Subject", default: ""].utf8.count < 100)
+            let event = PagerDutyEvent.json(
+                notification, routingKey: "k", tenant: "t", externalURL: "", isBrief: false)
+            let summary = try #require(try JSONValue(parsing: event)["payload"]?["summary"]?.string)
+            #expect(event.count <= 512_000 && summary.utf8.count <= 1024)
+        }
+    }
+
     @Test func `a stored digest has no text of a line, and is whole once that is read`() throws {
         let quote = Quote(Self.trace, labels: Labels([Label("error_title", "KeyError in post")]))
         var notification = try digest([event("shop", "KeyError in post")])

@@ -70,6 +70,41 @@ class AlertMessageTests(ReceiverTest):
         self.assertRegex(end, r"is resolved . shop: over after \d+ (s|min), ")
         self.assertNotIn("Payments fail", end)
 
+    def test_a_silence_is_dated_from_its_last_line(self) -> None:
+        self.start(
+            chats=[self.hook("chat")],
+            pagerduty=[self.hook("pager", routing_key="key")],
+            webhooks=[self.hook("hook")],
+        )
+        last = time.time() - 1500
+        labels = {"service_name": "shop"}
+        self.client.push([(int(last * SECOND), labels, "INFO done")]).checked("the push")
+        clock = time.strftime("%H:%M", time.gmtime(last))
+        self.fire("Gone", 'absent_over_time({service_name="shop"}[10m])')
+        [posted] = self.first("hook")["alerts"]
+        summary = self.first("pager")["payload"]["summary"]
+        for text in self.first("chat")["text"], summary, posted["message"]:
+            self.assertRegex(text, rf"since (\w+ \d+ )?{clock} UTC")
+        alert = {"namespace": "test", "group": "Gone", "name": "Gone"}
+        times = {"start": time.time_ns() - SECOND, "end": time.time_ns()}
+        cause = self.client.get(
+            SIGYN + "alerts/cause", labels='{service_name="shop"}', **alert, **times
+        )
+        self.assertIn(f"T{clock}:", cause["lastLine"])
+
+        self.client.push([(time.time_ns(), labels, "INFO back")]).checked("the push")
+        self.until(lambda: len(self.endpoint.bodies("chat")), equals=2)
+        end = self.endpoint.bodies("chat")[1]["text"]
+        self.assertRegex(end, rf"over after 2\d min, from (\w+ \d+ )?{clock} to")
+
+    def test_alerts_that_a_message_leaves_out_are_counted_and_linked(self) -> None:
+        self.start(chats=[self.hook("chat")])
+        self.log_errors(*(f"service-{number}" for number in range(12)))
+        self.fire("Each", BY_SERVICE)
+        text = self.first("chat")["text"]
+        link = "<http://logs.example/#page=alerts&amp;org=a|all alerts>"
+        self.assertIn(f"and {12 - text.count('•')} more · {link}", text)
+
     def test_service_in_routes_groups_and_silences(self) -> None:
         shop = self.hook("shop", matchers='{service="shop"}', group_by=["service"])
         self.start(webhooks=[shop, self.hook("rest", matchers='{service!="shop"}')])

@@ -37,6 +37,8 @@ public struct Cause: Equatable, Sendable {
     public var deployment: Deployment?
     /// When the alert's lines began to rise, if that was within its first window.
     public var onset: Timestamp?
+    /// Of an alert about too few lines, the last one before it began.
+    public var lastLine: Timestamp?
 
     public init() {}
 }

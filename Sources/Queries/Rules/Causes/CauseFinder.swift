@@ -7,12 +7,16 @@ import PlainSearch
 /// Finds an alert's quote and ``Cause``, for its notifications and its page (decision 0083).
 public struct CauseFinder: Sendable {
     /// In the order in which they must run. The result is true after each, so a caller can stop.
-    public enum Step: CaseIterable, Sendable { case quote, errors, neighbours, novelty, deployment }
+    public enum Step: CaseIterable, Sendable {
+        case quote, lastLine, errors, neighbours, novelty, deployment
+    }
 
     private static let sampleLines = 50
     private static let day = UTCDay.nanoseconds
     /// An error is new if it has not occurred for so long.
     private static let newAfter = 30 * day
+    /// The last line before a silence is searched for this long before the alert's window.
+    private static let silenceMax = 7 * day
 
     public let query: CauseQuery
     private let logs: any CauseLogs
@@ -28,6 +32,7 @@ public struct CauseFinder: Sendable {
     private var causes: [Suspect] = []
     private var deployment: Cause.Deployment?
     private var risenAt: Timestamp?
+    private var lastLine: Timestamp?
 
     /// Returns nil if the rule reads no lines.
     public init?(_ query: CauseQuery, in logs: any CauseLogs, isForPage: Bool = false) throws {
@@ -49,6 +54,7 @@ public struct CauseFinder: Sendable {
         cause.errors += others.map { $0.counted(isCause: false, ownServices: services) }
         cause.deployment = deployment
         cause.onset = risenAt
+        cause.lastLine = lastLine
         return cause
     }
 
@@ -99,6 +105,8 @@ public struct CauseFinder: Sendable {
     public mutating func run(_ step: Step) async throws {
         switch step {
         case .quote: try await findLines()
+        case .lastLine: try await findLastLine()
+        case _ where query.isResolved: return
         case .errors: try await findErrors()
         case .neighbours:
             guard let attribution else { return }
@@ -179,6 +187,16 @@ public struct CauseFinder: Sendable {
             sampled = found.filter { branch.includes($0.allLabels) }.map(SampledLine.init)
             return
         }
+    }
+
+    private mutating func findLastLine() async throws {
+        guard lines.isSilence, lines.isExact else { return }
+        var time = lines.times(at: query.since)
+        lastLine = sample.map(\.entry.time).first { $0 < time.end }
+        guard lastLine == nil else { return }
+        time.start = time.start.saturatingSubtract(Self.silenceMax)
+        let earlier = try await logs.newest(Self.sampleLines, of: lines.query, in: time)
+        lastLine = earlier.first { lines.includes($0.allLabels) }?.entry.time
     }
 
     private func hasFired(_ branch: AlertLines) async throws -> Bool {

@@ -13,6 +13,8 @@ public struct CauseQuery: Hashable, Sendable {
     var time: Timestamp
     /// A selector for the streams that the receiver may be told about; empty for all.
     var audience = ""
+    /// A resolution needs no cause, only the start of its silence.
+    var isResolved = false
 
     func write(to object: inout JSONObject) {
         object.string("query", expression)
@@ -20,6 +22,7 @@ public struct CauseQuery: Hashable, Sendable {
         object.int("since", Int(since))
         object.int("time", Int(time))
         object.string("audience", audience)
+        if isResolved { object.bool("resolved", true) }
     }
 }
 
@@ -38,5 +41,6 @@ extension CauseQuery {
         since = try json.required("since", \.integer)
         time = try json.required("time", \.integer)
         audience = try json.required("audience", \.string)
+        isResolved = json["resolved"] == .boolean(true)
     }
 }

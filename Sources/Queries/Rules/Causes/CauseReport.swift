@@ -68,6 +68,7 @@ public struct CauseReport: Sendable {
             object.string("at", RFC3339.text(deployment.time))
         }
         object.objectOrNull("quote", finder?.quote, Self.write)
+        if let time = cause.lastLine { object.string("lastLine", RFC3339.text(time)) }
         object.string("runbook", runbook)
         object.strings("warnings", warnings.sorted())
         return object.closed

@@ -25,7 +25,7 @@ extension AlertNotice {
         if let reason = annotation(Self.reasonAnnotation) {
             return row + [.text(reason.cut(to: textMax))]
         }
-        let period = periods.last ?? TimeRange(start: activeAt, end: clearedAt ?? endsAt)
+        let period = datedPeriods.last ?? TimeRange(start: start, end: clearedAt ?? endsAt)
         let length = MessageTime.length(of: period)
         return row + [.literal("over after \(length), \(times.period(period))")]
     }
@@ -104,15 +104,25 @@ extension AlertNotice {
 
     var since: Timestamp { periods.first?.start ?? activeAt }
 
+    /// When the problem began, as far as that is known: a silence with its last line.
+    var start: Timestamp {
+        cause?.lastLine ?? cause?.onset ?? activeAt.saturatingSubtract(reading?.silentFor ?? 0)
+    }
+
+    /// The first one begins with the problem, instead of its window.
+    private var datedPeriods: [TimeRange] {
+        var periods = periods
+        guard let first = periods.first else { return [] }
+        if let onset = cause?.onset, first.contains(onset) { periods[0].start = onset }
+        if let last = cause?.lastLine, last < first.end { periods[0].start = last }
+        return periods
+    }
+
     private func when(_ times: MessageTime) -> String {
         // A firing notice ends with its evaluation, and periods are in whole seconds.
         let present = endsAt.saturatingSubtract(.nanosecondsPerSecond)
-        if periods.allSatisfy({ $0.end > present }) {
-            return "since " + times.moment(cause?.onset ?? activeAt)
-        }
-        var periods = periods
-        if let onset = cause?.onset, periods[0].contains(onset) { periods[0].start = onset }
-        return periods.map(times.period).joined(separator: " and ") + ", found late"
+        if periods.allSatisfy({ $0.end > present }) { return "since " + times.moment(start) }
+        return datedPeriods.map(times.period).joined(separator: " and ") + ", found late"
     }
 
     // MARK: links

@@ -24,12 +24,14 @@ struct AlertText: Sendable {
     private let causes: CauseText
     /// With `group_by`, or for one cause, a message can have the alerts of several rules.
     private let names: [String]
+    private let listLink: String
     let firingCount: Int
 
-    init(_ notices: [AlertNotice], at now: Timestamp) {
+    init(_ notices: [AlertNotice], at now: Timestamp, listLink: String = "") {
         let firing = notices.filter { !$0.isResolved }
         var seen: Set<String> = []
         self.notices = firing + notices.filter(\.isResolved)
+        self.listLink = listLink
         times = MessageTime(now: now)
         causes = CauseText(notices)
         names = self.notices.map(\.name).filter { seen.insert($0).inserted }
@@ -89,6 +91,7 @@ struct AlertText: Sendable {
         lower(\.linked, to: 0)
         lower(\.detailed, to: 0)
         lower(\.causesMax, to: 0)
+        lower(\.named, to: notices.count > 1 ? 0 : 1)
         return layouts
     }
 
@@ -134,7 +137,11 @@ struct AlertText: Sendable {
             }
         }
         if layout.named < notices.count {
-            rows.append([.literal("\u{2026} and \(notices.count - layout.named) more")])
+            let omitted = notices.count - layout.named
+            let text = layout.named > 0 ? "\u{2026} and \(omitted) more" : "\(omitted) alerts"
+            let link =
+                listLink.isEmpty ? [] : [MessageSpan.link(title: "all alerts", url: listLink)]
+            rows.append(Self.separated([.literal(text)] + link))
         }
         return rows + causeRows + shared
     }

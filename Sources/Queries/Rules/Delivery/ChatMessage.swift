@@ -17,7 +17,8 @@ public struct ChatMessage: Sendable {
     /// - Parameter isBrief: only the name and the state, for a service that has rejected the full
     ///   message.
     public init(_ notification: Notification, isBrief: Bool = false) {
-        alerts = AlertText(notification.notices, at: notification.sentAt)
+        alerts = AlertText(
+            notification.notices, at: notification.sentAt, listLink: notification.inboxLink)
         digest = ErrorDigest(notification)
         self.isBrief = isBrief
     }
@@ -48,10 +49,10 @@ public struct ChatMessage: Sendable {
     }
 
     /// Many services accept this form. Its limit is the lowest of theirs, Discord's. A digest first
-    /// tries the size that none of them truncates.
+    /// tries Slack's, above which Slack splits a post without regard to its markup.
     public var slack: [UInt8] {
         var object = JSONObject()
-        let lengthMax = digest == nil || isCompact ? 2000 : 10_000
+        let lengthMax = digest == nil || isCompact ? 2000 : 4000
         object.string("text", text(.slack, lengthMax: lengthMax))
         object.bool("unfurl_links", false)
         object.bool("unfurl_media", false)

@@ -61,7 +61,11 @@ struct ErrorDigest: Sendable {
     /// Returns the rendering that names the most errors and fits.
     func fitted<Body>(isBrief: Bool, _ render: ([Row]) -> Body, fits: (Body) -> Bool) -> Body {
         var best = render(rows(Layout(named: 0, linked: 0, headlineMax: 0)))
-        if !fits(best) { return render([[.text(counts)]]) }
+        if !fits(best) {
+            let link = MessageSpan.link(title: "all errors", url: inboxLink)
+            let linked = render([[.text(counts), .separator, link]])
+            return fits(linked) ? linked : render([[.text(counts)]])
+        }
         if isBrief { return best }
         for headlineMax in [ChatMessage.lineMax, 120] {
             let layout = Layout(named: notices.count, linked: .max, headlineMax: headlineMax)

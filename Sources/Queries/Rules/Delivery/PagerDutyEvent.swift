@@ -8,6 +8,7 @@ public enum PagerDutyEvent {
     /// With these limits, an event stays below PagerDuty's 512 KB even if every character is escaped.
     private static let detailsMax = 30
     private static let detailLengthMax = 1000
+    private static let linkBytesMax = 8000
 
     /// - Parameter isBrief: only the required fields, after PagerDuty has rejected the full event.
     public static func json(
@@ -33,7 +34,7 @@ public enum PagerDutyEvent {
                 details.pairs("annotations", shortened(notice.annotations))
                 details.string("value", GoNumber.general(notice.value))
                 if let quote = notice.quote {
-                    details.string("headline", quote.text())
+                    details.string("headline", quote.text(headlineMax: detailLengthMax))
                     details.string("line", quote.line)
                 }
                 details.string(digest == nil ? "message" : "errors", message.text(.plain, lengthMax: 32_000))
@@ -42,7 +43,8 @@ public enum PagerDutyEvent {
         if isBrief { return object.closed }
         object.string("client", "Sigyn")
         if externalURL.hasPrefix("http") { object.string("client_url", externalURL) }
-        object.objects("links", notice.links.filter { $0.url.hasPrefix("http") }) { link, object in
+        let links = notice.links.filter { $0.url.hasPrefix("http") && $0.url.utf8.count <= linkBytesMax }
+        object.objects("links", links) { link, object in
             object.string("href", link.url)
             object.string("text", link.title)
         }

@@ -17,11 +17,11 @@ public struct AlertLinks: Sendable {
 
     private var tenantParameter: String { tenant.map { "&org=" + LinkText.escaped($0) } ?? "" }
 
+    var alertList: String { pageURL + "/#page=alerts" + tenantParameter }
+
     /// The page of the alerts that have these labels; without a name, the list of all.
     func alertPage(_ labels: Labels, since: Timestamp) -> String {
-        guard let name = labels["alertname"] else {
-            return pageURL + "/#page=alerts" + tenantParameter
-        }
+        guard let name = labels["alertname"] else { return alertList }
         let filter = labels.pairs.filter { $0.name != "alertname" }.map {
             "l.\(LinkText.escaped($0.name))=\(LinkText.escaped($0.value))&"
         }

@@ -95,7 +95,7 @@ public struct Notification: Equatable, Sendable {
     public var groupLabels: Labels?
     /// For Alertmanagers, the nanoseconds for which a firing alert counts; 0 for chats.
     public var validity: Int64 = 0
-    /// Of a digest, the page that lists all its errors.
+    /// The page that lists all its errors or alerts, for a message that leaves some out.
     public var inboxLink = ""
     /// The time of this attempt, which decides whether times need a date.
     public var sentAt: Timestamp = 0

@@ -1,4 +1,5 @@
 import LogModel
+import LogQL
 import LokiAPI
 
 /// What a rule has measured for an alert, in words. It has no text of lines.
@@ -11,14 +12,19 @@ struct AlertReading: Equatable, Sendable {
     var statement: String?
     /// Such as "limit 2 %".
     var limit: String?
+    /// Nanoseconds before the alert's start in which there was certainly no line.
+    var silentFor: Int64 = 0
 }
 
 extension AlertReading {
-    init(of alert: Alert, _ rule: CompiledRule) {
+    /// - Parameter offset: the group's `query_offset`.
+    init(of alert: Alert, _ rule: CompiledRule, offset: Int64) {
         labelNames = alert.series.pairs.map(\.name)
         value = rule.meaning.text(of: alert.value)
         statement = rule.meaning.statement(of: alert.value)
         limit = rule.meaning.limit
+        guard let empty = rule.metric?.emptyRange else { return }
+        silentFor = empty.range.saturatingAdd(empty.offset).saturatingAdd(offset)
     }
 
     init(_ json: JSONValue) throws(FormatError) {
@@ -26,6 +32,7 @@ extension AlertReading {
         value = try json.required("value", \.string)
         statement = try json.optional("statement", \.string)
         limit = try json.optional("limit", \.string)
+        silentFor = try json.optional("silent_for", \.integer) ?? 0
     }
 
     func write(to object: inout JSONObject) {
@@ -33,5 +40,6 @@ extension AlertReading {
         object.string("value", value)
         if let statement { object.string("statement", statement) }
         if let limit { object.string("limit", limit) }
+        if silentFor != 0 { object.int("silent_for", Int(silentFor)) }
     }
 }

@@ -188,6 +188,9 @@ struct DirectPlan {
         if case .group(let labels) = batch { notification.groupLabels = labels }
         notification.notices =
             receiver.hasIncidents ? incidentNotices(due, open: open) : due.map(notice)
+        if !receiver.hasIncidents && due.count > 1 {
+            notification.inboxLink = routes.links.alertList
+        }
         guard receiver.wantsContext else { return notification }
         let changed = Set(due.map(\.alert.labels))
         let unchanged = open.filter { !changed.contains($0.alert.labels) }
@@ -224,7 +227,9 @@ struct DirectPlan {
         if notice.isResolved, let openedAt = item.alert.incidentOpenedAt[record] {
             notice.startsAt = openedAt
         }
-        notice.reading = rule(of: item).map { AlertReading(of: item.alert, $0) }
+        notice.reading = rule(of: item).map {
+            AlertReading(of: item.alert, $0, offset: before.group.queryOffset)
+        }
         return notice
     }
 
@@ -236,12 +241,17 @@ struct DirectPlan {
     }
 
     private func causeQuery(_ item: Item) -> CauseQuery? {
-        guard let number = item.source.rule, item.alert.state == .firing else { return nil }
+        guard let number = item.source.rule else { return nil }
         let alert = item.alert
         let rule = before.rules[number].compiled
         let time = TimeRange(start: alert.activeAt, end: alert.valueAt ?? planner.time)
         var query = CauseQuery(
             rule, series: alert.series, in: time, offset: before.group.queryOffset)
+        if alert.state != .firing {
+            query.time = query.since
+            query.isResolved = true
+            return rule.firesOnSilence && !receiver.hasIncidents ? query : nil
+        }
         query.audience = routes.audience(of: receiver.name, for: alert, rule: rule.rule)
         return query
     }

@@ -76,7 +76,7 @@ extension AlertNotice {
             labels: labels, annotations: annotations, value: Double(notices.count),
             startsAt: notices.map(\.startsAt).min() ?? 0, endsAt: notices[0].endsAt,
             isResolved: false)
-        activeAt = notices.map(\.activeAt).min() ?? startsAt
+        activeAt = notices.map(\.start).min() ?? startsAt
         incident = notices[0].incident
     }
 }

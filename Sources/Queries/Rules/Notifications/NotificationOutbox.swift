@@ -51,7 +51,7 @@ extension NotificationOutbox {
             object.int("validity", Int(notification.validity))
             object.int("omitted", notification.omitted)
             if let labels = notification.groupLabels { object.pairs("group", labels.pairs) }
-            if notification.isDigest { object.string("inbox", notification.inboxLink) }
+            if !notification.inboxLink.isEmpty { object.string("inbox", notification.inboxLink) }
             object.objects("alerts", notification.notices) { notice, object in
                 var bare = notice
                 bare.forgetQuote()

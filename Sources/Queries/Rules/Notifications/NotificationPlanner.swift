@@ -105,7 +105,7 @@ public struct NotificationPlanner {
                 notice.isRepeat = alert.isKnown(to: .alertmanager)
                 notice.link = link
                 if let rule = source.rule, run.rules[rule].compiled.meaning.isSearch {
-                    describe(alert, of: run.rules[rule].compiled, in: &notice)
+                    describe(alert, of: run.rules[rule].compiled, run.group, in: &notice)
                 }
                 notices.append(notice)
                 run.update(alert.labels, of: source) { $0.lastSentAt[.alertmanager] = time }
@@ -123,9 +123,11 @@ public struct NotificationPlanner {
     }
 
     /// Adds what an Alertmanager's templates cannot know. The alerts of an `expr` stay as in Loki.
-    private func describe(_ alert: Alert, of rule: CompiledRule, in notice: inout AlertNotice) {
+    private func describe(
+        _ alert: Alert, of rule: CompiledRule, _ group: RuleGroup, in notice: inout AlertNotice
+    ) {
         var described = AlertNotice(alert, externalLabels: routes.externalLabels, validUntil: time)
-        described.reading = AlertReading(of: alert, rule)
+        described.reading = AlertReading(of: alert, rule, offset: group.queryOffset)
         let lead = described.lead(MessageTime(now: time), textMax: 300)
         let name = notice.annotation("summary") == nil ? "summary" : "sigyn_summary"
         let others = notice.annotations.filter { $0.name != name }

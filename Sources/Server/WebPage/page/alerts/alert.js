@@ -86,6 +86,8 @@ class AlertPage {
     #length = 0n;
     /** Only the latest load of each kind is shown. */
     #loads = { subject: 0, curve: 0, evidence: "" };
+    /** @type {bigint | undefined} */
+    #lastLine;
     /** @type {string | undefined} */
     #search;
 
@@ -199,12 +201,19 @@ class AlertPage {
         this.#runbookText.textContent = text && !address ? `Runbook: ${text}` : "";
     }
 
+    /** @param {bigint | undefined} lastLine */
+    #showStatus(lastLine) {
+        this.#lastLine = lastLine;
+        this.#status.replaceChildren(...status(this.subject, lastLine));
+    }
+
     /** It stays while the user reads, until the page is about another firing. */
     async #showEvidence() {
         const { rule, labels, span, alert, mayBeHidden } = this.subject;
         const key = JSON.stringify([rule?.revision, labels, `${span?.start}`, mayBeHidden]);
         if (key === this.#loads.evidence) return;
         this.#loads.evidence = key;
+        this.#showStatus(undefined);
         const runbook = alert?.annotations.runbook_url ?? alert?.annotations.runbook;
         this.#showRunbook(runbook);
         if (!rule || mayBeHidden) return;
@@ -215,6 +224,7 @@ class AlertPage {
             const evidence = await loadEvidence(this.subject, rule, this.context);
             if (key !== this.#loads.evidence) return;
             this.#search = evidence.search;
+            this.#showStatus(evidence.lastLine);
             this.#showRunbook(runbook ?? evidence.runbook);
             this.#errors.replaceChildren(evidence.errors);
             this.#changes.replaceChildren(evidence.changes);
@@ -244,7 +254,7 @@ class AlertPage {
         const { name, rule, episodes } = subject;
         document.title = `${name}: ${stateOf(subject)} · Sigyn`;
         this.#problems.replaceChildren();
-        this.#status.replaceChildren(...status(subject));
+        this.#showStatus(this.#lastLine);
         this.silencer.show(subject);
         this.#about.replaceChildren(
             othersSection(subject),

@@ -18,6 +18,7 @@ import { isReadable } from "./words.js";
  * @typedef {{term: string, headline: string, place: string, service: string, count: number,
  *     change: string}} CountedError without a change, it is no cause
  * @typedef {{lines: Lines | null, scope: Lines | null, errors: CountedError[], runbook: string,
+ *     lastLine?: string,
  *     deployment: {service: string, version: string, at: string} | null, warnings: string[]}} Cause
  * @typedef {{from: bigint, to: bigint}} Range
  * @typedef {import("../app.js").Context} Context
@@ -170,6 +171,7 @@ export async function loadEvidence({ name, labels, alert, span }, rule, context)
     const lines = cause.lines ?? cause.scope;
     return {
         runbook: cause.runbook,
+        lastLine: cause.lastLine ? instant(cause.lastLine) : undefined,
         search: lines?.search,
         errors: cause.scope ? errorsSection(cause, cause.scope.search, around) : "",
         changes: cause.scope ? changesSection(cause, cause.scope, compared, context) : "",

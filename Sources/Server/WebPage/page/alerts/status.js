@@ -40,17 +40,21 @@ export function stateOf(subject) {
     return rule.state === "unknown" || undecidedReason(subject) ? "undecided" : "not firing";
 }
 
-/** @param {Subject} subject */
-function timeline({ alert, episode, span }) {
+/**
+ * @param {Subject} subject
+ * @param {bigint} [lastLine] of an alert about too few lines
+ */
+function timeline({ alert, episode, span }, lastLine) {
     const period = alert && periodOf(alert);
     if (period) return `for late lines of ${rangeLabel(period.from, period.to, scope.zone)}`;
     if (alert) {
-        const start = instant(alert.activeAt);
+        const start = (!span?.end && lastLine) || instant(alert.activeAt);
         return `since ${timeText(start)} (${roughly(nowNanoseconds() - start)})`;
     }
     if (!span) return "";
-    if (!span.end || episode?.isEndUnknown) return `began ${timeText(span.start)}`;
-    return `fired ${timeText(span.start)} – ${timeText(span.end)} (${roughly(span.end - span.start)})`;
+    if (!span.end || episode?.isEndUnknown) return `began ${timeText(lastLine ?? span.start)}`;
+    const silence = lastLine ? `silent from ${timeText(lastLine)}, ` : "";
+    return `${silence}fired ${timeText(span.start)} – ${timeText(span.end)} (${roughly(span.end - span.start)})`;
 }
 
 /** @param {Subject} subject */
@@ -83,8 +87,11 @@ function remarks(subject) {
     return texts.filter(Boolean).map((text) => el("p", { class: "caution" }, text));
 }
 
-/** @param {Subject} subject */
-export function status(subject) {
+/**
+ * @param {Subject} subject
+ * @param {bigint} [lastLine] of an alert about too few lines
+ */
+export function status(subject, lastLine) {
     const { name, labels, alert, episode } = subject;
     const { service_name: service, ...others } = labels;
     const state = stateOf(subject);
@@ -93,7 +100,7 @@ export function status(subject) {
         : [episode?.summary && `When it fired: ${episode.summary}`];
     const facts = [
         el("span", { class: `pill ${state}` }, state),
-        el("span", {}, timeline(subject)),
+        el("span", {}, timeline(subject, lastLine)),
         labelTerms(others).map((text) => quoted("span", { class: "label" }, text)),
     ];
     return [

@@ -24,6 +24,9 @@ public struct AgentReport: Equatable, Sendable {
             self.error = ReportedText.cleaned(error)
             self.remedy = ReportedText.cleaned(remedy)
         }
+
+        /// The same for failures with a like cause, whereas their errors may vary.
+        public var kind: String { check + " " + remedy }
     }
 
     public struct Source: Equatable, Sendable {
@@ -45,6 +48,8 @@ public struct AgentReport: Equatable, Sendable {
     public static let bytesMax = 64 << 10
     /// The maximum number of failures, and of notes, of one source.
     public static let detailsMax = 10
+    /// The check of a failure that means that lines will never be shipped.
+    public static let lossCheck = "loss"
 
     public var id: String
     public var host: String

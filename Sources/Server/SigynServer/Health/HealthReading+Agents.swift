@@ -9,10 +9,12 @@ extension HealthReading {
     struct AgentFinding {
         var agent: AgentStatus
         var source: String?
+        /// Names a failure that began while the source had another.
+        var failure: String?
         var status: HealthStatus
     }
 
-    /// For each tenant and alert name. Admin lists all.
+    /// For each tenant and alert name, and as many for later failures. Admin lists all.
     private static let agentAlertsMax = 50
 
     var agentsDown: [AgentFinding] {
@@ -23,8 +25,9 @@ extension HealthReading {
 
     var failingSources: [AgentFinding] {
         services.senders.agents.statuses.flatMap { agent in
-            agent.failingSources.map {
-                AgentFinding(agent: agent, source: $0.name, status: .failing($0.summary))
+            agent.sourceFailures.map {
+                AgentFinding(
+                    agent: agent, source: $0.source, failure: $0.failure, status: $0.status)
             }
         }
     }
@@ -36,22 +39,36 @@ extension HealthReading {
             var labels = common
             labels["tenant"] = tenant
             labels["source"] = finding.source
-            // The same failure on many hosts shares its notifications.
-            let cause = labels.description
+            // The same failure on many hosts shares its notifications. So do the later failures of
+            // a source, which do not wait for those of its first.
+            let cause = labels.description + (finding.failure == nil ? "" : " later")
+            labels["failure"] = finding.failure
+            let incident = labels.description
             labels["host"] = finding.agent.record.report.host
             guard var condition = finding.status.condition(labels, at: now) else { continue }
             condition.cause = cause
-            condition.incident = cause
+            condition.incident = incident
+            if finding.source == nil && finding.agent.state == .silent {
+                condition.since = min(now, finding.agent.record.receivedAt)
+            }
             byTenant[tenant, default: [:]][labels] = condition
         }
         let announced = Set(firing.map(\.labels))
         return byTenant.flatMap { tenant, found in
-            // An alert that gave way to another would read as resolved.
-            let kept = found.values.filter { announced.contains($0.labels) }
-            let new = found.values.filter { !announced.contains($0.labels) }
-            let room = max(0, Self.agentAlertsMax - kept.count)
-            let added = new.sorted { $0.labels < $1.labels }.prefix(room)
-            return (kept + added).map { ServerCondition($0, tenant: tenant) }
+            let tiers = Dictionary(grouping: found.values) { $0.labels.has("failure") }.values
+            return tiers.flatMap { Self.limited($0, announced: announced) }.map {
+                ServerCondition($0, tenant: tenant)
+            }
         }
+    }
+
+    private static func limited(
+        _ conditions: [SelfAlertCondition], announced: Set<Labels>
+    ) -> [SelfAlertCondition] {
+        // An alert that gave way to another would read as resolved.
+        let kept = conditions.filter { announced.contains($0.labels) }
+        let new = conditions.filter { !announced.contains($0.labels) }
+        return kept
+            + new.sorted { $0.labels < $1.labels }.prefix(max(0, agentAlertsMax - kept.count))
     }
 }

@@ -13,6 +13,8 @@ struct AgentRecord: Equatable {
     var receivedAt: Timestamp
     /// Since when the report has had its state.
     var since: Timestamp
+    /// By the name of each source that fails, or has failed recently.
+    private(set) var failureGroups: [String: FailureGroups] = [:]
     /// About its stored size.
     private(set) var byteCount = 0
 
@@ -24,11 +26,19 @@ struct AgentRecord: Equatable {
         since = previous?.report.state == new.state ? previous?.since ?? now : now
         let before = Dictionary(grouping: previous?.report.sources ?? [], by: \.name)
         for (index, source) in new.sources.enumerated() {
-            let decided = Set(source.passed + source.failures.map(\.check))
+            // A downgraded agent would never disprove a loss.
+            let decided = Set(
+                source.passed + source.failures.map(\.check) + [AgentReport.lossCheck])
             let earlier = before[source.name]?.first { $0.type == source.type }?.failures ?? []
             let failures = source.failures + earlier.filter { !decided.contains($0.check) }
             report.sources[index].failures = Array(failures.prefix(AgentReport.detailsMax))
             report.sources[index].passed = []
+        }
+        for source in report.sources {
+            var groups = previous?.failureGroups[source.name] ?? FailureGroups()
+            let earlierCount = before[source.name]?.first?.failures.count ?? 0
+            groups.update(source, wasFull: earlierCount >= AgentReport.detailsMax, at: now)
+            if !groups.isEmpty { failureGroups[source.name] = groups }
         }
         report.shrink()
         byteCount = stored.utf8.count
@@ -53,6 +63,15 @@ extension AgentRecord: Document {
         self.receivedAt = receivedAt
         self.since = since
         byteCount = text.utf8.count
+        for (name, groups) in json["groups"]?.object ?? [] {
+            failureGroups[name] = try FailureGroups(groups)
+        }
+        // Up to 0.7.0, all failures of a source had one alert.
+        for source in self.report.sources where failureGroups[source.name] == nil {
+            var groups = FailureGroups()
+            groups.update(source, wasFull: false, at: receivedAt)
+            if !groups.isEmpty { failureGroups[source.name] = groups }
+        }
     }
 
     var stored: String {
@@ -61,6 +80,8 @@ extension AgentRecord: Document {
         json.set("credential", .text(credential))
         json.set("received", receivedAt)
         json.set("since", since)
+        let groups = failureGroups.sorted { $0.key < $1.key }.map { ($0.key, $0.value.json) }
+        if !groups.isEmpty { json.set("groups", .members(groups)) }
         return json.value.text
     }
 }

@@ -86,15 +86,28 @@ struct AgentStatus: Sendable {
 
     var problem: String? { if case .failing(let summary, _) = health { summary } else { nil } }
 
-    /// The summaries of `SigynSourceFailing`.
-    var failingSources: [(name: String, summary: String)] {
+    var failingSourceCount: Int {
+        isRetired ? 0 : record.report.sources.count { !$0.failures.isEmpty }
+    }
+
+    /// The alerts of `SigynSourceFailing`. `failure` is nil for the first one of a source.
+    var sourceFailures: [(source: String, failure: String?, status: HealthStatus)] {
         if isRetired { return [] }
-        return record.report.sources.compactMap { source in
-            guard let first = source.failures.first else { return nil }
-            let subject = first.error.contains(first.subject) ? "" : "\(first.subject): "
-            let more = source.failures.count > 1 ? ". Admin lists more failures" : ""
-            let what = "Source \(source.name) on \(record.report.host) is failing"
-            return (source.name, "\(what): \(subject)\(first.error). \(first.remedy)\(more)")
+        return record.report.sources.flatMap { source in
+            (record.failureGroups[source.name]?.failing(in: source) ?? []).map { name, failures in
+                (source.name, name.isEmpty ? nil : name, status(of: source, with: failures))
+            }
         }
+    }
+
+    private func status(
+        of source: AgentReport.Source, with failures: [AgentReport.Failure]
+    ) -> HealthStatus {
+        guard let first = failures.first else { return .unknown }
+        let subject = first.error.contains(first.subject) ? "" : "\(first.subject): "
+        let more = source.failures.count > 1 ? ". Admin lists more failures" : ""
+        let state = first.check == AgentReport.lossCheck ? "has missed logs" : "is failing"
+        let what = "Source \(source.name) on \(record.report.host) \(state)"
+        return .failing("\(what): \(subject)\(first.error). \(first.remedy)\(more)")
     }
 }

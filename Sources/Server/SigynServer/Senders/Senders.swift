@@ -70,7 +70,7 @@ final class Senders: Sendable {
         let statuses = agents.statuses
         page.gauge(
             "sigyn_sources_failing", "Sources that logship reports as failing.",
-            Double(statuses.reduce(0) { $0 + $1.failingSources.count }))
+            Double(statuses.reduce(0) { $0 + $1.failingSourceCount }))
         page.gauge(
             "sigyn_agents_down", "Agents that cannot start, or have stopped reporting.",
             Double(statuses.count { $0.problem != nil }))

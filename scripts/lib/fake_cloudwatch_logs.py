@@ -26,6 +26,8 @@ class FakeCloudWatchLogs(Listener):
 
     def __init__(self) -> None:
         self.groups: defaultdict[str, list[Event]] = defaultdict(list)
+        # By group, further members of its description.
+        self.details: defaultdict[str, dict[str, object]] = defaultdict(dict)
         self.downloads: Counter[tuple[str, str]] = Counter()
         super().__init__(LOOPBACK, _Handler)
         self.url = f"http://{self.address}"
@@ -33,7 +35,8 @@ class FakeCloudWatchLogs(Listener):
     def respond(self, query: dict[str, Any]) -> dict[str, object]:
         group = query.get("logGroupName") or query.get("logGroupIdentifier")
         if not group:
-            return {"logGroups": [{"logGroupName": name} for name in self.groups]}
+            described = [{"logGroupName": name} | self.details[name] for name in self.groups]
+            return {"logGroups": described}
         now = time.time() * 1000
         times = range(query["startTime"], query.get("endTime", 2**62) + 1)
         arrived = [event for event in self.groups[group] if event.arrival_milliseconds <= now]

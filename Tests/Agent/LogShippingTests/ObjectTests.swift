@@ -167,6 +167,30 @@ import Testing
         #expect(server.stored.map(\.text).sorted() == ((0..<40).map { "line \($0)" } + ["late", "changed"]).sorted())
     }
 
+    @Test(arguments: [[], ["before"]]) func `the objects of a stop are read, although they are older than look_back`(earlier: [String])
+        throws
+    {
+        let cloud = try Cloud("stopped\(earlier.count)")
+        let (folder, server) = (TemporaryFolder(), PushReceiver())
+        let source =
+            "  - type: s3\n    bucket: \(cloud.bucket)\n    poll: 100ms\n    look_back: 2s\n    start_from: 1h\n    aws: {region: us-east-1, s3_endpoint: '\(cloud.moto.endpoint)'}\n"
+        let text = Configuration.text(server, state: "\(folder.path)/state", sources: source)
+        for line in earlier { try cloud.put(line, line + "\n") }
+        let first = try RunningAgent(text)
+        try server.wait { $0.count == earlier.count }
+        try eventually { access("\(folder.path)/state/s3.objects.json", F_OK) == 0 }
+        try first.waitUntilSettled()
+        first.stop()
+        try cloud.put("during", "during\n")
+        let aged = WallClock.system.now() + 3 * .nanosecondsPerSecond
+        try eventually { WallClock.system.now() > aged }
+        let second = try RunningAgent(text)
+        try server.wait { $0.count == earlier.count + 1 }
+        try second.waitUntilSettled()
+        second.stop()
+        #expect(server.stored.map(\.text) == earlier + ["during"])
+    }
+
     @Test func `a bucket that was read before the answer is read again with the same lines`() throws {
         let cloud = try Cloud("relisted")
         let folder = TemporaryFolder()

@@ -21,7 +21,34 @@ import Testing
         }
         let report = health.report(name: "files", type: "file")
         #expect(report.failures.map(\.subject) == (expected == "failing" ? ["a"] : []))
-        #expect(report.passed == (expected == "passed" ? ["read"] : []))
+        #expect(report.passed.contains("read") == (expected == "passed"))
+    }
+
+    @Test func `many lasting failures hide neither a later one nor a loss`() {
+        let time = Monitor(Int64(0))
+        let health = SourceHealth(clock: WallClock(now: { 0 }, monotonic: { time.withLock { $0 } }))
+        var problems = ["disk": SourceProblem("no", remedy: "Repair it")]
+        func fail(_ subjects: [String]) -> AgentReport.Source {
+            for subject in subjects { problems[subject] = SourceProblem("no", remedy: "Allow it") }
+            for _ in 0..<3 {
+                time.withLock { $0 += 5 * .nanosecondsPerSecond }
+                health.recordRound(.read, problems)
+            }
+            return health.report(name: "files", type: "file")
+        }
+        _ = fail([])
+        _ = fail((0..<30).map { "a\($0)" })
+        health.recordLoss(of: "gone", SourceProblem("deleted", remedy: "Keep it"))
+        #expect(fail(["z"]).failures.prefix(4).map(\.subject) == ["z", "gone", "disk", "a0"])
+        time.withLock { $0 += 3600 * .nanosecondsPerSecond }
+        #expect(fail([]).passed == [AgentReport.lossCheck])
+    }
+
+    @Test(
+        arguments: [("s=a;i=20;b=c", 0), ("s=a;i=2a;b=d", 10), ("s=b;i=2a", nil), ("x", nil)]
+            as [(String, UInt64?)])
+    func `cursors tell how many entries journald has removed`(next: String, count: UInt64?) {
+        #expect(JournalCursor(next)?.entries(since: JournalCursor("s=a;i=1f;b=c")) == count)
     }
 
     @Test(arguments: [

@@ -90,7 +90,8 @@ import Testing
         #expect(read.startsAt == 1_795_690_800_000_000_000)
         #expect(read.has("a/1.gz", #""0f343b0931126a20f133d67c2b018a3b""#) && read.has("b.log", #""x-2""#))
         #expect(!read.has("b.log", #""x-3""#) && !read.has("c.log", #""x-2""#))
-        #expect(String(decoding: read.bytes, as: UTF8.self) == Self.objects)
+        #expect(read.unreadFrom == 1_795_692_910_000_000_000)
+        #expect(try BucketCheckpoint(read.bytes, path: "s3.objects.json") == read)
     }
 }
 

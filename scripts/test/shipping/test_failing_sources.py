@@ -122,6 +122,18 @@ class FailingSourceTests(ProcessTest):
         self.until(lambda: self.chat.count("SigynSourceFailing"), equals=2)
         self.until(lambda: self.server.lines('{host="web-1"}'), equals=["line", "next"])
 
+    def test_a_second_failure_notifies_although_the_first_lasts(self):
+        first, second = self.create("a.txt", mode=0), self.directory / "b.txt"
+        self.ship({"files": {"type": "file", "paths": [str(first), str(second)]}})
+        self.until(lambda: self.chat.count(f"{first}: Permission"))
+        self.create(second, mode=0)
+        self.until(lambda: self.chat.count(f"{second}: Permission"))
+        self.assertEqual(self.server.metric("sigyn_sources_failing"), 1)
+        second.chmod(0o644)
+        self.until(lambda: self.chat.count("is resolved"))
+        self.assertEqual([alert.get("failure") for alert in self.server.alerts()], [None])
+        self.assertEqual(self.chat.count("SigynSourceFailing"), 3)
+
     def test_a_port_in_use_is_reported_although_logship_exits(self):
         self.ship({"syslog": {"type": "syslog", "tcp": self.chat.address}})
         self.until(lambda: self.chat.count("logship on web-1 cannot start"))

@@ -42,6 +42,9 @@ struct LogGroupProgress: Equatable {
         }
     }
 
+    /// Whether it has passed the time at which it began.
+    var hasAdvanced: Bool { final > arrivedFrom }
+
     /// Whether the first pass begins where the second would, because it has found no later event.
     var isSecondPassCovered: Bool { first == second }
 

@@ -18,8 +18,14 @@ final class LogGroupSource: Source {
     private var paces: [String: LogGroupPace] = [:]
     /// Of the current round, by group or pattern.
     private var problems: [String: SourceProblem] = [:]
+    /// By pattern, the groups of its last listing. They are polled while a listing fails.
+    private var listed: [String: [LogsClient.Group]] = [:]
     /// How far this machine's clock is ahead of AWS', in milliseconds.
     private var clockAhead: Int64 = 0
+
+    /// A new group is listed within so many milliseconds.
+    private static let listingDelay: Int64 = 60_000
+    private static let classRemedy = "Use a log group of the Standard class, or remove it from logship's configuration"
 
     init(_ options: LogGroupOptions, _ place: SourcePlace) throws {
         let flow = place.flow
@@ -38,19 +44,16 @@ final class LogGroupSource: Source {
     func run() {
         while !isOver {
             let began = world.clock.now()
-            var groups: [LogsClient.Group] = []
-            for pattern in options.groups {
-                attempt(pattern) { () throws(AWSError) in
-                    for group in try find(pattern) where !groups.contains(where: { $0.name == group.name }) { groups.append(group) }
-                }
-            }
+            let listedAt = now
+            let groups = listGroups()
+            let isListed = problems.isEmpty
             for group in groups where !isOver {
                 guard paces[group.name, default: LogGroupPace()].beginRound(ofSeconds: options.pollSeconds) else { continue }
                 // One that fails holds back no other.
                 attempt(group.name) { () throws(AWSError) in try poll(group) }
             }
+            if isListed && !isOver { state.listedAt = listedAt }
             if !isOver { reader.lines.flow.health.recordRound(.read, exchange(&problems, with: [:])) }
-            reader.lines.flow.health.setNotes(groups.isEmpty ? ["No log group was found"] : [])
             state.save(force: state.isUrgent)
             world.onIdle(true)
             while !isOver && world.clock.now() - began < Int64(options.pollSeconds * 1e9) { OwnThread.sleep(seconds: 0.1) }
@@ -59,11 +62,48 @@ final class LogGroupSource: Source {
 
     func finish() { state.save(force: true) }
 
+    /// Returns the groups that can be polled, and notes the others.
+    private func listGroups() -> [LogsClient.Group] {
+        var groups: [LogsClient.Group] = []
+        var names: Set<String> = []
+        var notes: [String] = []
+        for pattern in options.groups {
+            let before = listed[pattern] ?? []
+            attempt(pattern) { () throws(AWSError) in listed[pattern] = try find(pattern) }
+            let found = listed[pattern] ?? []
+            for group in found where names.insert(group.name).inserted {
+                if group.isReadable {
+                    groups.append(group)
+                    continue
+                }
+                notes.append("Skipped log group \(group.name): AWS does not allow polling its class \(group.logClass)")
+                if !before.contains(where: { $0.name == group.name }) { world.say("source \(name): \(notes[notes.count - 1])") }
+            }
+            if !found.isEmpty && !found.contains(where: \.isReadable) && problems[pattern] == nil {
+                problems[pattern] = SourceProblem(
+                    "AWS does not allow polling the class of any matching log group", remedy: Self.classRemedy)
+            }
+        }
+        reader.lines.flow.health.setNotes(names.isEmpty ? ["No log group was found"] : notes)
+        return groups
+    }
+
+    /// Reports the events that CloudWatch may have deleted while the group was not polled.
+    private func checkRetention(of group: LogsClient.Group, _ progress: LogGroupProgress) {
+        guard let retention = group.retention, progress.hasAdvanced, progress.final < now.saturatingSubtract(retention)
+        else { return }
+        let error = "log group \(group.name) was not polled for longer than its retention, so events may have expired unread"
+        reader.lines.flow.health.recordLoss(of: group.name, SourceProblem(error, remedy: "Keep logship running, or raise the retention"))
+    }
+
     private func attempt(_ what: String, _ body: () throws(AWSError) -> Void) {
         do throws(AWSError) { try body() } catch {
             metrics.add("logship_listing_failures_total", [("source", name)])
             world.say("source \(name): \(error)")
-            problems[what] = SourceProblem(aws: error, needs: "logs:FilterLogEvents and logs:DescribeLogGroups")
+            problems[what] =
+                error.kind == .refused && error.message.contains("log class")
+                ? SourceProblem("\(error)", remedy: Self.classRemedy)
+                : SourceProblem(aws: error, needs: "logs:FilterLogEvents and logs:DescribeLogGroups")
         }
     }
 
@@ -78,8 +118,14 @@ final class LogGroupSource: Source {
     private var now: Int64 { world.clock.now() / 1_000_000 - clockAhead }
 
     private func poll(_ group: LogsClient.Group) throws(AWSError) {
-        if state.groups[group.name] == nil {
-            let start = now - Int64(options.startSeconds * 1000)
+        if let progress = state.groups[group.name] {
+            checkRetention(of: group, progress)
+        } else {
+            var start = now - Int64(options.startSeconds * 1000)
+            // A group that was created during a stop is read from its beginning.
+            if let created = group.created, let listedAt = state.listedAt, created >= listedAt - Self.listingDelay {
+                start = min(start, created)
+            }
             state.groups[group.name] = LogGroupProgress(arrivedFrom: start, final: start - lookBack)
             state.isUrgent = true
         }

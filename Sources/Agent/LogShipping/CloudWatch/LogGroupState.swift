@@ -9,6 +9,8 @@ struct LogGroupState {
     }
 
     var groups: [String: LogGroupProgress] = [:]
+    /// In milliseconds, when all groups were last listed; nil before the first time.
+    var listedAt: Int64?
     private var unsaved: [String: Events] = [:]
     /// The newest event of each group in each file, by the file's number.
     private var files: [Int: [String: Int64]] = [:]
@@ -28,6 +30,7 @@ struct LogGroupState {
             for (name, value) in document["groups"]?.object ?? [] {
                 guard add(name, value, lookBack: lookBack) else { throw ConfigError("\(path) is corrupt; remove it to \(Self.remedy)") }
             }
+            listedAt = document["listed"]?.integer.map { max(0, $0) } ?? groups.values.map(\.final).max()
         }
         for name in try disk.list(place.stateFolder) where name.hasPrefix("\(source).events.") {
             guard let number = Int(name.dropFirst("\(source).events.".count)), let bytes = try disk.readWhole(eventsPath(number)) else {
@@ -91,7 +94,11 @@ struct LogGroupState {
         }
         let now = delivery.world.clock.now()
         guard force || now - savedAt >= (isUrgent ? 10 : 300) * Timestamp.nanosecondsPerSecond else { return }
-        let bytes = StateFile.bytes(version: 2, [("groups", .members(groups.sorted { $0.key < $1.key }.map { ($0.key, $0.value.json) }))])
+        var members: [(name: String, value: JSONValue)] = [
+            ("groups", .members(groups.sorted { $0.key < $1.key }.map { ($0.key, $0.value.json) }))
+        ]
+        if let listedAt { members.append(("listed", .number("\(listedAt)"))) }
+        let bytes = StateFile.bytes(version: 2, members)
         guard bytes == saved || write(bytes, to: "\(prefix).groups.json") else { return }
         (saved, savedAt, isUrgent) = (bytes, now, false)
         // A group that is no longer polled never advances.

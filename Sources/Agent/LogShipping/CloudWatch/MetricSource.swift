@@ -32,6 +32,8 @@ final class MetricSource: Source {
     private var sent: [MetricsClient.Query: [Timestamp: Sent]] = [:]
     /// True from a restart until the first poll has ended.
     private var mayHaveSentBefore = false
+    /// Whether ``completeUntil`` is the result of a poll, rather than of `start_from`.
+    private var hasProgress = false
     /// The names of the expectations that the last listing has not met.
     private var unmatched: Set<String> = []
 
@@ -49,6 +51,7 @@ final class MetricSource: Source {
             throw ConfigError("\(path) is corrupt; remove it to \(Self.remedy)")
         }
         completeUntil = saved
+        hasProgress = true
         mayHaveSentBefore = true
     }
 
@@ -75,6 +78,8 @@ final class MetricSource: Source {
         let open = now - Int64(options.lookBackSeconds * 1e9)
         if completeUntil < now - Self.ageMax - Self.hour {
             flow.world.say("source \(flow.name): skipping data points older than 14 days, for which CloudWatch lists no metrics")
+            let problem = SourceProblem("unread data points older than 14 days are skipped", remedy: "Keep logship running")
+            if hasProgress { flow.health.recordLoss(of: "CloudWatch metrics in \(region)", problem) }
         }
         // The saved time lies in the future if the clock was set back.
         var start = max(min(completeUntil, end - period), now - Self.ageMax) / period * period
@@ -147,6 +152,7 @@ final class MetricSource: Source {
 
     private func save(completeUntil time: Timestamp) {
         completeUntil = time
+        hasProgress = true
         let bytes = StateFile.bytes(version: 1, [("complete_until", .number("\(time)"))])
         _ = StateFile.write(bytes, to: path, source: flow.name, flow.delivery)
     }

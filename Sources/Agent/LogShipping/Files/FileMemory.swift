@@ -16,6 +16,8 @@ struct FileMemory {
     let isNew: Bool
     /// Seconds since 1970: every file that was read and modified after this has an entry.
     private(set) var horizon: Int64
+    /// The time for which the source was stopped before this start, or a longer one; nil at the first start.
+    let stop: TimeRange?
     /// The files that globs match. Their entries never expire.
     var matched: Set<FileNode> = []
     /// Files that are not open.
@@ -48,6 +50,8 @@ struct FileMemory {
         let positions = try bytes.map { try Positions($0, path: path) } ?? Positions()
         horizon = positions.horizon ?? positions.entries.map(\.seenAt).max() ?? world.clock.now() / Timestamp.nanosecondsPerSecond
         known = positions.entries
+        let lastActive = positions.entries.map(\.seenAt).reduce(horizon, max) - 1
+        stop = isNew ? nil : TimeRange(start: lastActive.saturatingMultiply(by: .nanosecondsPerSecond), end: world.clock.now())
     }
 
     /// Entries of files that are closed, those first that were closed last.

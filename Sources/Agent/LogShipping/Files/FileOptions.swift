@@ -57,7 +57,9 @@ package struct FileOptions: SourceType {
             Setting("rescan", .seconds, \.rescanSeconds, "Interval for discovering new files."),
             Setting("rotate_wait", .seconds, \.rotateWaitSeconds, "Idle time after which a rotated or deleted file is closed."),
             Setting("partial_line_wait", .seconds, \.partialLineSeconds, "Timeout after which a last line without a newline is sent."),
-            Setting("ignore_older", .seconds, \.ignoreOlderSeconds, "Skips files that were last modified longer ago than this."),
+            Setting(
+                "ignore_older", .seconds, \.ignoreOlderSeconds,
+                "Skips files that were last modified longer ago than this, unless logship was stopped then."),
             Setting(
                 "positions_from", .text, \.positionsFrom,
                 "Promtail's `positions.yaml`: the first start resumes each file from it."),

@@ -47,7 +47,8 @@ final class FileScanner {
         finished = finished.filter { matches.nodes.contains($0.key) }
         followed.memory.matched = matches.nodes
         var closed: KnownFiles?
-        for file in matches.new where !followed.reader.flow.isOver && !options.isTooOld(modified: file.info.modified, now: now) {
+        for file in matches.new where !followed.reader.flow.isOver {
+            if options.isTooOld(file.info, now: now, stop: followed.memory.stop) { continue }
             if finished[FileNode(file.info)] == file.info.changed { continue }
             if let view = access.matchedFile(at: file.path, &unreadable) { open(view, at: file.path, labels: file.labels, &closed) }
         }

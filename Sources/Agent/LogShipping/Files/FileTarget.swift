@@ -59,5 +59,10 @@ package protocol FileDiscovery: AnyObject {
 }
 
 extension FileOptions {
-    func isTooOld(modified: Timestamp, now: Timestamp) -> Bool { ignoreOlderSeconds.map { Double(now - modified) / 1e9 > $0 } ?? false }
+    /// A file that was written during a stop is read, however long that has lasted.
+    func isTooOld(_ info: stat, now: Timestamp, stop: TimeRange?) -> Bool {
+        guard let ignoreOlderSeconds, Double(now - info.modified) / 1e9 > ignoreOlderSeconds else { return false }
+        guard let stop else { return true }
+        return info.modified < stop.start || info.changed > stop.end
+    }
 }

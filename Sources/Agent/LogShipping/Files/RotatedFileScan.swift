@@ -58,7 +58,7 @@ struct RotatedFileScan {
             let path = Glob.join(folder == "." ? "" : folder, name)
             var info = stat()
             guard stat(path, &info) == 0, info.st_mode & S_IFMT == S_IFREG, info.st_size > 0, !matched.contains(FileNode(info)),
-                !options.isTooOld(modified: info.modified, now: now),
+                !options.isTooOld(info, now: now, stop: followed.memory.stop),
                 tracker.policy.isFirstScan || info.st_mtim.tv_sec >= followed.memory.horizon - 1
             else { continue }
             found.append(Candidate(path: path, name: origin, info: info))
@@ -89,6 +89,7 @@ struct RotatedFileScan {
         case .finished: break
         case .read:
             if sighting.past.isEmpty && followed.reader.rejectsAsBinary(head: view.head, path: path) { break }
+            if sighting.past.isEmpty { tracker.noteUnreadRotation(of: name) }
             closed?.use(sighting.past)
             tracker.follow(view, at: path, name: name, labels: labels, after: sighting.past).rotatedAt = now
             followed.readLast(name)

@@ -13,6 +13,8 @@ final class RotationTracker {
     private let access: FileAccess
     /// Names whose entries from before the start have not been continued yet.
     private var unresumed: Set<String>
+    /// Names whose file from before the start is gone, without a copy.
+    private var vanished: Set<String> = []
 
     /// - Throws: if the file of `positions_from` is needed and cannot be read.
     init(_ options: FileOptions, followed: FollowedFiles, access: FileAccess) throws {
@@ -104,9 +106,11 @@ final class RotationTracker {
             }
             // The scan continues with it.
             if inPlace != nil && entry.path == entry.name { continue }
-            guard let (path, view) = inPlace ?? access.moved(entry, &nodes) ?? lineage.copy(of: entry),
-                !followed.files.contains(where: { $0.identity.node == view.node })
-            else { continue }
+            guard let (path, view) = inPlace ?? access.moved(entry, &nodes) ?? lineage.copy(of: entry) else {
+                if wasCurrent(entry) { vanished.insert(entry.name) }
+                continue
+            }
+            if followed.files.contains(where: { $0.identity.node == view.node }) { continue }
             learn(entry.name, wasRotatedTo: path)
             let found = sighting(of: view, at: path, name: entry.name, closed)
             closed.use(found.past)
@@ -115,6 +119,21 @@ final class RotationTracker {
                 follow(view, at: path, name: entry.name, labels: labels, after: found.past).rotatedAt = now
             }
         }
+    }
+
+    /// Whether it is of the file that was being written under its name when the agent stopped.
+    private func wasCurrent(_ entry: Positions.Entry) -> Bool {
+        guard entry.path == entry.name, entry.offset > 0, entry.identity.inode != 0 else { return false }
+        return !followed.memory.known.contains { $0.path == entry.name && $0.seenAt >= entry.seenAt && $0 != entry }
+    }
+
+    /// Call it for a rotated file that was never read. If the file before it is gone, rotation has outrun the agent.
+    func noteUnreadRotation(of name: String) {
+        guard vanished.remove(name) != nil else { return }
+        let flow = followed.reader.flow
+        let error = "rotation has deleted files of \(name) while logship was stopped, so their unread lines are missing"
+        flow.world.say("source \(flow.name): \(error)")
+        flow.health.recordLoss(of: name, SourceProblem(error, remedy: "Keep logship running, or keep more rotated files"))
     }
 
     /// Finds out where an open file was rotated to.

@@ -16,6 +16,7 @@ package final class SourceHealth: Sendable {
         var attempts = 0
         /// Set once it is lasting. Only a repeated error replaces it: some have a request ID.
         var failure: AgentReport.Failure?
+        var lastingSince: Int64 = 0
     }
 
     private struct Results {
@@ -31,7 +32,14 @@ package final class SourceHealth: Sendable {
     /// Strangers reach a listener too, so failures that are further apart do not add up.
     private static let listenerGapMax = 300 * Timestamp.nanosecondsPerSecond
 
+    /// A loss is an event, so it is reported for a fixed time.
+    private static let lossTime = 3600 * Timestamp.nanosecondsPerSecond
+
+    private typealias DatedFailure = (failure: AgentReport.Failure, since: Int64)
+
     private let clock: WallClock
+    /// By subject.
+    private let losses = Mutex<[String: DatedFailure]>([:])
     private let checks = Mutex<[Check: Results]>([:])
     private let notes = Mutex<[String]>([])
 
@@ -68,6 +76,18 @@ package final class SourceHealth: Sendable {
         update(check) { streaks, now in streaks = streaks.filter { now - $1.last < age } }
     }
 
+    /// Records that lines will never be shipped. It is reported at once.
+    func recordLoss(of subject: String, _ problem: SourceProblem) {
+        let failure = AgentReport.Failure(
+            check: AgentReport.lossCheck, subject: subject, error: problem.error,
+            remedy: problem.remedy)
+        let now = clock.monotonic()
+        losses.withLock { losses in
+            guard losses[subject] != nil || losses.count < Self.subjectsMax else { return }
+            losses[subject] = (failure, now)
+        }
+    }
+
     /// Replaces the remarks that raise no alert.
     func setNotes(_ texts: [String]) {
         notes.withLock { $0 = Array(texts.sorted().prefix(AgentReport.detailsMax)) }
@@ -76,17 +96,44 @@ package final class SourceHealth: Sendable {
     func report(name: String, type: String) -> AgentReport.Source {
         var source = AgentReport.Source(name: name, type: type)
         let results = checks.withLock { $0 }
+        let now = clock.monotonic()
+        var failures = losses.withLock { losses in
+            losses = losses.filter { now - $0.value.since < Self.lossTime }
+            return Array(losses.values)
+        }
+        if failures.isEmpty { source.passed.append(AgentReport.lossCheck) }
         for check in Check.allCases {
             guard let result = results[check] else { continue }
-            let failures = result.streaks.values.compactMap(\.failure)
-            source.failures += failures.sorted { $0.subject < $1.subject }
-            if let since = result.cleanSince, clock.monotonic() - since >= Self.recoveryTime {
+            for streak in result.streaks.values {
+                if let failure = streak.failure { failures.append((failure, streak.lastingSince)) }
+            }
+            if let since = result.cleanSince, now - since >= Self.recoveryTime {
                 source.passed.append(check.rawValue)
             }
         }
-        source.failures = Array(source.failures.prefix(AgentReport.detailsMax))
+        source.failures = Array(Self.ordered(failures).prefix(AgentReport.detailsMax))
         source.notes = notes.withLock { $0 }.map(ReportedText.cleaned)
         return source
+    }
+
+    /// Returns the newest of each kind, and then the others, the newest first. So lasting failures
+    /// never push a later one out of the report.
+    private static func ordered(_ failures: [DatedFailure]) -> [AgentReport.Failure] {
+        let sorted = failures.sorted {
+            ($1.since, $0.failure.check, $0.failure.subject)
+                < ($0.since, $1.failure.check, $1.failure.subject)
+        }
+        var kinds: Set<String> = []
+        var firsts: [AgentReport.Failure] = []
+        var others: [AgentReport.Failure] = []
+        for (failure, _) in sorted {
+            if kinds.insert(failure.kind).inserted {
+                firsts.append(failure)
+            } else {
+                others.append(failure)
+            }
+        }
+        return firsts + others
     }
 
     private func update(_ check: Check, _ change: (inout [String: Streak], _ now: Int64) -> Void) {
@@ -108,6 +155,7 @@ package final class SourceHealth: Sendable {
         streak.attempts += 1
         streak.last = now
         let isLasting = streak.attempts >= attemptsMin && now - streak.first >= problem.patience
+        if isLasting && streak.failure == nil { streak.lastingSince = now }
         if isLasting && (streak.failure == nil || streak.problem.error == problem.error) {
             streak.failure = AgentReport.Failure(
                 check: check.rawValue, subject: subject, error: problem.error,

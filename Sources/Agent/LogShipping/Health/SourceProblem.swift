@@ -30,9 +30,13 @@ package struct SourceProblem: Sendable {
         if cause?.kind == .unavailable { patience = Self.longPatience }
     }
 
-    static func object(_ error: String) -> SourceProblem {
-        SourceProblem(
-            error, remedy: "Check the object, and that logship has s3:GetObject and kms:Decrypt")
+    /// - Parameter isInvalid: it was downloaded, but cannot be decoded.
+    static func object(_ error: String, isInvalid: Bool) -> SourceProblem {
+        let remedy =
+            isInvalid
+            ? "Check the object's content, and the source's `format`"
+            : "Check the object, and that logship has s3:GetObject and kms:Decrypt"
+        return SourceProblem(error, remedy: remedy)
     }
 
     static func state(_ error: any Error) -> SourceProblem {

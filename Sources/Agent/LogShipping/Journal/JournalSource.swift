@@ -121,11 +121,21 @@ final class JournalSource: Source {
     private func seek() {
         if let last, library.seekCursor(journal, last) >= 0 {
             // The entry itself is stored; where it is gone, the next one is not.
-            if library.next(journal) > 0, library.testCursor(journal, last) <= 0 { _ = take() }
+            if library.next(journal) > 0, library.testCursor(journal, last) <= 0, take() { checkGap(after: last) }
             return
         }
         let oldest = world.clock.now() - Int64(options.maxAgeSeconds * 1e9)
         if oldest <= 0 { _ = library.seekHead(journal) } else { _ = library.seekTime(journal, UInt64(oldest / 1000)) }
+    }
+
+    /// Reports the entries that journald has removed between a cursor and the entry that was just read.
+    private func checkGap(after previous: String) {
+        // With matches, the entries in between may all be unwanted.
+        guard options.matches.isEmpty, let count = last.flatMap({ JournalCursor($0) })?.entries(since: JournalCursor(previous)), count > 0
+        else { return }
+        let error = "journald has removed \(count) entries before they were read"
+        world.say("source \(name): \(error)")
+        flow.health.recordLoss(of: "the journal", SourceProblem(error, remedy: "Keep logship running, or raise journald's SystemMaxUse"))
     }
 
     /// Returns false, and takes nothing, if the entry was read from a truncated file.

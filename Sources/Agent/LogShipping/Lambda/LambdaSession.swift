@@ -155,7 +155,7 @@ final class LambdaSession: @unchecked Sendable {
         }
         fetcher.reader.lines.flow.ignore(events: announced.ignored)
         let objects = announced.objects.compactMap { object in
-            fetcher.fetchForAcknowledgement(object) { firstFailure = firstFailure ?? $0 }
+            fetcher.fetchForAcknowledgement(object) { firstFailure = firstFailure ?? $0.error }
         }
         return Message(identifier: identifier, isRead: objects.count == announced.objects.count, objects: objects)
     }

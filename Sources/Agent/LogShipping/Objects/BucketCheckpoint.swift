@@ -9,11 +9,14 @@ struct BucketCheckpoint: Equatable {
 
     /// Older objects are not read.
     private(set) var startsAt: Timestamp
-    /// The objects from ``startsAt`` up to the look-back are not all stored yet.
-    var isCatchingUp = false
+    /// Objects from this time on may be unread, however long ago it is. The stored ones among them are all remembered.
+    var unreadFrom: Timestamp
     private var seen: [String: Seen] = [:]
 
-    init(startsAt: Timestamp) { self.startsAt = startsAt }
+    init(startsAt: Timestamp) {
+        self.startsAt = startsAt
+        unreadFrom = startsAt
+    }
 
     /// - Throws: ``ConfigError`` when the file is none of ours.
     init(_ bytes: [UInt8], path: String) throws(ConfigError) {
@@ -21,12 +24,14 @@ struct BucketCheckpoint: Equatable {
             let objects = document["objects"]?.array
         else { throw ConfigError("\(path) is corrupt or has an unsupported version; remove it to read the look-back window again") }
         startsAt = start
-        isCatchingUp = document["catching_up"] == .boolean(true)
         for object in objects {
             if let key = object[0]?.string, let tag = object[1]?.string, let time = object[2]?.integer {
                 seen[key] = Seen(entityTag: tag, time: time)
             }
         }
+        // Up to 0.7.0, it was not stored. Nothing after the oldest remembered object has been forgotten.
+        let remembered = document["catching_up"] == .boolean(true) ? nil : seen.values.map(\.time).min()
+        unreadFrom = document["unread_from"]?.integer ?? remembered ?? start
     }
 
     func has(_ key: String, _ entityTag: String) -> Bool { seen[key]?.entityTag == entityTag }
@@ -42,10 +47,10 @@ struct BucketCheckpoint: Equatable {
         let objects = seen.sorted { $0.key < $1.key }.map { key, seen in
             JSONValue.array([.text(key), .text(seen.entityTag), .number("\(seen.time)")])
         }
-        var members: [(name: String, value: JSONValue)] = [
-            ("version", .number("1")), ("starts_at", .number("\(startsAt)")), ("objects", .array(objects)),
+        let members: [(name: String, value: JSONValue)] = [
+            ("version", .number("1")), ("starts_at", .number("\(startsAt)")), ("unread_from", .number("\(unreadFrom)")),
+            ("objects", .array(objects)),
         ]
-        if isCatchingUp { members.append(("catching_up", .boolean(true))) }
         return Array(JSONValue.members(members).text.utf8)
     }
 }

@@ -7,7 +7,7 @@ package struct BucketOptions: SourceType {
     var aws = AWSPlace()
     package var format = FormatOptions.automatic
     var pollSeconds = 60.0
-    /// Objects older than that are not looked at, and what was read is remembered as long.
+    /// Each listing reaches back so far before the previous one, and what was read is remembered as long.
     var lookBackSeconds = 48.0 * 3600
     /// At the first start: objects changed since so long ago are read; nil: those of the whole look-back.
     var startSeconds: Double?
@@ -22,7 +22,9 @@ package struct BucketOptions: SourceType {
             Setting(
                 "prefixes", .texts, \.prefixes, "Key prefixes; `{yyyy}`, `{MM}` and `{dd}` expand to each day of the look-back window."),
             Setting("poll", .seconds, \.pollSeconds, "Interval between bucket listings."),
-            Setting("look_back", .seconds, \.lookBackSeconds, "Maximum age of objects to ship, after those of `start_from`."),
+            Setting(
+                "look_back", .seconds, \.lookBackSeconds,
+                "Maximum delay until a new object is found. After a stop, all objects of the stop are shipped."),
             Setting("start_from", .seconds, \.startSeconds, "Maximum age of objects to ship on the first start."),
             Setting("aws", AWSPlace.settings, \.aws),
         ] + FormatOptions.settings.map { $0.at(\.format) }

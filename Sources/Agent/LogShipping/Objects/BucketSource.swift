@@ -4,6 +4,11 @@ import ObjectStores
 
 /// Lists a bucket again and again and reads what is new in it. What was read is remembered on disk once it is stored.
 final class BucketSource: Source {
+    private struct FailingObject {
+        var modified: Timestamp
+        var firstFailure: Timestamp
+    }
+
     private let options: BucketOptions
     private let s3: S3Client
     private let fetcher: ObjectFetcher
@@ -16,6 +21,14 @@ final class BucketSource: Source {
     private var isSaved = true
     /// Of the current round, by object.
     private var problems: [String: SourceProblem] = [:]
+    /// By key, the objects of the last round that have failed.
+    private var failing: [String: FailingObject] = [:]
+    /// The checkpoint's `unreadFrom` as it was last written.
+    private var savedUnreadFrom = Timestamp.min
+    /// An idle source saves its progress when that has advanced so far.
+    private static let saveInterval = 3600 * Timestamp.nanosecondsPerSecond
+    /// A failing object is retried for `look_back`, and at least for this time.
+    private static let retryTimeMin = 900 * Timestamp.nanosecondsPerSecond
     /// Objects that are read before their lines are waited for.
     private static let groupMax = 32
 
@@ -37,7 +50,8 @@ final class BucketSource: Source {
             }
         } else {
             checkpoint = BucketCheckpoint(startsAt: start)
-            checkpoint.isCatchingUp = options.startSeconds ?? 0 > options.lookBackSeconds
+            // After a stop, it tells where to continue, even if nothing was read.
+            isSaved = false
         }
     }
 
@@ -62,7 +76,7 @@ final class BucketSource: Source {
     func round(_ now: Timestamp) throws {
         if !isSaved { save() }
         let lookBackStart = now - Int64(options.lookBackSeconds * 1e9)
-        let since = checkpoint.isCatchingUp ? checkpoint.startsAt : max(checkpoint.startsAt, lookBackStart)
+        let since = max(checkpoint.startsAt, min(checkpoint.unreadFrom, lookBackStart))
         var found: [S3ListedObject] = []
         for prefix in DatedPrefix.expand(options.prefixes, from: since, to: now) {
             try s3.listAll(options.bucket, prefix: prefix) { object in
@@ -82,14 +96,29 @@ final class BucketSource: Source {
             read(Array(found[start..<min(start + Self.groupMax, found.count)]), since: since)
         }
         if isOver { return }
-        // An earlier object that fails is retried for as long as a new one.
-        let firstStart = checkpoint.startsAt.saturatingAdd(Int64((options.startSeconds ?? 0) * 1e9))
-        if checkpoint.isCatchingUp && (problems.isEmpty || firstStart < lookBackStart) {
-            // After a long round, objects that arrived during it may already be older than the look-back.
-            checkpoint.isCatchingUp = problems.isEmpty && Double(world.clock.now() - now) > options.lookBackSeconds * 1e9 / 2
-            save()
-        }
+        advance(to: now, failed: found.filter { problems[url(of: $0.key)] != nil })
         health.recordRound(.read, exchange(&problems, with: [:]))
+    }
+
+    private func url(of key: String) -> String { "s3://\(options.bucket)/\(key)" }
+
+    /// Ends a complete round. The next one looks back from its start, or from the oldest object that is still retried.
+    private func advance(to now: Timestamp, failed: [S3ListedObject]) {
+        let lookBack = Int64(options.lookBackSeconds * 1e9)
+        let before = exchange(&failing, with: [:])
+        for object in failed {
+            failing[object.key] = FailingObject(modified: object.lastModified ?? now, firstFailure: before[object.key]?.firstFailure ?? now)
+        }
+        let retried = failing.values.filter { now - $0.firstFailure < max(lookBack, Self.retryTimeMin) }
+        let oldest = retried.map(\.modified).reduce(now, min)
+        checkpoint.unreadFrom = max(checkpoint.unreadFrom, oldest.saturatingSubtract(lookBack))
+        let abandoned = failing.filter { $0.value.modified < min(checkpoint.unreadFrom, now - lookBack) }.keys
+        if let key = abandoned.min() {
+            let error = "objects that have failed for longer than `look_back` are skipped, such as \(url(of: key))"
+            world.say("source \(name): \(error)")
+            health.recordLoss(of: "s3://\(options.bucket)", SourceProblem(error, remedy: "Correct the cause, and upload them again"))
+        }
+        if checkpoint.unreadFrom.saturatingSubtract(savedUnreadFrom) >= Self.saveInterval { save() }
     }
 
     private func read(_ objects: [S3ListedObject], since: Timestamp) {
@@ -97,8 +126,8 @@ final class BucketSource: Source {
         for object in objects where !isOver {
             var reference = S3ObjectReference(bucket: options.bucket, key: object.key, size: object.size)
             reference.time = object.lastModified
-            if case .failed(let reason) = fetcher.fetch(reference) {
-                problems["s3://\(options.bucket)/\(object.key)"] = .object(reason)
+            if case .failed(let reason, let isInvalid) = fetcher.fetch(reference) {
+                problems[url(of: object.key)] = .object(reason, isInvalid: isInvalid)
                 continue
             }
             done.append(object)
@@ -112,6 +141,7 @@ final class BucketSource: Source {
 
     /// A disk that fails is tried again at the next look.
     private func save() {
+        savedUnreadFrom = checkpoint.unreadFrom
         isSaved = StateFile.write(checkpoint.bytes, to: statePath, source: name, fetcher.reader.lines.flow.delivery)
     }
 }

@@ -30,10 +30,10 @@ final class ObjectFetcher {
     }
 
     /// Reads an object into batches of its own. Returns nil if it must be read again.
-    func fetchForAcknowledgement(_ reference: S3ObjectReference, failed: (String) -> Void = { _ in }) -> FetchedObject? {
+    func fetchForAcknowledgement(_ reference: S3ObjectReference, failed: (SourceProblem) -> Void = { _ in }) -> FetchedObject? {
         let tally = reader.lines.flow.beginTally()
-        guard case .failed(let reason) = fetch(reference) else { return FetchedObject(reference: reference, tally: tally) }
-        failed("s3://\(reference.bucket)/\(reference.key): \(reason)")
+        guard case .failed(let reason, let isInvalid) = fetch(reference) else { return FetchedObject(reference: reference, tally: tally) }
+        failed(.object("s3://\(reference.bucket)/\(reference.key): \(reason)", isInvalid: isInvalid))
         return nil
     }
 
@@ -63,11 +63,21 @@ final class ObjectFetcher {
         case .skipped(let reason):
             metrics.add("logship_skipped_objects_total", [("reason", reason.rawValue)] + labels)
             reader.lines.flow.ignore(events: 1, reason: .skippedObject)
-        case .failed(let reason):
+            recordLoss(of: reference, reason)
+        case .failed(let reason, _):
             metrics.add("logship_failed_objects_total", labels)
             world.say("source \(name): s3://\(reference.bucket)/\(reference.key): \(reason)")
         }
         return outcome
+    }
+
+    /// A lifecycle rule may have archived or deleted an object while the agent was stopped.
+    private func recordLoss(of reference: S3ObjectReference, _ reason: SkipReason) {
+        guard reason == .archived || reason == .notFound else { return }
+        let bucket = "s3://\(reference.bucket)"
+        let fate = reason == .archived ? "archived" : "deleted"
+        let error = "objects were \(fate) before they were read, such as \(bucket)/\(reference.key)"
+        reader.lines.flow.health.recordLoss(of: bucket, SourceProblem(error, remedy: "Check the bucket's lifecycle rules"))
     }
 
     /// The objects' lines are stored: they need not be read again.
@@ -121,10 +131,10 @@ final class ObjectFetcher {
                 }
             }
         } catch {
-            if let damage { return .failed(reason: "\(damage)") }
+            if let damage { return .failed(reason: "\(damage)", isInvalid: true) }
             throw error
         }
-        do throws(ObjectReader.Unreadable) { try reader.end() } catch { return .failed(reason: "\(error)") }
+        do throws(ObjectReader.Unreadable) { try reader.end() } catch { return .failed(reason: "\(error)", isInvalid: true) }
         // A stop may have cut the last part short.
         return reader.lines.flow.isOver ? .failed(reason: "interrupted by shutdown") : .read
     }

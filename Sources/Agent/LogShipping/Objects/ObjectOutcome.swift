@@ -4,8 +4,8 @@ enum ObjectOutcome: Equatable {
     case read
     /// It will never be read; counted under the reason.
     case skipped(SkipReason)
-    /// It may be read another time.
-    case failed(reason: String)
+    /// It may be read another time. An invalid one was downloaded, but cannot be decoded.
+    case failed(reason: String, isInvalid: Bool = false)
 }
 
 /// Why an object was left out: the whole list, also the label `reason` of `logship_skipped_objects_total`.

@@ -100,7 +100,7 @@ final class QueueSource: Source {
         }
         fetcher.reader.lines.flow.ignore(events: announcement.ignored)
         var problem: SourceProblem?
-        let fetched = announcement.objects.compactMap { object in fetcher.fetchForAcknowledgement(object) { problem = .object($0) } }
+        let fetched = announcement.objects.compactMap { object in fetcher.fetchForAcknowledgement(object) { problem = $0 } }
         if !isOver && !announcement.objects.isEmpty { record(message, problem) }
         return fetched.count == announcement.objects.count ? fetched : nil
     }

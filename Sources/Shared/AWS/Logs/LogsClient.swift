@@ -30,6 +30,13 @@ public final class LogsClient: Sendable {
         public var name: String
         /// `arn:aws:logs:eu-west-1:123456789012:log-group:/aws/lambda/checkout`
         public var resource: String
+        /// Known only for a listed group. Times are milliseconds.
+        public var logClass = ""
+        public var created: Int64?
+        public var retention: Int64?
+
+        /// `FilterLogEvents` rejects the groups of the other classes.
+        public var isReadable: Bool { logClass != "INFREQUENT_ACCESS" && logClass != "DELIVERY" }
 
         public init(name: String, resource: String = "") { (self.name, self.resource) = (name, resource) }
     }
@@ -86,7 +93,11 @@ public final class LogsClient: Sendable {
             let answer = try caller.perform("Logs_20140328.DescribeLogGroups", "1.1", on: "\(prefix)*", at: endpoint, members)
             for group in answer["logGroups"]?.array ?? [] {
                 guard let name = group["logGroupName"]?.string else { continue }
-                groups.append(Group(name: name, resource: group["logGroupArn"]?.string ?? group["arn"]?.string ?? ""))
+                var found = Group(name: name, resource: group["logGroupArn"]?.string ?? group["arn"]?.string ?? "")
+                found.logClass = group["logGroupClass"]?.string ?? ""
+                found.created = group["creationTime"]?.integer
+                found.retention = group["retentionInDays"]?.integer?.saturatingMultiply(by: 86_400_000)
+                groups.append(found)
             }
             page = answer["nextToken"]?.string
         } while page != nil

@@ -1,6 +1,7 @@
 """An alert's own page."""
 
 import json
+import re
 import time
 
 from aggregating import look
@@ -169,3 +170,14 @@ def alert_page_of_a_team(web):
     page.goto(server.url + "/#/alerts/Total")
     page.get_by_text("This alert is not visible").wait_for()
     server.send("DELETE", "/loki/api/v1/rules/n", None, administrator).checked("the removal")
+
+
+@test
+def silence_is_dated_from_its_last_line(web):
+    """the page of an alert about missing logs counts from the last line"""
+    server = web.server("alert-silence")
+    push(server, [(time.time_ns() - 25 * MINUTE, "job done")], {"app": "shop"})
+    load(server, {"alert": "Gone", "expr": 'absent_over_time({app="shop"}[10m])'})
+    until(server.alerts, "the alert fires")
+    page = web.view(f"{server.url}/#/alerts/Gone").page
+    expect(page.locator(".now")).to_contain_text(re.compile(r"since .* \(2[5-9] ?m"))

@@ -36,17 +36,16 @@ final class PushAdmission: Sendable {
 
     /// Takes out the streams that may not be stored; the others are.
     ///
-    /// - Returns: the first reason, and how many entries went.
+    /// - Returns: the first reason.
     func removeRefused(
         _ push: inout DecodedPush, _ limits: Config.Limits, tenant: String, store: LogStore, now: Timestamp,
         onRejected: (RejectionReason, PushedEntries.Stream, EntryColumns) -> Void
-    ) -> (error: APIError?, entries: Int) {
+    ) -> APIError? {
         let rate = RateLimits<StreamKey>.Rate(rate: Double(limits.perStreamRateLimit), burst: Double(limits.perStreamRateLimitBurst))
         var error: APIError?
-        var entries = 0
         let streamsMax = [limits.maxGlobalStreamsPerUser, limits.maxStreamsPerUser].filter { $0 > 0 }.min() ?? 0
         var free = freeStreams(push, streamsMax, tenant, store)
-        if free == nil && rate.isOff { return (nil, 0) }
+        if free == nil && rate.isOff { return nil }
         let columns = push.entries.columns
         let activeSince = LogStore.activeSince(now: now)
         push.removeStreams { stream in
@@ -64,11 +63,10 @@ final class PushAdmission: Sendable {
             }
             guard let refusal else { return nil }
             error = error ?? refusal.error
-            entries += stream.rows.count
             onRejected(refusal.reason, stream, columns)
             return refusal
         }
-        return (error, entries)
+        return error
     }
 
     /// How many new streams the tenant may have; nil when this push cannot reach the limit.

@@ -29,8 +29,10 @@ final class PushAttempts: Sendable {
 
     init(_ failures: FailureRecord) { self.failures = failures }
 
-    /// - Parameter tenant: empty if it is not known.
-    func rejected(_ reason: RejectionReason, tenant: String) {
+    func record(_ push: RejectedPush) {
+        let (reason, tenant) = (push.part.reason, push.origin.tenant)
+        // The limit on recorded series rejects no logs.
+        if push.origin.isInternal && reason == .streamLimit { return }
         if [.unavailable, .overloaded].contains(reason) {
             let suffix = tenant.isEmpty ? "" : " (tenant \(tenant))"
             return failures.record(.push, error: reason.explanation + suffix)

@@ -50,24 +50,15 @@ struct PushOutcome: Sendable {
 final class PushIntake: Sendable {
     /// One request on its way through the intake.
     private struct Attempt {
-        let request: RouteRequest
-        let tenant: String
+        var origin: PushOrigin
         let identity: Identity
         let tenantLimits: TenantLimits
-        /// Whether this is the part of the push with internal streams.
-        var isInternal = false
         /// Set if it is needed to recognize the retry of a masked entry.
         var received: ReceivedPush?
 
         var limits: Config.Limits { tenantLimits.limits }
-        var isBackfill: Bool { request.header(Backfill.header) == "1" }
-        var isImport: Bool { request.header(ImportHeader.name) == "1" }
-
-        /// See ``StreamProgress/client``.
-        var client: Int64 {
-            let address = request.header("X-Forwarded-For") ?? Connection.current?.address ?? ""
-            return Int64(CRC32C.checksum(Array(address.utf8) + (request.header("User-Agent") ?? "").utf8))
-        }
+        var isBackfill: Bool { origin.request.header(Backfill.header) == "1" }
+        var tenant: String { origin.tenant }
     }
 
     private let store: LogStore
@@ -79,7 +70,7 @@ final class PushIntake: Sendable {
     private let admission = PushAdmission()
     private let ruler: Ruler
     private let hook: IngestHook
-    private let rejections: RejectionLog
+    let rejections: RejectionRecorder
     /// Nil unless the WAL is in a bucket.
     private let unbatched: UnbatchedClients?
     let attempts: PushAttempts
@@ -102,10 +93,10 @@ final class PushIntake: Sendable {
         self.activity = activity
         self.ruler = ruler
         hook = IngestHook(context)
-        rejections = context.rejections
         unbatched = config.keepsLog ? nil : UnbatchedClients(objectInterval: config.wal.objectInterval, log: context.log)
         attempts = PushAttempts(store.failures)
         metrics = context.metrics
+        rejections = RejectionRecorder(metrics: metrics, log: context.rejections, attempts: attempts, activity: activity, clock: clock)
         tenantMetrics = context.tenantMetrics
         bounds = context.bounds
         tenants = context.tenants
@@ -116,13 +107,14 @@ final class PushIntake: Sendable {
         self.options = options
     }
 
-    /// Stores what the rules and limits accept, and records the rest in the ``RejectionLog``.
+    /// Stores what the rules and limits accept, and records the rest as ``RejectedPush`` events.
     ///
     /// - Throws: ``APIError`` or ``IngestionLedger/QuotaExceeded`` when nothing was stored.
     func push(_ request: RouteRequest, body: ByteBuffer, tenant: String, by identity: Identity, format: PushFormat) async throws
         -> PushOutcome
     {
-        var attempt = Attempt(request: request, tenant: tenant, identity: identity, tenantLimits: tenants.limits(of: tenant))
+        let origin = PushOrigin(request: request, tenant: tenant, identity: identity)
+        var attempt = Attempt(origin: origin, identity: identity, tenantLimits: tenants.limits(of: tenant))
         var push = DecodedPush()
         defer { withExtendedLifetime(push) {} }
         let receipt: IngestHook.Receipt
@@ -136,14 +128,14 @@ final class PushIntake: Sendable {
             attempt.received = original.flatMap { receipt.received($0, limits: attempt.tenantLimits) }
             push.items?.removeRows(receipt.droppedRows)
         } catch {
-            record(RejectionReason(status: error.status), entries: push.entryCount, error.message, attempt)
+            rejections.record(error, entries: push.entryCount, of: attempt.origin)
             throw error
         }
         let internalPart = push.takeInternalStreams()
         guard var outcome = try await accept(&push, attempt, bodyBytes: body.readableBytes) else {
             return PushOutcome(verdict: PushVerdict(), rejections: PushRejections(), items: push.items)
         }
-        attempt.isInternal = true
+        attempt.origin.isInternal = true
         if var internalPart, let other = try await accept(&internalPart, attempt, bodyBytes: 0) { outcome.add(other) }
         if outcome.streamRefusal == nil { hook.count(receipt) }
         return outcome
@@ -153,14 +145,13 @@ final class PushIntake: Sendable {
     private func accept(_ push: inout DecodedPush, _ attempt: Attempt, bodyBytes: Int) async throws -> PushOutcome? {
         let verdict: PushVerdict
         do throws(APIError) { verdict = try validate(&push, attempt) } catch {
-            record(RejectionReason(status: error.status), entries: push.entryCount, error.message, attempt)
+            rejections.record(error, entries: push.entryCount, of: attempt.origin)
             throw error
         }
         // Also if the push fails: its client may never send it again.
-        defer { for group in push.rejections.groups { record(group, attempt) } }
+        defer { rejections.record(push.rejections, of: attempt.origin) }
         if let refusal = admission.blocked(attempt.limits, tenant: attempt.tenant, now: clock.now()) {
-            metrics.refusedEntries(verdict.lines, reason: "blocked")
-            record(.blocked, all: push.entries, refusal.message, attempt)
+            push.reject(for: .blocked, with: refusal)
             guard refusal.status == 200 else { throw refusal }
             return nil
         }
@@ -171,7 +162,7 @@ final class PushIntake: Sendable {
     private func decode(_ body: ByteBuffer, _ format: PushFormat, _ attempt: Attempt) throws(APIError) -> DecodedPush {
         let result = body.withUnsafeReadableBytes { bytes in
             Result { () throws(APIError) in
-                try format.decode(bytes, of: attempt.request, limits: attempt.tenantLimits, options: options, now: clock.now())
+                try format.decode(bytes, of: attempt.origin.request, limits: attempt.tenantLimits, options: options, now: clock.now())
             }
         }
         switch result {
@@ -191,7 +182,7 @@ final class PushIntake: Sendable {
     }
 
     private func validate(_ push: inout DecodedPush, _ attempt: Attempt) throws(APIError) -> PushVerdict {
-        let limits = attempt.isInternal ? tenants.limits(of: InternalTenant.series.name(of: attempt.tenant)) : attempt.tenantLimits
+        let limits = attempt.origin.isInternal ? tenants.limits(of: InternalTenant.series.name(of: attempt.tenant)) : attempt.tenantLimits
         var verdict = limits.validator.validate(&push, now: clock.now())
         let filter = StreamFilter(identity: attempt.identity, tenant: attempt.tenant, enforcedLabels: limits.limits.enforcedLabels)
         filter.apply(to: &push, &verdict)
@@ -199,7 +190,6 @@ final class PushIntake: Sendable {
         do throws(BudgetError) { try Budget.check() } catch { throw APIError(push: error) }
         // Lines lie in memory once more until they are in the head.
         try Budget.current?.memory.reserve(push: push.decodedBytes)
-        metrics.refusedEntries(verdict.refusedLines, reason: "invalid")
         return verdict
     }
 
@@ -208,37 +198,32 @@ final class PushIntake: Sendable {
         let now = clock.now()
         let tenant = attempt.tenant
         let limits = attempt.limits
-        let isImport = attempt.isImport
-        if isImport { try await ruler.noteImport(push.entries, tenant: tenant, node: store.cluster.node, now: now) }
+        let isImport = attempt.origin.isImport
+        do throws(APIError) {
+            if isImport { try await ruler.noteImport(push.entries, tenant: tenant, node: store.cluster.node, now: now) }
+        } catch { throw push.reject(for: RejectionReason(status: error.status), with: error) }
         // Before the rate limits, whose buckets a push that is rejected anyway must not drain.
         var unstoredBytes = push.entries.byteCount
         do throws(IngestionLedger.QuotaExceeded) { try ledger.charge(unstoredBytes, to: tenant, quota: limits.dailyIngestionQuota) } catch {
-            metrics.refusedEntries(verdict.lines, reason: "quota")
-            record(.quota, all: push.entries, RejectionReason.quota.explanation, attempt)
+            push.reject(for: .quota, with: APIError(429, RejectionReason.quota.explanation))
             throw error
         }
         defer { ledger.refund(unstoredBytes, to: tenant) }
         if let refusal = admission.admit(verdict, limits, tenant: tenant, servers: store.cluster.work.living.count, now: now) {
-            metrics.refusedEntries(verdict.lines, reason: "rate_limited")
-            record(.rateLimited, all: push.entries, refusal.message, attempt)
             if let stream = push.entries.streams.first {
                 attempts.awaitRetry(of: stream.fingerprint(in: push.entries.columns), .rateLimited, tenant: tenant)
             }
-            throw refusal
+            throw push.reject(for: .rateLimited, with: refusal)
         }
         let refusal: APIError?
         do throws(StorageError) { refusal = try await append(&push, attempt, now: now) } catch {
-            let failure = APIError(error)
-            let entries = push.entries.count
-            metrics.refusedEntries(entries, reason: "unavailable")
             if error.kind == .overloaded { bounds.refused(.pushQueue) }
-            record(error.kind == .overloaded ? .overloaded : .unavailable, all: push.entries, failure.message, attempt)
-            throw failure
+            throw push.reject(for: error.kind == .overloaded ? .overloaded : .unavailable, with: APIError(error))
         }
         let (entries, bytes) = (push.entries.count, push.entries.byteCount)
         unstoredBytes -= bytes
         if entries > 0 { attempts.stored(push.entries, tenant: tenant) }
-        if !isImport && !attempt.isInternal { activity.noteStored(push.entries, from: attempt.client, tenant: tenant) }
+        if !isImport && !attempt.origin.isInternal { activity.noteStored(push.entries, from: attempt.origin.client, tenant: tenant) }
         metrics.pushed(entries: entries, bytes: bytes, bodyBytes: bodyBytes)
         tenantMetrics.pushed(tenant, entries: entries, bytes: bytes)
         return refusal
@@ -246,11 +231,10 @@ final class PushIntake: Sendable {
 
     /// Stores the streams that are within the limits of streams or series, and returns why others are not.
     private func append(_ push: inout DecodedPush, _ attempt: Attempt, now: Timestamp) async throws(StorageError) -> APIError? {
-        guard attempt.isInternal else {
-            let (refusal, refused) = admission.removeRefused(&push, attempt.limits, tenant: attempt.tenant, store: store, now: now) {
+        guard attempt.origin.isInternal else {
+            let refusal = admission.removeRefused(&push, attempt.limits, tenant: attempt.tenant, store: store, now: now) {
                 attempts.awaitRetry(of: $1.fingerprint(in: $2), $0, tenant: attempt.tenant)
             }
-            metrics.refusedEntries(refused, reason: "stream_limited")
             let start = clock.monotonic()
             try await writer.append(push.entries, received: attempt.received, tenant: attempt.tenant)
             recordWait(of: push.entries, since: start, attempt)
@@ -259,38 +243,24 @@ final class PushIntake: Sendable {
         let excess = try await internalStreams.append(push.entries, tenant: attempt.tenant, origin: attempt.isBackfill ? .backfill : .push)
         // Not 429: an agent would retry for a day, and hold back its other streams.
         let refusal = excess.min().map { APIError(400, internalStreams.limitMessage(for: $0)) }
-        let offered = push.entries.count
         if let refusal { push.removeStreams { excess.contains($0.labels) ? (.streamLimit, refusal) : nil } }
-        metrics.refusedEntries(offered - push.entries.count, reason: "stream_limited")
         return refusal
     }
 
     private func recordWait(of entries: PushedEntries, since start: Int64, _ attempt: Attempt) {
         guard let unbatched, entries.count == 1 else { return }
-        let source = Rejection.Source(attempt.request, tenant: attempt.tenant, credential: attempt.identity.name, reason: nil)
+        let source = Rejection.Source(attempt.origin, reason: nil)
         let service = entries.streams.first?.labels["service_name"] ?? ""
         unbatched.record(source, service: service, start: start, end: clock.monotonic())
     }
+}
 
-    private func record(_ group: PushRejections.Group, _ attempt: Attempt) {
-        record(group.reason, entries: group.count, group.example, attempt, streams: group.streams.map(\.labels))
-        if attempt.isInternal { return }
-        activity.noteRejected(group.streams.map { ($0.labels, $0.count) }, for: group.reason, tenant: attempt.tenant)
-    }
-
-    private func record(_ reason: RejectionReason, all entries: PushedEntries, _ message: String, _ attempt: Attempt) {
-        record(reason, entries: entries.count, message, attempt, streams: entries.streams.map(\.labels))
-        if attempt.isInternal { return }
-        activity.noteRejected(entries.streams.map { ($0.labels, $0.rows.count) }, for: reason, tenant: attempt.tenant)
-    }
-
-    private func record(_ reason: RejectionReason, entries: Int, _ message: String, _ attempt: Attempt, streams: [Labels] = []) {
-        if !attempt.isImport && !attempt.isInternal {
-            activity.noteOwed(streams, for: reason, from: attempt.client, tenant: attempt.tenant)
-        }
-        let source = Rejection.Source(attempt.request, tenant: attempt.tenant, credential: attempt.identity.name, reason: reason)
-        rejections.record(source, entries: entries, message: message, now: clock.now())
-        // The limit on recorded series rejects no logs.
-        if !attempt.isInternal || reason != .streamLimit { attempts.rejected(reason, tenant: attempt.tenant) }
+extension DecodedPush {
+    /// Counts all streams that are left as rejected, even if there are none, and returns the error.
+    @discardableResult
+    fileprivate mutating func reject(for reason: RejectionReason, with error: APIError) -> APIError {
+        rejections.add(reason, count: 0, example: error.message)
+        for stream in entries.streams { rejections.add(reason, count: stream.rows.count, of: stream.labels, example: error.message) }
+        return error
     }
 }

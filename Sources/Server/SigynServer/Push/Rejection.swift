@@ -3,6 +3,7 @@ import HTTPTypes
 import LogModel
 import Logging
 import LokiAPI
+import TenantData
 
 /// The pushes of one client that were rejected, wholly or in part, for one reason.
 struct Rejection: Sendable, Equatable {
@@ -31,11 +32,11 @@ struct Rejection: Sendable, Equatable {
 extension Rejection.Source {
     private static let headerLengthMax = 120
 
-    init(_ request: RouteRequest, tenant: String, credential: String, reason: RejectionReason?) {
-        func header(_ name: String) -> String { String((request.header(name) ?? "").unicodeScalars.prefix(Self.headerLengthMax)) }
+    init(_ origin: PushOrigin, reason: RejectionReason?) {
+        func header(_ name: String) -> String { String((origin.request.header(name) ?? "").unicodeScalars.prefix(Self.headerLengthMax)) }
         self.init(
-            tenant: tenant, reason: reason?.rawValue ?? "", address: Connection.current?.address ?? "", credential: credential,
-            forwardedFor: header("X-Forwarded-For"), userAgent: header("User-Agent"))
+            tenant: origin.tenant, reason: reason?.rawValue ?? "", address: Connection.current?.address ?? "",
+            credential: origin.identity?.name ?? "", forwardedFor: header("X-Forwarded-For"), userAgent: header("User-Agent"))
     }
 
     /// The fields that identify the client in the server's log, and `details`. Empty ones are omitted.

@@ -38,7 +38,7 @@ struct RouteTable: Sendable {
         let start = ContinuousClock.now
         let (route, reply) = await routed(request)
         if reply.status == .notFound && ElasticsearchRoutes.mayCarryDocuments(request) {
-            recordRejection(ElasticsearchRoutes.unsupported, of: request, tenant: "", identity: nil)
+            recordRejection(ElasticsearchRoutes.unsupported, of: request)
         }
         count(route?.path ?? "other", request, reply, since: start)
         return reply
@@ -94,7 +94,7 @@ struct RouteTable: Sendable {
 
     /// Records a request that has not passed the gate.
     private func audit(_ error: APIError, reason: String, at gate: Gate, identity: Identity? = nil, name: String = "") {
-        if gate.route.work == .push { recordRejection(error, of: gate.request, tenant: "", identity: identity) }
+        if gate.route.work == .push { recordRejection(error, of: gate.request, identity: identity) }
         guard server.audit.isOn else { return }
         var record = AuditRecord(.refusal, at: gate)
         record.identity = identity
@@ -107,14 +107,9 @@ struct RouteTable: Sendable {
     }
 
     /// Records a push that has not reached the intake.
-    ///
-    /// - Parameter identity: nil if the sender is unknown, who must not be able to raise or hold alerts.
-    private func recordRejection(_ error: APIError, of request: RouteRequest, tenant: String, identity: Identity?) {
-        let (reason, now) = (RejectionReason(status: error.status), WallClock.system.now())
-        if identity != nil { server.services?.senders.activity.noteOwed([], for: reason, tenant: tenant) }
-        let source = Rejection.Source(request, tenant: tenant, credential: identity?.name ?? "", reason: reason)
-        server.rejections.record(source, entries: 0, message: error.message, now: now)
-        if identity != nil { server.services?.intake.attempts.rejected(reason, tenant: tenant) }
+    private func recordRejection(_ error: APIError, of request: RouteRequest, tenant: String = "", identity: Identity? = nil) {
+        let recorder = server.services?.intake.rejections ?? RejectionRecorder(metrics: server.metrics, log: server.rejections)
+        recorder.record(error, of: PushOrigin(request: request, tenant: tenant, identity: identity))
     }
 
     /// Runs a route as ``Work`` of its class: no handler can be reached any other way.

@@ -109,29 +109,24 @@ final class ActivityTable: Sendable {
         }
     }
 
-    func noteRejected(
-        _ streams: [(labels: Labels, entries: Int)], for reason: RejectionReason, tenant: String
-    ) {
-        let now = clock.now()
+    /// Counts the entries by service, and notes that the client has to keep them.
+    func record(_ push: RejectedPush) {
+        if push.origin.isInternal { return }
+        let (reason, tenant, now) = (push.part.reason, push.origin.tenant, clock.now())
+        if !push.origin.isImport {
+            let (streams, client) = (push.part.streams.map(\.labels), push.origin.client)
+            withProgress { $0.reject(streams, for: reason, from: client, tenant: tenant, at: now) }
+        }
         change(tenant) { state, own in
-            for (labels, entries) in streams where entries > 0 {
-                state.update(ServiceKey(of: labels), in: &own) { service in
-                    let rejected = ServiceActivity.Rejected(entries: Int64(entries), last: now)
+            for stream in push.part.streams where stream.count > 0 {
+                state.update(ServiceKey(of: stream.labels), in: &own) { service in
+                    let rejected = ServiceActivity.Rejected(entries: Int64(stream.count), last: now)
                     service.add(rejected, reason: reason.rawValue)
                     guard service.delays.isEmpty, service.name == nil else { return }
-                    let name = labels[ServiceKey.label] ?? ""
+                    let name = stream.labels[ServiceKey.label] ?? ""
                     service.name = String(name.unicodeScalars.prefix(Self.nameLengthMax))
                 }
             }
-        }
-    }
-
-    /// Notes that a client has to keep the lines of these streams, unless the error is its own.
-    func noteOwed(
-        _ streams: [Labels], for reason: RejectionReason, from client: Int64 = 0, tenant: String
-    ) {
-        withProgress {
-            $0.reject(streams, for: reason, from: client, tenant: tenant, at: clock.now())
         }
     }
 

@@ -106,7 +106,7 @@ extension HealthStatus {
         let entries = PushedEntries([batch])
         if isStored { return pushes.stored(entries, tenant: "a") }
         let fingerprint = entries.streams[0].fingerprint(in: entries.columns)
-        pushes.rejected(.rateLimited, tenant: "a")
+        pushes.record(RejectedPush(.rateLimited, tenant: "a"))
         pushes.awaitRetry(of: fingerprint, .rateLimited, tenant: "a")
     }
 
@@ -137,7 +137,7 @@ extension HealthStatus {
     }
 
     @Test func `tenants are bounded and forgotten`() {
-        for tenant in 0..<5000 { pushes.rejected(.quota, tenant: "\(tenant)") }
+        for tenant in 0..<5000 { pushes.record(RejectedPush(.quota, tenant: "\(tenant)")) }
         #expect(failures.sweepTenants().count == 3000)
         seconds.withLock { $0 = 301 }
         #expect(failures.sweepTenants().isEmpty)

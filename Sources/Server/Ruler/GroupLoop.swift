@@ -18,8 +18,7 @@ final class GroupLoop: Sendable {
         var log: Logger
         var undecidedMax: Int64
         var backfills: Bool
-        /// Nil for a group without event rules.
-        var errorStart: ErrorRuleStart?
+        var errorStart: ErrorRuleStart
     }
 
     private static let evaluationTimeMax: Int64 = 180 * .nanosecondsPerSecond
@@ -33,15 +32,15 @@ final class GroupLoop: Sendable {
     private let slots: EvaluationSlots
     private let dependencies: Dependencies
     private let evaluation: RuleEvaluation
-    private let blindness: BlindnessWatch?
-    private let sources: SourceCheck?
+    private let blindness: BlindnessWatch
+    private let sources: SourceCheck
     /// The monotonic time of its last evaluation, or at which it began to wait for the first.
     private let progressAt = Mutex<Int64?>(nil)
     private let task = Mutex<Task<Void, Never>?>(nil)
 
     /// - Parameter interval: of groups that have none.
     init(
-        _ state: GroupState, interval: Int64, _ dependencies: Dependencies, data: RuleData?,
+        _ state: GroupState, interval: Int64, _ dependencies: Dependencies, data: RuleData,
         imports: ImportTable
     ) {
         let (key, own) = (state.key, state.run.group.interval)
@@ -50,20 +49,20 @@ final class GroupLoop: Sendable {
             group: key.name)
         (self.state, self.dependencies) = (state, dependencies)
         var evaluation = dependencies.evaluation
-        if let data {
-            evaluation.late = LateSource(data, interval: slots.interval) {
-                _ = await dependencies.follow()
-                return imports.all(of: key.tenant)
-            }
-            evaluation.late?.limit = dependencies.undecidedMax
+        evaluation.late = LateSource(data, interval: slots.interval) {
+            _ = await dependencies.follow()
+            return imports.all(of: key.tenant)
         }
-        if let read = data?.errors, let start = dependencies.errorStart {
+        evaluation.late?.limit = dependencies.undecidedMax
+        if let read = data.errors {
+            let start = dependencies.errorStart
             evaluation.errors = ErrorSource(start: start, interval: slots.interval) { reading in
                 // Another node may have accepted a resolution or a mute a moment ago.
                 _ = await dependencies.follow()
                 return try await read(reading)
-            } planner: { [state] in
-                state.planner(at: dependencies.clock.now(), interval: interval)
+            } routing: { [state] in
+                let planner = state.planner(at: dependencies.clock.now(), interval: interval)
+                return { !planner.recipients(of: $0).isEmpty }
             }
         }
         evaluation.testedLabels = { [state, clock = dependencies.clock] in
@@ -77,12 +76,9 @@ final class GroupLoop: Sendable {
         ] {
             log[metadataKey: name] = "\(value)"
         }
-        sources = data.map {
-            SourceCheck($0, dependencies.evaluation, clock: dependencies.clock, log: log)
-        }
-        blindness = data.map { [slots] in
-            BlindnessWatch($0.probe, interval: slots.interval, clock: dependencies.clock, log: log)
-        }
+        sources = SourceCheck(data, dependencies.evaluation, clock: dependencies.clock, log: log)
+        blindness = BlindnessWatch(
+            data.probe, interval: slots.interval, clock: dependencies.clock, log: log)
     }
 
     /// - Parameter old: the loop whose place this one takes; it is stopped.
@@ -99,7 +95,7 @@ final class GroupLoop: Sendable {
         let running = task.withLock { $0 }
         running?.cancel()
         await running?.value
-        await blindness?.stop()
+        await blindness.stop()
     }
 
     /// Whether this node should have finished another evaluation long ago.
@@ -117,7 +113,7 @@ final class GroupLoop: Sendable {
         while !Task.isCancelled && !state.isFinished {
             if !state.checkOwned() && state.isOurs() {
                 let isCurrent = state.isFresh ? true : await dependencies.follow()
-                if isCurrent { state.acquire() }
+                if isCurrent { state.acquireGroup() }
             }
             noteProgress()
             if state.checkOwned() && !state.isEnded {
@@ -133,7 +129,7 @@ final class GroupLoop: Sendable {
 
     private func evaluateWhileOwned() async {
         // Until the known errors are stored, a restart would add those that have arrived to them.
-        if state.run.awaitsKnownErrors { await evaluate(at: dependencies.clock.now()) }
+        if state.run.isDueAtOnce { await evaluate(at: dependencies.clock.now()) }
         var last = state.run.lastTime
         // The consecutive evaluations before which a time has passed.
         var overruns = 0
@@ -181,7 +177,7 @@ final class GroupLoop: Sendable {
         let pause = min(max(interval, 2 * .nanosecondsPerSecond), 5 * .nanosecondsPerSecond)
         var draft = await attempt(at: time, evaluation)
         var eventCount = 0
-        while let found = draft?.run.eventCount, found > eventCount,
+        while let found = draft?.output.events.joined().count, found > eventCount,
             dependencies.clock.monotonic() < deadline
         {
             guard (try? await Task.sleep(for: .nanoseconds(pause))) != nil else { return nil }
@@ -198,8 +194,8 @@ final class GroupLoop: Sendable {
         let before = state.begin()
         let evaluated = try? await dependencies.work().run { [sources] in
             var draft = before
-            draft.samples = await draft.run.evaluate(at: time, evaluation)
-            await sources?.complete(&draft.run, samples: &draft.samples, at: time)
+            draft.output = await draft.run.evaluate(at: time, evaluation)
+            await sources.complete(&draft.run, samples: &draft.output.samples, at: time)
             return draft
         }
         // Queries that were cancelled have said nothing.
@@ -211,13 +207,13 @@ final class GroupLoop: Sendable {
         state.addStorageFailures(to: &draft.run)
         logChanges(from: state.run, to: draft.run)
         draft.run.watchRules(namespace: state.key.namespace, at: time, interval: interval)
-        blindness?.update(&draft.run)
+        blindness.update(&draft.run)
         // Another node may have accepted a silence, or fired an alert with the same labels, a moment ago.
         if state.planner(at: time, interval: interval).hasNews(in: draft.run) {
             _ = await dependencies.follow()
         }
         draft.notifications = state.planner(at: time, interval: interval).plan(&draft.run)
-        for events in draft.run.takeEvents() {
+        for events in draft.output.events {
             draft.notifications += state.planner(at: time, interval: interval).plan(events: events)
         }
         await state.quotes?.addQuotes(to: &draft.notifications)

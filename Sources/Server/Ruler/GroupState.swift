@@ -2,22 +2,35 @@ import LogCatalog
 import LogModel
 import Rules
 
-/// The alerts of one group and its notifications on their way. It outlives changes of the group, and its removal until all is sent.
+typealias GroupState = AlertState<GroupRun>
+typealias ReportState = AlertState<SelfAlertReport>
+
+/// An ``AlertState`` of a rule group or of self-alerts.
+protocol AnyAlertState: AnyObject, Sendable {
+    var key: RuleGroupRecord.Key { get }
+    var allAlerts: [Alert] { get }
+    var outbox: NotificationOutbox { get }
+    func snapshot() -> (text: String, saved: @Sendable () -> Void)?
+    /// Adds the text of a snapshot to a change of the catalog.
+    var store: @Sendable (_ text: String, inout RuleChange) -> Void { get }
+}
+
+/// What decides, at each attempt, whether a waiting notification is still sent.
+struct DeliveryContext: Sendable {
+    var silences: @Sendable (_ tenant: String) -> [Silence] = { _ in [] }
+    /// Returns the alerts of the tenant's groups and reports, except those of this one.
+    var otherAlerts: @Sendable (RuleGroupRecord.Key) -> [Alert] = { _ in [] }
+    var logs: (@Sendable (_ tenant: String) -> any CauseLogs)?
+    let quoteAllowances = QuoteReader.Allowances()
+}
+
+/// The alerts of one owner and its notifications on their way. It outlives changes of a group, and its removal until all is sent.
 ///
 /// A notification is stored in the catalog with the change of state that it announces, then sent, then removed. So whichever node continues the
 /// group sends what is left, in order. If the catalog fails it is sent all the same.
-final class GroupState: Sendable {
-    /// What decides, at each attempt, whether a waiting notification is still sent.
-    struct Context: Sendable {
-        var silences: @Sendable (_ tenant: String) -> [Silence] = { _ in [] }
-        /// Returns the alerts of the tenant's groups and reports, except those of this one.
-        var otherAlerts: @Sendable (RuleGroupRecord.Key) -> [Alert] = { _ in [] }
-        var logs: (@Sendable (_ tenant: String) -> any CauseLogs)?
-        let quoteAllowances = QuoteReader.Allowances()
-    }
-
+final class AlertState<Run: AlertOwner>: AnyAlertState {
     private struct State {
-        var run: GroupRun
+        var run: Run
         var outbox = NotificationOutbox()
         /// Those since the running evaluation has copied `run`.
         var withdrawals: [Withdrawal] = []
@@ -37,50 +50,50 @@ final class GroupState: Sendable {
         var saved = 0
         /// The stored text that `run` was made of.
         var source: String?
+
+        var isIdle: Bool { run.isEmpty && !outbox.hasDurable }
     }
 
     /// How long a notification waits for the catalog.
-    private static let saveWait: Int64 = 2 * .nanosecondsPerSecond
+    private static var saveWait: Int64 { 2 * .nanosecondsPerSecond }
     /// A first attempt within this time uses the quotes that the evaluation has read.
-    private static let quoteAgeMax: Int64 = 3 * .nanosecondsPerSecond
+    private static var quoteAgeMax: Int64 { 3 * .nanosecondsPerSecond }
     /// How long a digest waits while none of its lines can be read.
-    private static let quoteWait: Int64 = 30 * .nanosecondsPerSecond
+    private static var quoteWait: Int64 { 30 * .nanosecondsPerSecond }
     /// Nobody waits for the end of a removed group's alerts after this time.
-    private static let relevantFor: Int64 = 86_400 * .nanosecondsPerSecond
+    private static var relevantFor: Int64 { 86_400 * .nanosecondsPerSecond }
 
     let key: RuleGroupRecord.Key
-    /// The record that stores a report of ``SelfAlertMonitor``; nil for a rule group.
-    let report: CatalogRecord.Key?
+    let store: @Sendable (_ text: String, inout RuleChange) -> Void
     let isOurs: @Sendable () -> Bool
     /// In a cluster, reads who its nodes are at this moment; blocks briefly.
     private let refreshOwner: (@Sendable () -> Void)?
-    private static let withoutDestination =
-        "cannot keep the series: the group is remote_write_only, and the server has no remote write. A restricted credential's group is so "
-        + "unless each recording rule keeps the labels of an allowed selector in `by (…)`, or sets them in `labels`"
 
-    private let context: Context
+    private let context: DeliveryContext
     private let notifier: Notifier
     private let writer: RuleStateWriter
     private let clock: WallClock
     private let state: Monitor<State>
 
+    /// - Parameter store: by default, the state is that of the rule group `key`.
     init(
-        _ run: GroupRun, _ key: RuleGroupRecord.Key, notifier: Notifier, writer: RuleStateWriter, clock: WallClock,
-        report: CatalogRecord.Key? = nil, context: Context = Context(), refreshOwner: (@Sendable () -> Void)? = nil,
-        isOurs: @escaping @Sendable () -> Bool
+        _ run: Run, _ key: RuleGroupRecord.Key, notifier: Notifier, writer: RuleStateWriter, clock: WallClock,
+        store: (@Sendable (String, inout RuleChange) -> Void)? = nil, context: DeliveryContext = DeliveryContext(),
+        refreshOwner: (@Sendable () -> Void)? = nil, isOurs: @escaping @Sendable () -> Bool
     ) {
-        self.report = report
+        self.store = store ?? { text, change in change.remembering[key] = text }
         self.context = context
         self.refreshOwner = refreshOwner
         (self.key, self.notifier, self.writer, self.clock, self.isOurs) = (key, notifier, writer, clock, isOurs)
         state = Monitor(State(run: run))
     }
 
-    var run: GroupRun { state.withLock { $0.run } }
+    var run: Run { state.withLock { $0.run } }
     var outbox: NotificationOutbox { state.withLock { $0.outbox } }
     var text: String? { state.withLock { GroupSnapshot($0.run, outbox: $0.outbox) }.text }
-    /// Whether a report has nothing to store.
-    var isIdle: Bool { state.withLock { $0.run.announcedAlerts.isEmpty && !$0.outbox.hasDurable } }
+    var allAlerts: [Alert] { run.allAlerts }
+    /// Whether it has nothing to store.
+    var isIdle: Bool { state.withLock { $0.isIdle } }
     var isRemoved: Bool { state.withLock { $0.isRemoved } }
     var isEnded: Bool { state.withLock { $0.isEnded } }
     var isFinished: Bool { state.withLock { $0.isEnded && $0.outbox.pending.isEmpty } }
@@ -114,7 +127,7 @@ final class GroupState: Sendable {
             let stored = try GroupSnapshot(restoring: text, into: state.run)
             let isOld = stored.run.lastTime ?? .min < clock.now().saturatingSubtract(Self.relevantFor)
             let isStale = state.isRemoved && stored.outbox.pending.isEmpty && isOld
-            state.run = isStale ? stored.run.reset : stored.run
+            state.run = isStale ? try state.run.restored(from: .members([]), at: nil) : stored.run
             state.outbox = stored.outbox
             state.isEnded = false
         }
@@ -123,32 +136,13 @@ final class GroupState: Sendable {
     /// Begins to evaluate it here, and sends what was left.
     func acquire() {
         state.withLock { ($0.isOwned, $0.tenure, $0.queued, $0.saved) = (true, $0.tenure + 1, 0, $0.outbox.lastSequence) }
-        writer.results.add(state.withLock { $0.run.takeUnrecordedEnds() }, of: key)
         queueNew(inheritedAt: refreshOwner == nil ? nil : clock.monotonic())
-    }
-
-    /// Rules that stay keep their alerts; those of the others end.
-    ///
-    /// - Parameter fresh: nil removes the group.
-    func replace(with fresh: GroupRun?, endsSeries: Bool = true) {
-        state.withLock { state in
-            var run = fresh ?? GroupRun(empty: key.name)
-            run.inherit(state.run, at: clock.now())
-            state.endsSeries = endsSeries
-            if state.isRemoved { run.forgetLastTime() }
-            if state.isOwned {
-                writer.results.add(run.transitions(since: state.run, at: clock.now()), of: key)
-                // The transitions include them.
-                _ = run.takeUnrecordedEnds()
-            }
-            (state.run, state.version, state.isRemoved, state.isEnded, state.source) = (run, state.version + 1, fresh == nil, false, nil)
-        }
     }
 
     /// What an evaluation works on.
     struct Draft: Sendable {
-        var run: GroupRun
-        var samples: [RecordedSample] = []
+        var run: Run
+        var output = GroupOutput()
         var notifications: [Notification] = []
         fileprivate var version: Int
         fileprivate var tenure: Int
@@ -171,21 +165,12 @@ final class GroupState: Sendable {
         return planner
     }
 
-    /// Makes the recording rules unhealthy whose last samples could not be stored.
-    func addStorageFailures(to run: inout GroupRun) {
-        var errors = writer.results.errors(of: key)
-        if run.group.isRemoteWriteOnly && notifier.writers.isEmpty {
-            for rule in run.group.rules where rule.kind == .record { errors[rule.name] = Self.withoutDestination }
-        }
-        run.failRecordingRules(errors)
-    }
-
     /// Takes the result of an evaluation, unless the group has changed or moved meanwhile.
     func commit(_ draft: Draft) {
         let isNews = state.withLock { state -> Bool? in
             guard state.isOwned, state.version == draft.version, state.tenure == draft.tenure else { return nil }
-            writer.add(draft.samples.filter { state.endsSeries || !$0.isEnd }, of: key)
-            writer.results.add(draft.samples, of: key, group: draft.run.group)
+            writer.add(draft.output.samples.filter { state.endsSeries || !$0.isEnd }, of: key)
+            writer.results.add(draft.output.samples, of: key, names: draft.output.storedNames)
             writer.results.add(draft.run.transitions(since: state.run, at: draft.run.lastTime ?? clock.now()), of: key)
             let before = exchange(&state.run, with: draft.run)
             for withdrawal in exchange(&state.withdrawals, with: []) { withdrawal.apply(to: &state.run) }
@@ -240,7 +225,7 @@ final class GroupState: Sendable {
     /// Returns the notices that no silence, pause, deletion or newer alert has made obsolete.
     private func withdraw(from notices: [AlertNotice], to receiver: String) -> [AlertNotice] {
         let withdrawal = Withdrawal(
-            notices, to: receiver, from: run, isReport: report != nil, routes: notifier.routes(of: key.tenant),
+            notices, to: receiver, from: run, routes: notifier.routes(of: key.tenant),
             silences: context.silences(key.tenant), now: clock.now()
         ) { context.otherAlerts(key) }
         guard withdrawal.changesAlerts else { return withdrawal.remaining }
@@ -260,8 +245,7 @@ final class GroupState: Sendable {
     func snapshot() -> (text: String, saved: @Sendable () -> Void)? {
         guard checkOwned() else { return nil }
         let held = state.withLock { $0 }
-        let isIdleReport = report != nil && held.run.announcedAlerts.isEmpty && !held.outbox.hasDurable
-        let isFinished = isIdleReport || held.isEnded && held.outbox.pending.isEmpty
+        let isFinished = held.isIdle || held.isEnded && held.outbox.pending.isEmpty
         guard let text = isFinished ? "" : GroupSnapshot(held.run, outbox: held.outbox).text else { return nil }
         return (
             text,
@@ -269,5 +253,42 @@ final class GroupState: Sendable {
                 state.change { if $0.tenure == tenure { ($0.saved, $0.isForgotten) = (sequence, text.isEmpty) } }
             }
         )
+    }
+}
+
+extension GroupState {
+    private static let withoutDestination =
+        "cannot keep the series: the group is remote_write_only, and the server has no remote write. A restricted credential's group is so "
+        + "unless each recording rule keeps the labels of an allowed selector in `by (…)`, or sets them in `labels`"
+
+    /// Rules that stay keep their alerts; those of the others end.
+    ///
+    /// - Parameter fresh: nil removes the group.
+    func replace(with fresh: GroupRun?, endsSeries: Bool = true) {
+        state.withLock { state in
+            var run = fresh ?? GroupRun(removed: key.name)
+            run.inherit(state.run, at: clock.now())
+            state.endsSeries = endsSeries
+            if state.isRemoved { run.forgetLastTime() }
+            if state.isOwned {
+                writer.results.add(run.transitions(since: state.run, at: clock.now()), of: key)
+                // The transitions include them.
+                _ = run.takeUnrecordedEnds()
+            }
+            (state.run, state.version, state.isRemoved, state.isEnded, state.source) = (run, state.version + 1, fresh == nil, false, nil)
+        }
+    }
+
+    /// Makes the rules unhealthy whose last samples could not be stored.
+    func addStorageFailures(to run: inout GroupRun) {
+        let errors = writer.results.errors(of: key)
+        let isDropped = run.group.isRemoteWriteOnly && notifier.writers.isEmpty
+        run.failRecordedSeries { isDropped ? Self.withoutDestination : errors[$0] }
+    }
+
+    /// Begins to evaluate it here, and records the ends of the alerts whose rules have changed meanwhile.
+    func acquireGroup() {
+        acquire()
+        writer.results.add(state.withLock { $0.run.takeUnrecordedEnds() }, of: key)
     }
 }

@@ -45,9 +45,8 @@ final class RuleResultQueue: Sendable {
 
     func errors(of group: RuleGroupRecord.Key) -> [String: String] { state.withLock { $0.errors[group] ?? [:] } }
 
-    /// Takes the samples of one evaluation.
-    func add(_ samples: [RecordedSample], of key: RuleGroupRecord.Key, group: RuleGroup) {
-        let names = Set(group.rules.filter { $0.kind == .record && !group.isRemoteWriteOnly }.map(\.name))
+    /// Takes those samples of one evaluation that have these names.
+    func add(_ samples: [RecordedSample], of key: RuleGroupRecord.Key, names: Set<String>) {
         let previous = state.withLock { exchange(&$0.names[key], with: names.isEmpty ? nil : names) } ?? []
         let entries = samples.compactMap { sample -> Entry? in
             guard let name = sample.labels["__name__"], names.contains(name) || sample.isEnd && previous.contains(name) else { return nil }

@@ -13,7 +13,7 @@ final class RuleStateWriter: Sendable {
         var batches: [Batch] = []
         /// By group, its batch that later samples join. A backfilled evaluation has its own, since it may have been sent before.
         var open: [RuleGroupRecord.Key: Int] = [:]
-        var groups: [RuleGroupRecord.Key: GroupState] = [:]
+        var groups: [RuleGroupRecord.Key: any AnyAlertState] = [:]
         /// The groups whose state is written at once, even if their samples cannot be.
         var urgent = Set<RuleGroupRecord.Key>()
         var failures = 0
@@ -58,7 +58,7 @@ final class RuleStateWriter: Sendable {
         }
     }
 
-    func save(_ group: GroupState, atOnce: Bool) {
+    func save(_ group: any AnyAlertState, atOnce: Bool) {
         state.withLock { state in
             state.groups[group.key] = group
             if atOnce { state.urgent.insert(group.key) }
@@ -76,7 +76,7 @@ final class RuleStateWriter: Sendable {
     }
 
     /// After ``stop()``, whether the catalog lacks the group's last change.
-    func isUnsaved(_ group: GroupState) -> Bool { state.withLock { $0.groups[group.key] != nil } }
+    func isUnsaved(_ group: any AnyAlertState) -> Bool { state.withLock { $0.groups[group.key] != nil } }
 
     /// Returns false if something is left to do.
     private func flush() -> Bool {
@@ -90,9 +90,7 @@ final class RuleStateWriter: Sendable {
         let due = snapshots.filter { unsaved[$0.key] == nil }
         do throws(CatalogError) {
             var change = RuleChange()
-            for (key, (text, _)) in due {
-                if let report = groups[key]?.report { change.records.set(report, to: text) } else { change.remembering[key] = text }
-            }
+            for (key, (text, _)) in due { groups[key]?.store(text, &change) }
             if !change.isEmpty { try commit(change) }
             for snapshot in due.values { snapshot.saved() }
         } catch {

@@ -42,6 +42,8 @@ public struct RuleView: Sendable {
     /// Whether the caller may read and change the definition of a group.
     func shows(_ run: GroupRun) -> Bool { restriction?.covers(run) ?? true }
 
+    func shows(_ alert: Alert) -> Bool { restriction?.covers(alert.source ?? .everything) ?? true }
+
     func visible(_ run: GroupRun) -> VisibleGroup { VisibleGroup(run, to: restriction) }
 
     public func shows(_ group: RuleGroup) -> Bool {

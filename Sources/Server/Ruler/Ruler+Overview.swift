@@ -13,8 +13,8 @@ extension Ruler {
             silences: silences.all(of: view.tenant), externalLabels: notifier.routes(of: view.tenant).externalLabels,
             isRestricted: !view.showsAll, now: now)
         for (key, group) in groups { overview.addAlerts(of: group, namespace: key.namespace) }
-        overview.addSelfAlerts(of: selfAlerts.reports(of: view.tenant).map { view.visible($0.run) })
-        if view.showsServer { overview.addSelfAlerts(of: selfAlerts.reports(of: nil).map { view.visible($0.run) }, onlyOfServer: true) }
+        let ofServer = view.showsServer ? selfAlerts.firing(of: nil).filter(\.isOfServer) : []
+        overview.addSelfAlerts((selfAlerts.firing(of: view.tenant) + ofServer).filter(view.shows).withDistinctLabels)
         return overview
     }
 

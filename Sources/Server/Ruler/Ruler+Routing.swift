@@ -32,15 +32,15 @@ extension Ruler {
         return object.closed
     }
 
-    /// Returns the labels of the firing alerts in `runs` that no receiver takes, except silenced ones.
-    func unrouted(_ runs: [GroupRun], tenant: String, at now: Timestamp) -> [Labels] {
+    /// Returns the labels of the firing alerts that no receiver takes, except silenced ones.
+    func unrouted(_ alerts: [Alert], tenant: String, at now: Timestamp) -> [Labels] {
         let (routes, silences) = (notifier.routes(of: tenant), silences.all(of: tenant))
-        return Set(runs.flatMap { routes.unrouted(in: $0, at: now, silences: silences) }).sorted()
+        return Set(routes.unrouted(alerts, at: now, silences: silences)).sorted()
     }
 
     func writeRouting(to page: inout MetricsPage) {
-        let byTenant = Dictionary(grouping: states(of: nil) + selfAlerts.reports(of: nil), by: \.key.tenant)
-        let count = byTenant.reduce(0) { $0 + unrouted($1.value.map(\.run), tenant: $1.key, at: notifier.now).count }
+        let byTenant = Dictionary(grouping: alertStates(of: nil), by: \.key.tenant)
+        let count = byTenant.reduce(0) { $0 + unrouted($1.value.flatMap(\.allAlerts), tenant: $1.key, at: notifier.now).count }
         page.gauge("sigyn_alerts_unrouted", "Firing alerts that no receiver's matchers select, and that are not silenced.", Double(count))
         page.gauge("sigyn_receivers_file_current", "1 if the last load of the receivers file succeeded.", notifier.isCurrent ? 1 : 0)
     }

@@ -45,14 +45,12 @@ extension Ruler {
 
     private func activeAlerts(in view: RuleView) -> [(labels: Labels, source: ResultSource?)] {
         let ofGroups = states(of: view.tenant).flatMap { view.visible($0.run).activeAlerts }
-        // A group and several nodes may report the same self-alert.
-        var seen = Set(ofGroups.map(\.labels))
-        let reported = selfAlerts.reports(of: view.tenant).flatMap {
-            view.visible($0.run).activeAlerts
+        // A group and a node may report the same self-alert.
+        let known = Set(ofGroups.map(\.labels))
+        let reported = selfAlerts.firing(of: view.tenant).filter {
+            !known.contains($0.labels) && view.shows($0)
         }
         let routes = notifier.routes(of: view.tenant)
-        return (ofGroups + reported.filter { seen.insert($0.labels).inserted }).map {
-            (routes.outgoing($0.matchedLabels), $0.source)
-        }
+        return (ofGroups + reported).map { (routes.outgoing($0.matchedLabels), $0.source) }
     }
 }

@@ -9,8 +9,8 @@ extension Ruler {
     /// The body of `GET /sigyn/api/v1/receivers`. Notifications are counted from the groups' state, which all nodes share.
     public func receiversJSON(_ view: RuleView) -> [UInt8] {
         let tenant = view.tenant
-        let all = states(of: tenant, includesRemoved: true) + selfAlerts.reports(of: tenant)
-        let outboxes = all.filter { view.shows($0.run) }.map(\.outbox)
+        let groups = states(of: tenant, includesRemoved: true).filter { view.shows($0.run) }
+        let outboxes = groups.map(\.outbox) + (view.showsAll ? selfAlerts.reports(of: tenant).map(\.outbox) : [])
         var object = JSONObject()
         object.objects("receivers", notifier.channels.filter { $0.receiver.isFor(tenant) }) { channel, object in
             let name = channel.receiver.name
@@ -26,11 +26,8 @@ extension Ruler {
             if channel.receiver.route.isDefault { object.bool("default", true) }
             if channel.receiver.isStored { object.bool("stored", true) }
         }
-        let unrouted = all.map(\.run).flatMap { run in
-            let visible = Set(view.visible(run).activeAlerts.map(\.labels))
-            return self.unrouted([run], tenant: tenant, at: notifier.now).filter(visible.contains)
-        }
-        if !unrouted.isEmpty { object.objects("unrouted", Set(unrouted).sorted()) { $1.labels("labels", $0) } }
+        let unrouted = unrouted(alertStates(of: tenant).flatMap(\.allAlerts).filter(view.shows), tenant: tenant, at: notifier.now)
+        if !unrouted.isEmpty { object.objects("unrouted", unrouted) { $1.labels("labels", $0) } }
         if !notifier.isCurrent { object.bool("reloadFailed", true) }
         return object.closed
     }

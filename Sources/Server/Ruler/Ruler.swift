@@ -56,8 +56,8 @@ public final class Ruler: Service {
     /// Which groups this server evaluates, of several; nil: none, because it is fenced or its store is a passive copy.
     private let work: @Sendable () -> SharedWork?
     private let refreshWork: (@Sendable () -> Void)?
-    private let context: GroupState.Context
-    /// Breaks the cycle between the ruler and its ``GroupState/Context``.
+    private let context: DeliveryContext
+    /// Breaks the cycle between the ruler and its ``DeliveryContext``.
     private let reference = Reference()
     private let groups = Mutex<[Key: Held]>([:])
     private let folder: Mutex<RuleFolder?>
@@ -101,7 +101,7 @@ public final class Ruler: Service {
         } catch { throw StorageError(.cannotOpen, error is DiskError ? "cannot open the queue of recorded series: \(error)" : "\(error)") }
         (self.documents, self.silences, self.notifier) = (documents, silences, notifier)
         receivers = ReceiverTable(store: documents, notifier: notifier, log: log)
-        context = GroupState.Context(
+        context = DeliveryContext(
             silences: { silences.all(of: $0) }, otherAlerts: { [reference] in reference.ruler?.alerts(beside: $0) ?? [] }, logs: logs)
         stateWriter = RuleStateWriter(notifier.writers, interval: config.ruler.batchSendDeadline, log: log, store: results) {
             change throws(CatalogError) in
@@ -137,7 +137,7 @@ public final class Ruler: Service {
     }
 
     private func selfAlertSources(_ conditions: ([Alert]) -> [ServerCondition]) -> SelfAlertSources {
-        let firing = selfAlerts.reports(of: nil).flatMap(\.run.announcedAlerts).filter { $0.state == .firing }
+        let firing = selfAlerts.reports(of: nil).flatMap(\.allAlerts).filter { $0.state == .firing }
         return SelfAlertSources(
             groups: states(of: nil, includesRemoved: true), invalidFiles: folder.withLock { $0?.failures ?? [] },
             pollInterval: config.ruler.pollInterval, channels: notifier.channels, writers: writers, server: conditions(firing))
@@ -147,8 +147,11 @@ public final class Ruler: Service {
     public var stalledGroups: Int { groups.withLock { $0.values.map(\.loop) }.count(where: \.isStalled) }
 
     private func alerts(beside key: Key) -> [Alert] {
-        (states(of: key.tenant) + selfAlerts.reports(of: key.tenant)).filter { $0.key != key }.flatMap(\.run.allAlerts)
+        alertStates(of: key.tenant).filter { $0.key != key }.flatMap(\.allAlerts)
     }
+
+    /// The rule groups and the self-alerts of a tenant, or of all.
+    func alertStates(of tenant: String?) -> [any AnyAlertState] { states(of: tenant) + selfAlerts.reports(of: tenant) }
 
     /// Blocks on the disk.
     public func pollFolder(isForced: Bool = false) { documents.exclusively { readFolder(memories: [:], isForced: isForced) } }
@@ -238,23 +241,22 @@ public final class Ruler: Service {
         let state =
             old?.state
             ?? GroupState(
-                run ?? GroupRun(empty: key.name), key, notifier: notifier, writer: stateWriter, clock: clock, context: context,
+                run ?? GroupRun(removed: key.name), key, notifier: notifier, writer: stateWriter, clock: clock, context: context,
                 refreshOwner: refreshWork, isOurs: { [work] in work()?.isOurs("\(key.tenant)/\(key.namespace)/\(key.name)") == true })
         if old != nil || run == nil { state.replace(with: run, endsSeries: endsSeries) }
         if old == nil, let memory { restore(memory, to: state) }
-        var dependencies = GroupLoop.Dependencies(
+        let data = data(key.tenant)
+        // In a cluster, the entries of peers count as arrived when they are first fetched, however old they are.
+        let errorStart = ErrorRuleStart(time: setAt ?? clock.now(), mark: documents.isShared ? nil : data.arrivalMark())
+        let dependencies = GroupLoop.Dependencies(
             evaluation: RuleEvaluation(
                 clock: clock, externalLabels: config.ruler.externalLabelSet, externalURL: config.ruler.externalBase,
                 stateMemory: scheduler.pools.state
             ) { [query] metric, time in await query(metric, time, key.tenant) },
             work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
             follow: { [documents] in await documents.follow() },
-            metrics: metrics, clock: clock, log: log, undecidedMax: undecidedMax, backfills: config.ruler.catchUpMax > 0)
-        let data = data(key.tenant)
-        if run?.rules.contains(where: { $0.compiled.newErrors != nil }) == true {
-            // In a cluster, the entries of peers count as arrived when they are first fetched, however old they are.
-            dependencies.errorStart = ErrorRuleStart(time: setAt ?? clock.now(), mark: documents.isShared ? nil : data.arrivalMark())
-        }
+            metrics: metrics, clock: clock, log: log, undecidedMax: undecidedMax, backfills: config.ruler.catchUpMax > 0,
+            errorStart: errorStart)
         let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, dependencies, data: data, imports: imports)
         groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }
         loop.start(after: old)
@@ -310,7 +312,7 @@ public final class Ruler: Service {
     /// Returns what the tenant's rules read, if their results are stored.
     public func inputs(of tenant: String) -> [RuleInputs] {
         states(of: tenant).map(\.run).flatMap { run in
-            run.withPausedRules.rules.map(\.compiled).filter { $0.rule.kind == .alert || !run.group.isRemoteWriteOnly }.map(\.inputs)
+            run.withPausedRules.rules.filter { $0.recordedName == nil || !run.group.isRemoteWriteOnly }.map(\.compiled.inputs)
         }
     }
 
@@ -347,7 +349,10 @@ public final class Ruler: Service {
 
     public func alerts(_ view: RuleView) -> [[UInt8]] {
         let ofRules = live(view.tenant).flatMap { view.visible($0.state.run).alertsJSON }
-        return ofRules + (view.showsAll ? GroupRun.agentAlertsJSON(of: selfAlerts.reports(of: view.tenant).map(\.run)) : [])
+        // Like a rule's alerts, those about agents concern the tenant's own systems, and not the server.
+        let names = [SelfAlertCondition.sourceFailing, SelfAlertCondition.agentDown]
+        let ofAgents = selfAlerts.firing(of: view.tenant).filter { names.contains($0.labels["alertname"] ?? "") && view.shows($0) }
+        return ofRules + ofAgents.map(\.json)
     }
 
     func live(in view: RuleView) -> [GroupLoop] { live(view.tenant).filter { view.shows($0.state.run) } }

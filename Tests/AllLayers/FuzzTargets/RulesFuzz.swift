@@ -43,7 +43,7 @@ private enum RulesRun {
         let next = slots.next(after: FuzzEntries.now)
         // By the last evaluation the lines have left most ranges, so alerts resolve.
         for time in [FuzzEntries.now, next, next + 3600 * .nanosecondsPerSecond] {
-            _ = WriteRequestBody.snappy(await run.evaluate(at: time, evaluation))
+            _ = WriteRequestBody.snappy(await run.evaluate(at: time, evaluation).samples)
             for body in bodies(&run, at: time, interval: interval) {
                 var reader = JSONReader(body)
                 do { try reader.skip() } catch { return "\(error): \(String(decoding: body, as: UTF8.self))" }

@@ -89,7 +89,7 @@ import Testing
         var run = try run(
             "name: g\nquery_offset: 10s\nlabels: {team: x, a: '1'}\nrules:\n- {record: r, expr: '\(Self.query)', labels: {a: '2'}}\n- {alert: A, expr: '\(Self.query)'}"
         )
-        let samples = await run.evaluate(at: 100 * Self.second, evaluation)
+        let samples = await run.evaluate(at: 100 * Self.second, evaluation).samples
         #expect(asked.withLock { $0 } == [90 * Self.second], "rules with one query share its answer")
         #expect(samples.allSatisfy { $0.time == 90 * Self.second })
         #expect(samples[0].labels == Labels([Label("__name__", "r"), Label("a", "2"), Label("team", "x")]))
@@ -106,7 +106,7 @@ import Testing
         let bounds = ["> 1", ">= 1", "< 5", "<= 5", "== 5", "!= 5", ""]
         let rules = bounds.enumerated().map { "- {record: 'r\($0)', expr: '\(Self.query) \($1)'}" }
         var run = try run("name: g\nrules:\n" + rules.joined(separator: "\n") + "\n- {record: f, expr: 'rate({a=\"fails\"}[1m]) > 1'}")
-        let samples = await run.evaluate(at: 0, evaluation)
+        let samples = await run.evaluate(at: 0, evaluation).samples
         let counts = bounds.indices.map { index in samples.count { $0.labels["__name__"] == "r\(index)" } }
         #expect(counts == [1, 2, 1, 2, 1, 2, 3])
         #expect(asked.withLock { $0 } == [Self.query, "rate({a=\"fails\"}[1m])", "(rate({a=\"fails\"}[1m]) > 1)"])
@@ -157,7 +157,7 @@ import Testing
         var run = try run(
             "name: g\nrules:\n- {record: r, expr: '\(Self.query)', labels: {source: logs, shop: ''}}\n- {alert: A, expr: '\(Self.query)'}")
         world.answer(Self.query, [("north", 4)])
-        var samples = await run.evaluate(at: Self.second, world.evaluation)
+        var samples = await run.evaluate(at: Self.second, world.evaluation).samples
         #expect(
             samples.map { "\($0.labels) \($0.value)" } == [
                 "{__name__=\"r\", source=\"logs\"} 4.0",
@@ -165,13 +165,13 @@ import Testing
                 "{__name__=\"ALERTS_FOR_STATE\", alertname=\"A\", shop=\"north\"} 1.0",
             ])
         world.fail(Self.query, "broken")
-        #expect(await run.evaluate(at: 2 * Self.second, world.evaluation).isEmpty)
+        #expect(await run.evaluate(at: 2 * Self.second, world.evaluation).samples.isEmpty)
         #expect(run.rules[0].health == .err && run.rules[0].lastError == "rule evaluation failed: broken")
         #expect(states(run) == ["north=firing"])
         world.answer(Self.query, [])
-        samples = await run.evaluate(at: 3 * Self.second, world.evaluation)
+        samples = await run.evaluate(at: 3 * Self.second, world.evaluation).samples
         #expect(samples.count == 3 && samples.allSatisfy { $0.isEnd && $0.time == 3 * Self.second })
-        #expect(await run.evaluate(at: 4 * Self.second, world.evaluation).isEmpty)
+        #expect(await run.evaluate(at: 4 * Self.second, world.evaluation).samples.isEmpty)
     }
 
     @Test func `too much, doubles and log queries fail with Loki's words, and leave the others alone`() async throws {
@@ -211,7 +211,7 @@ import Testing
         var same = try run("name: g\nrules:\n- {alert: A, expr: '\(Self.query)', labels: {v: 1}, annotations: {a: b}}")
         same.inherit(old, at: 2 * Self.second)
         #expect(states(same) == ["north=firing"])
-        let samples = await same.evaluate(at: 3 * Self.second, world.evaluation)
+        let samples = await same.evaluate(at: 3 * Self.second, world.evaluation).samples
         #expect(samples.filter(\.isEnd).map { $0.labels["__name__"] } == ["r"])
         #expect(same.rules[0].alerts[0].activeAt == Self.second && same.rules[0].alerts[0].annotations == [Label("a", "b")])
         var longer = try run("name: g\nrules:\n- {alert: A, expr: '\(Self.query)', labels: {v: 1}, for: 10s}")
@@ -220,7 +220,7 @@ import Testing
         var other = try run("name: g\nrules:\n- {alert: A, expr: '\(Self.query)', labels: {v: 2}}")
         other.inherit(same, at: 4 * Self.second)
         #expect(states(other) == [])
-        #expect(await other.evaluate(at: 5 * Self.second, world.evaluation).count { $0.isEnd } == 2)
+        #expect(await other.evaluate(at: 5 * Self.second, world.evaluation).samples.count { $0.isEnd } == 2)
     }
 
     @Test func `what a group knows survives as text`() async throws {
@@ -243,7 +243,7 @@ import Testing
         }
         var changed = try self.run("name: g\nrules:\n- {record: r, expr: '\(Self.query)'}")
         changed = try GroupSnapshot(restoring: memory, into: changed).run
-        #expect(await changed.evaluate(at: 8 * Self.second, world.evaluation).count { $0.isEnd } == 4)
+        #expect(await changed.evaluate(at: 8 * Self.second, world.evaluation).samples.count { $0.isEnd } == 4)
     }
 
     @Test func `times that are longer than there are times do no harm`() async throws {
@@ -293,7 +293,7 @@ import Testing
             - {record: hosts, expr: 'sum by (host) (count_over_time(\(lines))) > 50'}
             - {record: all, expr: 'sum(count_over_time(\(lines)))'}
             """)
-        let samples = await run.evaluate(at: 0, evaluation)
+        let samples = await run.evaluate(at: 0, evaluation).samples
         #expect(asked.withLock { $0.count } == 2, "\(asked.withLock { $0 })")
         let found = samples.map { "\($0.labels["__name__"] ?? "") \($0.labels["app"] ?? "")\($0.labels["host"] ?? "") \($0.value)" }
         #expect(found.prefix(4) == ["apps a 1.5", "apps b 5.0", "hosts  300.0", "hosts y 60.0"])

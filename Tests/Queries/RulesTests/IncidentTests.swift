@@ -76,7 +76,7 @@ private struct PagerWorld {
 
     func withdrawal(of notices: [AlertNotice]) -> Withdrawal {
         Withdrawal(
-            notices, to: "pager", from: runs[0], isReport: false, routes: routes,
+            notices, to: "pager", from: runs[0], routes: routes,
             silences: silences, now: time
         ) { [] }
     }
@@ -134,19 +134,6 @@ private struct PagerWorld {
         for pods in 1...50 { try await world.step([Array(0..<pods)]) }
         try await world.step([[]])
         #expect(world.opened == count && world.open.isEmpty)
-    }
-
-    @Test func `a further period of a late alert replaces its incident`() async throws {
-        var world = try PagerWorld()
-        try await world.step([[1]])
-        for count in 2...4 {
-            let alert = world.runs[0].rules[0].alerts[0]
-            world.runs[0].rules[0].book.renew(alert, at: world.time + PagerWorld.second)
-            try await world.step([[1]])
-            #expect(world.opened == count && world.open.count == 1)
-        }
-        try await world.step([[]])
-        #expect(world.open.isEmpty)
     }
 
     @Test func `group_by makes one incident of each value, which ends with its last alert`()
@@ -237,7 +224,7 @@ private struct PagerWorld {
         var world = try PagerWorld()
         try await world.step([Array(0..<30)])
         #expect(world.withdrawal(of: world.notices).remaining.count == 11)
-        world.runs[0] = GroupRun(empty: "g")
+        world.runs[0] = GroupRun(removed: "g")
         #expect(world.withdrawal(of: world.notices).remaining.isEmpty)
     }
 }

@@ -13,7 +13,7 @@ import Testing
     private var outbox = NotificationOutbox()
     private var others: [Alert] = []
     private var step: Int64 = 0
-    private var report = GroupRun(empty: "")
+    private var report = SelfAlertReport()
     private var grouping = SelfAlertGrouping()
 
     init() throws {
@@ -36,13 +36,15 @@ import Testing
         #expect(restored.run.json(namespace: "n", interval: 1) == run.json(namespace: "n", interval: 1))
         #expect(restored.outbox.pending.count == outbox.pending.count)
         run = restored.run
-        let time = grouping.update(&report, conditions: run.ruleFailures, clock: WallClock { [step] in step * Self.second })
+        let time = grouping.update(&report, conditions: reported, clock: WallClock { [step] in step * Self.second })
         var planner = NotificationPlanner(routes, at: time, interval: Self.second)
         planner.silences = silences
         planner.outbox = outbox
         planner.otherAlerts = { [others] in others }
         return planner.plan(&run) + planner.plan(&report)
     }
+
+    private var reported: [SelfAlertCondition] { run.ruleFailures.filter { $0.isReported(to: routes) } }
 
     private mutating func told(_ steps: String?...) async throws -> [String] {
         var texts: [String] = []
@@ -83,10 +85,10 @@ import Testing
     @Test mutating func `after a route has changed, the new receiver is told, and both get the resolution`() async throws {
         try route(["x": #"{host="a"}"#, "y": #"{host="z"}"#])
         #expect(try await routed("ab") == ["x": "+a"])
-        #expect(routes.unrouted(in: run, at: 0, silences: []).map { $0["host"] } == ["b"])
+        #expect(routes.unrouted(run.allAlerts, at: 0, silences: []).map { $0["host"] } == ["b"])
         try route(["x": #"{host="z"}"#, "y": "default"])
         #expect(try await routed("ab") == ["y": "+a+b"])
-        #expect(routes.unrouted(in: run, at: 0, silences: []).isEmpty)
+        #expect(routes.unrouted(run.allAlerts, at: 0, silences: []).isEmpty)
         #expect(try await routed("") == ["x": "-a", "y": "-a-b"])
     }
 
@@ -134,7 +136,7 @@ import Testing
         }
         _ = await run.evaluate(at: 0, evaluation)
         run.watchRules(namespace: "n", at: 0, interval: Self.second)
-        #expect(run.ruleFailures.map(\.cause) == ["unavailable", "unavailable", "rule evaluation failed: bad"])
+        #expect(reported.map(\.cause) == ["unavailable", "unavailable", "rule evaluation failed: bad"])
     }
 
     @Test(arguments: [
@@ -192,7 +194,7 @@ import Testing
 
     @Test mutating func `an alert that has moved to another group is not resolved`() async throws {
         #expect(try await told("ab") == ["+a+b"])
-        var empty = GroupRun(empty: "g")
+        var empty = GroupRun(removed: "g")
         empty.inherit(run, at: Self.second + 1)
         others = run.allAlerts.filter { $0.labels["host"] == "a" }
         run = empty

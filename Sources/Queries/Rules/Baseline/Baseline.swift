@@ -128,12 +128,9 @@ struct Baseline: Sendable {
 }
 
 extension Rule {
-    func checkUnusual(in group: RuleGroup) throws(RuleMistake) {
+    func checkUnusual() throws(RuleMistake) {
         guard condition?.isUnusual == true else { return }
-        guard kind == .alert, group.maxLateness == 0 else {
-            throw RuleMistake(
-                "'unusual' is only for alerts in a group without a fixed max_lateness")
-        }
+        guard kind == .alert else { throw RuleMistake("'unusual' is only for alerts") }
         _ = try CompiledRule(self)
     }
 }

@@ -10,17 +10,17 @@ public struct ErrorSource: Sendable {
     let read: Reader
     let start: ErrorRuleStart
     let interval: Int64
-    /// Returns the routes and silences of this moment.
-    let planner: @Sendable () -> NotificationPlanner
+    /// Returns a test of whether anybody would be told of an event now.
+    let routing: @Sendable () -> (Alert) -> Bool
 
     public init(
         start: ErrorRuleStart, interval: Int64, read: @escaping Reader,
-        planner: @escaping @Sendable () -> NotificationPlanner
+        routing: @escaping @Sendable () -> (Alert) -> Bool
     ) {
         self.start = start
         self.interval = interval
         self.read = read
-        self.planner = planner
+        self.routing = routing
     }
 }
 

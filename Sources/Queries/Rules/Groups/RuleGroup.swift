@@ -20,6 +20,8 @@ public struct RuleGroup: Equatable, Sendable {
     public var rules: [Rule] = []
 
     public static let latenessMax: Int64 = 7 * 86_400 * .nanosecondsPerSecond
+    /// The maximum number of evaluations within `max_lateness`.
+    static let lateStepsMax: Int64 = 25_000
 
     public init(name: String) { self.name = name }
 

@@ -169,8 +169,9 @@ public struct RuleGroupReader: Sendable {
         if group.maxLateness > RuleGroup.latenessMax {
             throw RuleMistake("invalid max_lateness: expected at most 7d", group: group.name, line: fields.line)
         }
-        if group.interval > 0 && group.maxLateness / group.interval > LateRule.stepsMax {
-            let text = "max_lateness spans more than \(LateRule.stepsMax) evaluations, so its alerting rules will fail: raise the interval"
+        if group.interval > 0 && group.maxLateness / group.interval > RuleGroup.lateStepsMax {
+            let text =
+                "max_lateness spans more than \(RuleGroup.lateStepsMax) evaluations, so its alerting rules will fail: raise the interval"
             warnings.append(RuleMistake(text, group: group.name, line: fields.line))
         }
         for name in group.labels.map(\.name) where !RuleNames.isLabel(name) {
@@ -191,7 +192,7 @@ public struct RuleGroupReader: Sendable {
                 do throws(RuleMistake) {
                     var notes = try readCondition(&fields, into: &rule)
                     if let note = try rule.check(group: group.name) { notes.append(note) }
-                    try rule.checkUnusual(in: group)
+                    try rule.checkUnusual()
                     warnings += notes.map { RuleMistake($0, group: group.name, rule: place, line: fields.line) }
                 } catch {
                     throw RuleMistake(error.sentence, group: group.name, rule: place, line: fields.line)

@@ -1,11 +1,13 @@
 import LogModel
 import LogQL
 import LogScan
+import Synchronization
 
 /// Evaluates the past steps of an alerting rule that were undecided, missed, or changed by late
-/// lines (decision 0081). While there are none, the rule is evaluated as in Loki.
+/// lines (decision 0081). While there are none, the rule is evaluated as in Loki. A fixed
+/// `max_lateness` keeps all steps of that duration in review.
 struct AlertReview: Sendable {
-    typealias Period = LateSeries.Period
+    typealias Period = AlertPeriod
 
     /// The part that survives a restart.
     struct State: Equatable, Sendable {
@@ -18,6 +20,19 @@ struct AlertReview: Sendable {
         var series: [Labels: ReviewedSeries] = [:]
     }
 
+    /// Results that can be computed again.
+    private struct Results {
+        var query: Timeline?
+        /// The lines per step and series, for ``LateWindows``.
+        var lines: Timeline?
+        var unusual: BaselineReview?
+    }
+
+    /// The copies of a review share their results, so that a failed evaluation keeps its progress.
+    private final class Cache: Sendable {
+        let results = Mutex(Results())
+    }
+
     /// A failed past step fails so many evaluations, which a self-alert needs.
     private static let failuresMax = 3
     /// Lines that are this late, and at most a tenth of the window, change no past step.
@@ -26,9 +41,8 @@ struct AlertReview: Sendable {
     private static let resultsAge: Int64 = 900 * .nanosecondsPerSecond
 
     var state = State()
-    private var results: Timeline?
-    /// It is made of the current rule's baseline when a review needs it.
-    var unusual: BaselineReview?
+    private var cache = Cache()
+    /// The last evaluation that had steps to review.
     private var reviewedAt = Timestamp.min
     private var version: SnapshotHistory.Version?
     /// The last step that the alerts reflect, unless they are in review.
@@ -38,7 +52,8 @@ struct AlertReview: Sendable {
     private var reportedUntil: Timestamp?
 
     var byteCount: Int {
-        state.series.reduce(results?.byteCount ?? 0) {
+        let cached = cache.results.withLock { [$0.query, $0.lines].compactMap(\.?.byteCount) }
+        return state.series.reduce(cached.reduce(0, +)) {
             $0 + 4 * $1.key.memoryBytes + 256 * ($1.value.closed.count + 1)
         }
     }
@@ -50,40 +65,49 @@ struct AlertReview: Sendable {
     /// - Parameter isNew: the rule was never evaluated.
     mutating func begin(_ rule: CompiledRule, isNew: Bool, _ tick: LateTick) async {
         let last = tick.previous ?? tick.time - tick.interval
-        if last >= tick.time || !(tick.time - last).isMultiple(of: tick.interval) { results = nil }
-        if reviewedAt < tick.time - Self.resultsAge { results = nil }
-        if last > tick.time { forgetSteps(from: tick.time) }
-        let definition = Int(
-            CRC32C.checksum(Array("\(tick.group.queryOffset) \(rule.shownQuery)".utf8)))
+        let isAligned = last < tick.time && (tick.time - last).isMultiple(of: tick.interval)
+        if !isAligned || reviewedAt < last - Self.resultsAge { cache = Cache() }
+        // The clock was set back.
+        if last > tick.time { state = State() }
+        let definition = Self.definition(of: rule, tick)
         if definition != state.definition {
             let isUpgraded = state.definition == nil && !isNew
             state.definition = definition
             state.floor = isUpgraded ? tick.firstUnevaluated : tick.time
-            results = nil
+            cache = Cache()
             await muteHistory(of: rule, isNew: isNew, tick)
         }
         previous = min(last, (state.since ?? .max) - tick.interval)
         reportedUntil = reportedUntil ?? previous
         let missed = tick.firstUnevaluated < tick.time ? tick.firstUnevaluated : nil
         let lost = Loss.suspected(by: rule, from: tick.time, tick).isEmpty ? nil : tick.time
-        let changed = firstChangedStep(of: rule, tick)
-        state.since = [state.since, missed, lost, changed, tick.coverage.debts.first?.step]
+        let late =
+            tick.hasFixedLateness
+            ? min(last, tick.time) - tick.group.maxLateness : firstChangedStep(of: rule, tick)
+        state.since = [state.since, missed, lost, late, tick.coverage.debts.first?.step]
             .compactMap(\.self).min()
+        if state.since != nil { reviewedAt = tick.time }
         let horizon = tick.horizon
         forgetPeriods { $0.last < horizon }
     }
 
-    /// The clock was set back.
-    private mutating func forgetSteps(from time: Timestamp) {
-        state.floor = time
-        state.since = nil
-        state.series = [:]
+    /// Returns a checksum of all that decides which steps are history. Stored state has it.
+    private static func definition(of rule: CompiledRule, _ tick: LateTick) -> Int {
+        let group = tick.group
+        let times = [
+            rule.rule.pendingTime, rule.rule.keepFiringTime, group.maxLateness, group.queryOffset,
+            tick.interval,
+        ]
+        let text =
+            tick.hasFixedLateness
+            ? "\(times) \(rule.rule.expression)" : "\(group.queryOffset) \(rule.shownQuery)"
+        return Int(CRC32C.checksum(Array(text.utf8)))
     }
 
     private mutating func forgetPeriods(where isOld: (Period) -> Bool) {
         for (labels, var series) in state.series {
             series.closed.removeAll(where: isOld)
-            if state.since == nil { series.open = nil }
+            if state.since == nil || series.open.map(isOld) == true { series.open = nil }
             state.series[labels] = series.closed.isEmpty && series.open == nil ? nil : series
         }
     }
@@ -109,15 +133,11 @@ struct AlertReview: Sendable {
     /// Late lines may be older than the rule. So that only they are news, this mutes what the stored
     /// lines show, and lowers the floor. The floor stays if they cannot be read.
     private mutating func muteHistory(of rule: CompiledRule, isNew: Bool, _ tick: LateTick) async {
-        guard tick.group.measuresLateness(of: rule), !rule.firesOnSilence, let metric = rule.metric
-        else { return }
+        guard tick.announcesLateLines(of: rule), let metric = rule.metric else { return }
         var timeline = Timeline(metric)
-        do { try await timeline.refresh(from: tick.oldestStep, tick) } catch { return }
-        let oldestRead = tick.oldestStep.saturatingSubtract(tick.lookback(of: rule))
-        let end =
-            isNew
-            ? await tick.historicSteps(readingFrom: oldestRead).upperBound + 1
-            : state.floor ?? tick.time
+        do { try await timeline.refresh(from: tick.oldestLateStep, tick) } catch { return }
+        let oldestRead = tick.oldestLateStep.saturatingSubtract(tick.lookback(of: rule))
+        let end = min(await tick.firstNewStep(readingFrom: oldestRead), state.floor ?? tick.time)
         for (labels, points) in timeline.series {
             // The newest complete window of a late source is its present.
             let late = tick.coverage.debt(of: labels).flatMap {
@@ -125,11 +145,10 @@ struct AlertReview: Sendable {
             }
             let present = late?.saturatingSubtract(rule.rule.pendingTime) ?? end
             let old = points.filter { $0.time < min(end, present) }
-            state.series[labels, default: ReviewedSeries()].closed += Period.streaks(
-                in: old, interval: tick.interval)
+            state.series[labels, default: ReviewedSeries()].mute(old, interval: tick.interval)
         }
-        state.floor = tick.oldestStep
-        results = timeline
+        state.floor = tick.oldestLateStep
+        cache.results.withLock { [timeline] in $0.query = timeline }
         reviewedAt = tick.time
     }
 
@@ -142,37 +161,45 @@ struct AlertReview: Sendable {
         _ rule: CompiledRule, alerts: [Alert], _ tick: LateTick
     ) async throws(RuleRun.Failure) -> [Labels: ReviewedSeries.Verdict]? {
         guard let since = state.since, let metric = rule.metric else { return nil }
+        try tick.checkLateSteps(of: rule.rule)
         // The steps before it may have begun a streak that late lines complete.
-        let lead = min(rule.rule.pendingTime, tick.limit).saturatingAdd(tick.interval)
+        let lead = min(rule.rule.pendingTime, tick.reach).saturatingAdd(tick.interval)
         let start = min(
             tick.step(from: max(since.saturatingSubtract(lead), state.floor ?? .min)), tick.time)
-        let found = try await points(of: metric, from: start, tick)
+        var results = cache.results.withLock { exchange(&$0, with: Results()) }
+        defer { cache.results.withLock { [results] in $0 = results } }
+        let found = try await points(of: metric, from: start, cached: &results.query, tick)
+        await muteImports(in: found, of: rule, from: start, tick)
         let active = Dictionary(alerts.map { ($0.series, $0) }) {
             $0.state == .firing && $0.missingSince == nil ? $0 : $1
         }
-        let all = Set(found.keys).union(active.keys)
+        var all = Set(found.keys).union(active.keys)
+        var windows: [Labels: LateWindows] = [:]
+        if tick.hasFixedLateness {
+            // Counting lines is expensive, so only series that may have an alert are judged.
+            all = all.filter { active[$0] != nil || hasNews(found[$0] ?? [], of: $0, rule, tick) }
+            windows = try await LateWindows.measure(
+                all, found: found, of: rule, from: start, cached: &results.lines, tick)
+        }
         let losses =
             all.isEmpty ? [] : await Loss.measured(by: rule, series: all, from: start, tick)
-        let imported =
-            found.isEmpty || rule.firesOnSilence ? [] : await tick.imports(of: rule).map(\.steps)
 
-        unusual = unusual ?? rule.baseline.map(BaselineReview.init)
-        unusual?.keep(all, from: start)
-        let failed = results?.errors.keys.map { $0...$0 } ?? []
+        results.unusual = results.unusual ?? rule.baseline.map(BaselineReview.init)
+        results.unusual?.keep(all, from: start)
+        let failed = results.query?.errors.keys.map { $0...$0 } ?? []
         var next = state
         var verdicts: [Labels: ReviewedSeries.Verdict] = [:]
-        next.since = tick.coverage.debts.first?.step
+        next.since = tick.coverage.debts.first.map { $0.step - tick.group.maxLateness }
         for labels in all {
-            let counts = tick.trustedSteps(of: labels, rule)
             let lost = losses.filter { $0.affects(labels) }.map(\.steps) + failed
             var evidence = ReviewedSeries.Evidence(
                 rule: rule, tick: tick, start: start, previous: previous,
-                points: (found[labels] ?? []).filter { counts($0.time) },
-                debt: tick.coverage.debt(of: labels),
-                lost: lost.sorted { $0.lowerBound < $1.lowerBound },
-                imported: imported.map { Period(first: $0.lowerBound, last: $0.upperBound) })
+                debt: tick.coverage.debt(of: labels), windows: windows[labels],
+                lost: lost.sorted { $0.lowerBound < $1.lowerBound })
+            let isTrusted = evidence.trustedSteps(of: labels)
+            evidence.points = (found[labels] ?? []).filter { isTrusted($0.time) }
             var series = state.series[labels] ?? ReviewedSeries()
-            if let points = try await unusual?.points(
+            if let points = try await results.unusual?.points(
                 of: labels, series, alert: active[labels], evidence)
             {
                 evidence.points = points
@@ -185,19 +212,41 @@ struct AlertReview: Sendable {
         return verdicts
     }
 
-    private mutating func points(
-        of metric: MetricQuery, from start: Timestamp, _ tick: LateTick
+    private func points(
+        of metric: MetricQuery, from start: Timestamp, cached: inout Timeline?, _ tick: LateTick
     ) async throws(RuleRun.Failure) -> [Labels: [Timeline.Point]] {
-        var timeline = results.take() ?? Timeline(metric)
-        defer { results = timeline }
-        reviewedAt = tick.time
+        var timeline = cached.take() ?? Timeline(metric)
+        defer { cached = timeline }
         try await timeline.refresh(from: start, tick)
-        let unreported = timeline.errors.filter { [reportedUntil] in $0.key > reportedUntil ?? .min
-        }
-        if let (step, reason) = unreported.min(by: { $0.key < $1.key }) {
-            throw RuleRun.Failure(query: "\(reason) (at \(Period.text(step)))")
+        let unreported = timeline.errors.filter { $0.value.since > reportedUntil ?? .min }
+        if let (step, error) = unreported.min(by: { $0.key < $1.key }) {
+            throw RuleRun.Failure(query: "\(error.reason) (at \(Period.text(step)))")
         }
         return timeline.series
+    }
+
+    /// Mutes the steps that read an import, unless an earlier review has seen all its lines.
+    private mutating func muteImports(
+        in found: [Labels: [Timeline.Point]], of rule: CompiledRule, from start: Timestamp,
+        _ tick: LateTick
+    ) async {
+        guard !found.isEmpty, !rule.firesOnSilence || tick.hasFixedLateness else { return }
+        for (steps, until) in await tick.imports(of: rule)
+        where max(until, steps.upperBound) >= start + tick.group.maxLateness {
+            for (labels, points) in found {
+                let imported = points.filter { steps.contains($0.time) }
+                state.series[labels, default: .init()].mute(imported, interval: tick.interval)
+            }
+        }
+    }
+
+    /// Whether the points have a period that nobody was told of.
+    private func hasNews(
+        _ points: [Timeline.Point], of series: Labels, _ rule: CompiledRule, _ tick: LateTick
+    ) -> Bool {
+        let known = state.series[series] ?? ReviewedSeries()
+        let unknown = points.filter { !known.isClosed($0.time) }
+        return !Period.all(in: unknown, of: rule.rule, interval: tick.interval).isEmpty
     }
 
     // MARK: outcomes
@@ -212,6 +261,9 @@ struct AlertReview: Sendable {
         }
     }
 
+    /// The rule was edited, and may have another baseline.
+    mutating func forgetResults() { cache = Cache() }
+
     mutating func succeed() { failures = 0 }
 
     mutating func fail(_ failure: RuleRun.Failure, _ tick: LateTick) {
@@ -224,8 +276,9 @@ struct AlertReview: Sendable {
             return
         }
         reportedUntil = tick.time
-        results = nil
-        // The steps up to here have no results, or the rule's stand-in has announced them.
-        if failure.isOverLimit || state.since == nil { state.floor = tick.time + 1 }
+        if !failure.isOfPresent { cache = Cache() }
+        // The steps up to here have no results, or the rule's substitute has announced them.
+        let isAnnounced = failure.isOverLimit && !failure.isOfPresent
+        if isAnnounced || state.since == nil { state.floor = tick.time + 1 }
     }
 }

@@ -15,8 +15,10 @@ public struct Undecided: Equatable, Sendable {
     }
 }
 
-/// Limits how long one rule waits for lines. It is not stored.
+/// Limits how long one rule waits for lines.
 struct BacklogWait: Sendable {
+    /// The only part that is stored, for the API of other nodes.
+    var undecided: Undecided?
     /// The first evaluation after the server was away. Earlier steps have had no chance to fill.
     private var resumedAt: Timestamp?
     /// Since when current lines arrive although there is a backlog.
@@ -29,23 +31,37 @@ struct BacklogWait: Sendable {
     private static let recordingTime: Int64 = 10 * .nanosecondsPerSecond
 
     /// Returns the tick with the debts that the rule still waits for.
-    mutating func applied(to tick: LateTick, of rule: CompiledRule) async -> LateTick {
+    ///
+    /// - Parameter outlastsSilence: the wait has no limit while no lines arrive at all.
+    mutating func applied(to tick: LateTick, of rule: CompiledRule, outlastsSilence: Bool) async
+        -> LateTick
+    {
         var tick = tick
         let pause = tick.time.saturatingSubtract(tick.previous ?? tick.time) - tick.interval
         if resumedAt == nil || pause > Self.retryTime { resumedAt = tick.time }
         if rule.readsSeries { linger(&tick) }
         await tick.coverage.readStreams(of: rule, tick)
         let isFlowing = tick.coverage.hasBacklog && !tick.coverage.promptStreams.isEmpty
-        // While nothing arrives, a recorded series gets a gap rather than zeros.
-        let mayGiveUp = rule.rule.kind == .alert || isFlowing
-        if mayGiveUp, tick.oldestStep > resumedAt ?? .max {
+        if isFlowing || !outlastsSilence, tick.oldestStep > resumedAt ?? .max {
             tick.coverage.giveUp(before: tick.oldestStep)
         }
         flowingSince = isFlowing ? flowingSince ?? tick.time : nil
         tick.lastingBacklogSince = flowingSince.flatMap {
             tick.time - $0 >= Self.retryTime ? $0 : nil
         }
+        undecided = tick.coverage.debts.first.map { Undecided(since: $0.step, reason: $0.reason) }
         return tick
+    }
+
+    func write(to object: inout JSONObject) {
+        guard let undecided else { return }
+        object.int("since", Int(undecided.since))
+        object.string("reason", undecided.reason)
+    }
+
+    mutating func restore(_ json: JSONValue) throws(FormatError) {
+        guard let reason = try json.optional("reason", \.string) else { return }
+        undecided = Undecided(since: try json.time("since"), reason: reason)
     }
 
     private mutating func linger(_ tick: inout LateTick) {

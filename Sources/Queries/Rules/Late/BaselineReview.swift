@@ -3,7 +3,7 @@ import LogQL
 
 /// Applies a rule's ``Baseline`` to the steps of a review, in the order of ordinary evaluations.
 struct BaselineReview: Sendable {
-    private typealias Period = LateSeries.Period
+    private typealias Period = AlertPeriod
 
     /// Up to this many steps are instant queries.
     private static let instantStepsMax: Int64 = 4
@@ -36,7 +36,7 @@ struct BaselineReview: Sendable {
         let tick = evidence.tick
         let offset = tick.group.queryOffset
         let samples = Dictionary(evidence.points.map { ($0.time, $0.value) }) { first, _ in first }
-        let counts = tick.trustedSteps(of: labels, evidence.rule)
+        let counts = evidence.trustedSteps(of: labels)
         let steps = stride(from: evidence.start, through: tick.time, by: Int(tick.interval)).filter(
             counts)
         let last = steps.last ?? tick.time
@@ -53,7 +53,7 @@ struct BaselineReview: Sendable {
                 continue
             }
             if current == nil {
-                let isKnown = step < tick.time && series.closed.contains { $0.contains(step) }
+                let isKnown = step < tick.time && series.isClosed(step)
                 guard !isKnown, let sample = samples[step], ordinary[labels]?[step] != sample else {
                     continue
                 }

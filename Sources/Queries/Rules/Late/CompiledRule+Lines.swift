@@ -9,6 +9,10 @@ extension CompiledRule {
     var selectors: [[Matcher]] { aggregations.flatMap(\.log.withSubqueries).map(\.matchers) }
     var shortestRange: Int64 { aggregations.map(\.range).min() ?? 0 }
     var shortestOffset: Int64 { aggregations.map(\.offset).min() ?? 0 }
+    /// The longest range among the aggregations that read the most recent lines.
+    var recentRange: Int64 {
+        aggregations.filter { $0.offset == shortestOffset }.map(\.range).max() ?? 0
+    }
 
     var readsSeries: Bool {
         selectors.contains { InternalStream.selected(by: $0).contains(.series) }
@@ -35,9 +39,9 @@ extension CompiledRule {
 }
 
 extension RuleGroup {
-    /// Whether the rule waits for sources that the server has found to be late.
+    /// Whether an alerting rule waits for sources that the server has found to be late.
     func measuresLateness(of rule: CompiledRule) -> Bool {
-        guard maxLateness == 0, rule.rule.kind == .alert, !rule.readsSeries else { return false }
+        guard maxLateness == 0, !rule.readsSeries else { return false }
         return hasAutomaticLateness || rule.meaning.isSearch
     }
 }

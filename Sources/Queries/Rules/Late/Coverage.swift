@@ -40,15 +40,14 @@ struct Coverage: Sendable {
             return Debt(
                 stream: $0.stream ?? Labels(), step: step(after: $0.completeUntil), reason: reason)
         }
-        let late = (tick.group.measuresLateness(of: rule) ? evidence.late : []).map {
+        let late = evidence.late.map {
             let reason = "its lines arrive about \(Self.rounded($0.lateness)) late"
             return Debt(
                 stream: $0.stream, step: step(after: $0.completeUntil), reason: reason, isLate: true
             )
         }
         add((backlogs + late).filter { $0.step <= tick.time })
-        let oldestRead = (tick.horizon - tick.group.maxLateness).saturatingSubtract(
-            tick.lookback(of: rule))
+        let oldestRead = tick.horizon.saturatingSubtract(tick.lookback(of: rule))
         outages = evidence.outages.filter { $0.end > oldestRead }
         for hole in evidence.holes where hole.time.end > oldestRead {
             holes[hole.time, default: []].append(hole.stream)

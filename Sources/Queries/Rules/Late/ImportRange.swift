@@ -37,7 +37,6 @@ extension GroupRun {
     /// The distinct selectors of the rules that are evaluated again for late lines.
     public var lateSelectors: [[Matcher]] {
         var seen: Set<[Matcher]> = []
-        let alerting = rules.filter { $0.rule.kind == .alert && (group.maxLateness > 0 || $0.compiled.newErrors == nil) }
-        return alerting.flatMap(\.compiled.selectors).filter { seen.insert($0).inserted }
+        return rules.filter(\.reviewsSteps).flatMap(\.compiled.selectors).filter { seen.insert($0).inserted }
     }
 }

@@ -15,8 +15,29 @@ extension LateTick {
     /// The first step within the limit.
     var oldestStep: Timestamp { step(from: time - limit) }
 
+    /// How long a step can change.
+    var reach: Int64 { max(limit, group.maxLateness) }
+
+    /// The first step that late lines can change.
+    var oldestLateStep: Timestamp {
+        hasFixedLateness ? step(from: time - group.maxLateness) : oldestStep
+    }
+
     /// No earlier step is read. It leaves time for a backlog after the longest downtime.
-    var horizon: Timestamp { time - (2 * limit / interval) * interval }
+    var horizon: Timestamp { time - (2 * reach / interval) * interval }
+
+    /// Whether lines that arrive late without an outage of the server can raise a rule's alerts.
+    func announcesLateLines(of rule: CompiledRule) -> Bool {
+        hasFixedLateness || group.measuresLateness(of: rule) && !rule.firesOnSilence
+    }
+
+    func checkLateSteps(of rule: Rule) throws(RuleRun.Failure) {
+        let steps = group.maxLateness.saturatingAdd(rule.pendingTime) / interval
+        guard hasFixedLateness && steps > RuleGroup.lateStepsMax else { return }
+        throw RuleRun.Failure(
+            "max_lateness and for span more than \(RuleGroup.lateStepsMax) evaluations: "
+                + "shorten them, or raise the interval")
+    }
 
     /// The first step within the limit that the group has missed, or else the current one.
     var firstUnevaluated: Timestamp {
@@ -59,10 +80,7 @@ extension LateTick {
     {
         let selectors = Set(rule.selectors.map(ImportRange.key) + [""])
         // A comparison with yesterday must not be muted for a day.
-        let range =
-            rule.aggregations.filter { $0.offset == rule.shortestOffset }.map(\.range).max() ?? 0
-        let reach =
-            group.maxLateness > 0 ? lookback(of: rule) : range.saturatingAdd(delay(of: rule))
+        let reach = rule.recentRange.saturatingAdd(delay(of: rule))
         return await source.imports().filter { selectors.contains($0.selector) }.compactMap {
             let last = $0.last.saturatingAdd(reach)
             return $0.first <= last ? ($0.first...last, $0.until) : nil

@@ -25,6 +25,8 @@ struct LateTick: Sendable {
     private var coverages: [Coverage] = []
     private var kinds = Kinds()
     var coverage = Coverage()
+    /// Whether the rule reads lines, and its group has a duration in `max_lateness`.
+    private(set) var hasFixedLateness = false
     /// Since when current lines arrive beside a backlog that a retry should have delivered by now.
     var lastingBacklogSince: Timestamp?
 
@@ -39,7 +41,7 @@ struct LateTick: Sendable {
         self.evaluation = evaluation
         group = run.group
         previous = run.lastTime
-        coverages = await readCoverages(of: run.rules.map(\.compiled))
+        coverages = await readCoverages(of: run.rules)
         let rules = zip(run.rules, coverages).filter(needsHistory).map(\.0.compiled)
         for (kinds, rules) in Dictionary(grouping: rules, by: Self.kinds) {
             var seen: Set<[Matcher]> = []
@@ -50,28 +52,31 @@ struct LateTick: Sendable {
         }
     }
 
-    private func readCoverages(of rules: [CompiledRule]) async -> [Coverage] {
+    private func readCoverages(of runs: [RuleRun]) async -> [Coverage] {
         var known: [Reading: SourceEvidence] = [:]
         var coverages: [Coverage] = []
-        for rule in rules {
+        for run in runs {
+            let rule = run.compiled
             // A recorded series may wait for the lines of any stream.
             let selectors = rule.readsSeries ? [[]] : rule.selectors
             let reading = Reading(selectors: selectors, lookback: lookback(of: rule))
-            if known[reading] == nil && !selectors.isEmpty && rule.newErrors == nil {
+            if known[reading] == nil && !selectors.isEmpty && run.kind.timing != .arrivals {
                 known[reading] = await source.data.sources(selectors, reading.lookback)
             }
-            coverages.append(known[reading].map { Coverage($0, for: rule, self) } ?? Coverage())
+            var evidence = known[reading] ?? SourceEvidence()
+            if !run.reviewsSteps || !group.measuresLateness(of: rule) { evidence.late = [] }
+            coverages.append(Coverage(evidence, for: rule, self))
         }
         return coverages
     }
 
     private func needsHistory(_ run: RuleRun, _ coverage: Coverage) -> Bool {
         let rule = run.compiled
-        if rule.rule.kind == .record || rule.selectors.isEmpty || rule.newErrors != nil {
+        guard case .reviewedSteps(let isInReview) = run.kind.timing, !rule.selectors.isEmpty else {
             return false
         }
         if group.maxLateness > 0 || group.measuresLateness(of: rule) { return true }
-        return coverage.hasBacklog || !coverage.outages.isEmpty || run.review.state.since != nil
+        return coverage.hasBacklog || !coverage.outages.isEmpty || isInReview
     }
 
     private static func kinds(of rule: CompiledRule) -> Kinds {
@@ -83,15 +88,16 @@ struct LateTick: Sendable {
         var tick = self
         tick.kinds = Self.kinds(of: rule)
         tick.coverage = coverages[number]
+        tick.hasFixedLateness = group.maxLateness > 0 && !rule.selectors.isEmpty
         return tick
     }
 
-    /// The steps that a new or changed rule finds in the stored logs: all but the current one, and
-    /// those changed since it was loaded.
+    /// Returns the first step that is no history to a new or changed rule: the current one, or one
+    /// that has changed since the rule was loaded.
     /// Call it after the rule's queries, which may have seen lines that ``history`` lacks.
     ///
     /// - Parameter oldest: the rule reads no earlier lines.
-    func historicSteps(readingFrom oldest: Timestamp) async -> ClosedRange<Timestamp> {
+    func firstNewStep(readingFrom oldest: Timestamp) async -> Timestamp {
         let history =
             if let demand = watched[kinds]?.demand { await source.data.history(demand) } else {
                 SnapshotHistory?.none
@@ -100,6 +106,6 @@ struct LateTick: Sendable {
         let oldestArrival = changes.filter { $0.end > oldest }.map(\.start).min() ?? .max
         let firstChanged =
             oldestArrival == .min ? time : oldestArrival.saturatingAdd(group.queryOffset)
-        return .min...min(time, firstChanged) - 1
+        return min(time, firstChanged)
     }
 }

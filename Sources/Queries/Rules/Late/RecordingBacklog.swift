@@ -32,7 +32,7 @@ struct RecordingBacklog: Sendable {
     ///   - present: the samples of the current step.
     ///   - open: the series that have not ended.
     mutating func release(
-        _ run: RuleRun, present: [RecordedSample], open: inout Set<Labels>, _ tick: LateTick
+        _ run: RecordingRule, present: [RecordedSample], open: inout Set<Labels>, _ tick: LateTick
     ) async -> [RecordedSample] {
         failure = nil
         guard !cursors.isEmpty || tick.coverage.hasBacklog, let metric = run.compiled.metric else {
@@ -72,7 +72,7 @@ struct RecordingBacklog: Sendable {
             }
             let recorded: [RecordedSample]
             do {
-                recorded = try run.recorded(found, at: time, limit: tick.group.limit)
+                recorded = try run.samples(of: found, at: time, limit: tick.group.limit)
             } catch {
                 failure = error.reason
                 continue

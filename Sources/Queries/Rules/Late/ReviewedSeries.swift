@@ -2,7 +2,7 @@ import LogModel
 
 /// The periods of one series that an ``AlertReview`` has dealt with.
 struct ReviewedSeries: Equatable, Sendable {
-    typealias Period = LateSeries.Period
+    typealias Period = AlertPeriod
 
     /// What one review has found for the series.
     struct Evidence {
@@ -13,11 +13,12 @@ struct ReviewedSeries: Equatable, Sendable {
         /// The last step that the alert's state reflects, unless it is in review.
         var previous: Timestamp
         /// The steps at which the condition is known to hold, in ascending order.
-        var points: [Timeline.Point]
+        var points: [Timeline.Point] = []
         var debt: Coverage.Debt?
+        /// Set in a group with a fixed `max_lateness`.
+        var windows: LateWindows?
         /// The ``Loss/steps``, and those whose query has failed, in ascending order.
         var lost: [ClosedRange<Timestamp>]
-        var imported: [Period]
 
         var firstUndecided: Timestamp { debt?.step ?? tick.time + tick.interval }
 
@@ -31,7 +32,16 @@ struct ReviewedSeries: Equatable, Sendable {
             return end
         }
 
-        func isOver(_ period: Period) -> Bool { end(of: period) < firstUndecided }
+        func isOver(_ period: Period) -> Bool {
+            let end = end(of: period)
+            return end < firstUndecided && windows?.hasEnded(period, at: end) != false
+        }
+
+        /// Returns a test for the steps at which a result of the query makes an alert.
+        func trustedSteps(of series: Labels) -> (Timestamp) -> Bool {
+            let hasArrived = tick.trustedSteps(of: series, rule)
+            return { hasArrived($0) && windows?.isTrusted($0) != false }
+        }
 
         func isLost(_ step: Timestamp) -> Bool { lost.contains { $0.contains(step) } }
     }
@@ -62,6 +72,14 @@ struct ReviewedSeries: Equatable, Sendable {
     var open: Period?
     /// The first decided step that the next review needs again. It is not stored.
     private(set) var waitingSince: Timestamp?
+
+    func isClosed(_ step: Timestamp) -> Bool { closed.contains { $0.contains(step) } }
+
+    /// Keeps the steps of old lines from being announced.
+    mutating func mute(_ points: [Timeline.Point], interval: Int64) {
+        let unknown = points.filter { !isClosed($0.time) }
+        closed += Period.all(in: unknown, of: nil, interval: interval)
+    }
 
     /// Changes the alert's state at most once, so that receivers are told of each change.
     ///
@@ -125,13 +143,14 @@ struct ReviewedSeries: Equatable, Sendable {
         waitingSince = (due.first ?? streak)?.first
         let verdict = Verdict(
             isFiring: true, periods: [own], point: newest, reason: Self.reason(own, evidence))
-        guard evidence.isOver(own) else { return verdict }
+        // Missing files must not let one period hide the next.
+        let isReplaced = evidence.windows != nil && due.contains { $0.first > own.last }
+        guard isReplaced || evidence.isOver(own) else { return verdict }
 
         let end = evidence.end(of: own)
         let firingTime = tick.time.saturatingSubtract(alert.firedAt ?? .min)
         let isBrief = firingTime < min(5 * tick.interval, Self.firingTimeMax)
-        if isBrief, alert.annotation(Period.startAnnotation) != nil, due.allSatisfy(evidence.isOver)
-        {
+        if isBrief, alert.namesPeriod, due.allSatisfy(evidence.isOver) {
             waitingSince = min(waitingSince ?? end, end)
             return verdict
         }
@@ -145,10 +164,11 @@ struct ReviewedSeries: Equatable, Sendable {
         pendingSince: Timestamp?, after earlier: Period? = nil, _ evidence: Evidence
     ) -> (due: [Period], streak: Period?) {
         let tick = evidence.tick
-        let known = closed + evidence.imported + [open].compactMap(\.self)
+        let known = closed + [open].compactMap(\.self)
         let points = evidence.points.filter { point in
-            // The present is never muted, as in an ordinary evaluation.
-            let isLive = open == nil && point.time >= pendingSince ?? tick.time
+            // As in an ordinary evaluation, the present is never muted, unless all lines count as late.
+            let isLive =
+                open == nil && point.time >= pendingSince ?? tick.time && !tick.hasFixedLateness
             return isLive || !known.contains { $0.contains(point.time) }
         }
         var due: [Period] = []
@@ -157,6 +177,8 @@ struct ReviewedSeries: Equatable, Sendable {
         {
             if known.contains(where: { Self.isPart(period, of: $0, evidence) }) {
                 closed.append(period)
+            } else if mayJoin(period, evidence) {
+                continue
             } else if !Self.isExplainedByLoss(period, evidence) {
                 due.append(period)
             } else if evidence.isOver(period) {
@@ -164,7 +186,7 @@ struct ReviewedSeries: Equatable, Sendable {
                 closed.append(period)
             }
         }
-        let streaks = Period.streaks(in: points, interval: tick.interval, after: earlier)
+        let streaks = Period.all(in: points, of: nil, interval: tick.interval, after: earlier)
         return (due, streaks.first { $0.last + tick.interval >= evidence.firstUndecided })
     }
 
@@ -173,7 +195,25 @@ struct ReviewedSeries: Equatable, Sendable {
         if period.last < known.first {
             return known.first <= min(evidence.end(of: period), evidence.tick.time)
         }
-        return period.first - evidence.tick.interval <= known.last && evidence.isOver(period)
+        let isPast = evidence.isOver(period) || evidence.windows?.hasLines(after: period) == true
+        return period.first - evidence.tick.interval <= known.last && isPast
+    }
+
+    /// Whether the period waits for lines that may join it to its known neighbours.
+    private func mayJoin(_ period: Period, _ evidence: Evidence) -> Bool {
+        guard let windows = evidence.windows else { return false }
+        let known = closed + [open].compactMap(\.self)
+        if let next = known.map(\.first).filter({ $0 > period.last }).min(),
+            windows.mayJoin(period, across: evidence.end(of: period), next)
+        {
+            return true
+        }
+        let earlier = known.filter { $0.last < period.first }
+        guard let previous = earlier.max(by: { $0.last < $1.last }) else { return false }
+        // A closed period includes its `keep_firing_for`.
+        let end =
+            previous == open ? evidence.end(of: previous) : previous.last + evidence.tick.interval
+        return windows.mayJoin(period, across: end, period.first)
     }
 
     private static func isExplainedByLoss(_ period: Period, _ evidence: Evidence) -> Bool {

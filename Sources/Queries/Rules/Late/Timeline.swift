@@ -26,13 +26,13 @@ struct Timeline: Sendable {
     let query: MetricQuery
     /// Steps without series are left out.
     private var steps: [Timestamp: [Labels: Point]] = [:]
-    /// By step, why its query has failed.
-    private(set) var errors: [Timestamp: String] = [:]
+    /// By step, why its query has failed. `since` is the step, or the evaluation at which late lines made it fail.
+    private(set) var errors: [Timestamp: (reason: String, since: Timestamp)] = [:]
     /// The times of the steps that are up to date.
     private var valid: [TimeRange] = []
     private var version: SnapshotHistory.Version?
-    /// Whether a refresh has ever reached its last step.
-    private(set) var isFilled = false
+    /// The steps of the last complete refresh.
+    private var evaluated: TimeRange?
 
     init(_ query: MetricQuery) { self.query = query }
 
@@ -62,7 +62,7 @@ struct Timeline: Sendable {
         steps = steps.filter { (start...tick.time).contains($0.key) }
         errors = errors.filter { (start...tick.time).contains($0.key) }
         for stale in TimeRange(first: start, last: tick.time).gaps(between: valid) { try await evaluate(stale, tick) }
-        isFilled = true
+        evaluated = TimeRange(first: start, last: tick.time)
     }
 
     private mutating func evaluate(_ stale: TimeRange, _ tick: LateTick) async throws(RuleRun.Failure) {
@@ -83,7 +83,7 @@ struct Timeline: Sendable {
             case .unavailable(let reason): throw RuleRun.Failure(query: reason, isUnavailable: true)
             case .failed(let reason):
                 steps[step] = nil
-                errors[step] = reason
+                errors[step] = (reason, errors[step]?.since ?? (evaluated?.contains(step) == true ? tick.time : step))
             case .samples(let samples):
                 replace(step, with: samples, at: tick.time)
                 errors[step] = nil

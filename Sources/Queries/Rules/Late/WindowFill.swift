@@ -66,10 +66,12 @@ struct WindowFill {
     /// Whether lines after the window's end have arrived.
     func isPassed(_ time: Timestamp) -> Bool { step(time) < span.upperBound }
 
+    func hasUsualLines(_ time: Timestamp) -> Bool { share(time) >= 0.9 }
+
     /// Whether the window is passed, and has about the usual number of lines or some in each of its steps.
     func isComplete(_ time: Timestamp) -> Bool {
         guard isPassed(time) else { return false }
-        return count(time) >= 0.9 * usual(time) || (0..<Int64(windowSteps)).allSatisfy { occupiedSteps.contains(time - $0 * interval) }
+        return hasUsualLines(time) || (0..<Int64(windowSteps)).allSatisfy { occupiedSteps.contains(time - $0 * interval) }
     }
 
     /// Whether the window is not thin, and is passed or has lines for half of its length.

@@ -70,7 +70,7 @@ extension RuleRun {
     /// All its alerts, with ``Alert/selectedService`` and ``Alert/source``, in no order.
     var matchableAlerts: [Alert] {
         let service = compiled.selectedService
-        return book.alerts.values.map { alert in
+        return kind.book.alerts.values.map { alert in
             var alert = alert
             alert.selectedService = service
             alert.source = compiled.source(of: alert)

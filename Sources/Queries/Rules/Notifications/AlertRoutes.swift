@@ -118,9 +118,9 @@ public struct AlertRoutes: Sendable {
 
     /// Returns the labels of the firing alerts and self-alerts that no receiver takes, except
     /// silenced ones.
-    public func unrouted(in run: GroupRun, at time: Timestamp, silences: [Silence]) -> [Labels] {
+    public func unrouted(_ alerts: [Alert], at time: Timestamp, silences: [Silence]) -> [Labels] {
         if byName.isEmpty { return [] }
-        let unrouted = run.allAlerts.filter { alert in
+        let unrouted = alerts.filter { alert in
             alert.state == .firing && receivers(of: alert.matchedLabels).isEmpty
                 && !silences.cover(alert, self, at: time)
         }

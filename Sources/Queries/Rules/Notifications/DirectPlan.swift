@@ -18,21 +18,21 @@ struct DirectPlan {
     private let receiver: DirectReceiver
     private let record: AlertReceiver
     /// The run before any direct receiver's plan has changed it.
-    private let before: GroupRun
+    private let before: AlertLists
 
     private var routes: AlertRoutes { planner.routes }
 
-    init(_ planner: NotificationPlanner, receiver: DirectReceiver, before: GroupRun) {
+    init(_ planner: NotificationPlanner, receiver: DirectReceiver, before: AlertLists) {
         self.planner = planner
         self.receiver = receiver
         self.before = before
         record = .direct(receiver.name)
     }
 
-    func notifications(_ run: inout GroupRun) -> [Notification] {
-        let superseded = receiver.hasIncidents ? assignIncidents(in: &run) : []
+    func notifications(_ run: inout AlertLists) -> [Notification] {
+        if receiver.hasIncidents { assignIncidents(in: &run) }
         let firing = run.sources.flatMap { sendFiring(of: $0, in: &run) }
-        let resolved = sendResolved(in: &run, superseded: superseded)
+        let resolved = sendResolved(in: &run)
         let due = firing + (receiver.wantsResolved ? resolved : [])
         if due.isEmpty { return [] }
         let order = Dictionary(uniqueKeysWithValues: run.sources.enumerated().map { ($1, $0) })
@@ -55,11 +55,11 @@ struct DirectPlan {
 
     // MARK: what is due
 
-    private func dueAlerts(of source: AlertSource, in run: GroupRun) -> [Alert] {
+    private func dueAlerts(of source: AlertSource, in run: AlertLists) -> [Alert] {
         run.alerts(of: source) { $0.state == .firing && planner.isDue($0, for: receiver) }
     }
 
-    private func sendFiring(of source: AlertSource, in run: inout GroupRun) -> [Item] {
+    private func sendFiring(of source: AlertSource, in run: inout AlertLists) -> [Item] {
         dueAlerts(of: source, in: run).map { alert in
             run.update(alert.labels, of: source) { $0.lastSentAt[record] = planner.time }
             return Item(source: source, alert: alert, isRepeat: alert.isKnown(to: record))
@@ -67,14 +67,11 @@ struct DirectPlan {
     }
 
     /// Gives each alert that begins its incident.
-    ///
-    /// - Returns: the ends of the earlier periods of late alerts that begin again.
-    private func assignIncidents(in run: inout GroupRun) -> [Item] {
+    private func assignIncidents(in run: inout AlertLists) {
         let bySource = run.sources.map { ($0, dueAlerts(of: $0, in: run).filter(isBeginning)) }
-        if bySource.allSatisfy(\.1.isEmpty) { return [] }
+        if bySource.allSatisfy(\.1.isEmpty) { return }
         var incidents = OpenIncidents(
             planner.otherAlerts() + before.abandoned + before.allAlerts, at: record, planner)
-        var superseded: [Item] = []
         for (source, beginning) in bySource where !beginning.isEmpty {
             let open = run.alerts(of: source) { $0.state == .firing && !isBeginning($0) }
             for (position, alert) in beginning.enumerated() {
@@ -85,37 +82,21 @@ struct DirectPlan {
                     alert.incidents[record] = isOwn ? nil : incident.key
                     alert.incidentOpenedAt[record] = isOwn ? nil : incident.openedAt
                 }
-                guard let sentAt = alert.lastSentAt[record] else { continue }
-                var ended = alert
-                ended.state = .resolved
-                ended.firedAt = sentAt
-                ended.resolvedAt = planner.time
-                superseded.append(Item(source: .abandoned(name: alert.name), alert: ended))
             }
         }
-        return superseded
     }
 
-    /// A ``Withdrawal`` dates the last send just before `firedAt`, and keeps the incident.
-    private func isBeginning(_ alert: Alert) -> Bool {
-        guard let sentAt = alert.lastSentAt[record] else { return true }
-        return sentAt < (alert.firedAt ?? sentAt).saturatingSubtract(1)
-    }
+    private func isBeginning(_ alert: Alert) -> Bool { alert.lastSentAt[record] == nil }
 
     private func incident(
         for alert: Alert, of source: AlertSource, hasRoom: Bool, _ incidents: inout OpenIncidents
     ) -> OpenIncidents.Incident {
-        if alert.lastSentAt[record] == nil, let same = incidents.incident(of: alert.labels) {
-            return same
-        }
-        var alert = alert
-        // A further period is news when it is found, however long ago it began.
-        if alert.lastSentAt[record] != nil { alert.activeAt = planner.time }
+        if let same = incidents.incident(of: alert.labels) { return same }
         if let group = Incidents.groupKey(of: alert, at: receiver, routes) {
             return incidents.join(alert, base: group)
         }
         let overflow = Incidents.overflow(of: alert.name)
-        let named = source.rule == nil ? alert.sharedIncident : nil
+        let named = before.rule(of: source) == nil ? alert.sharedIncident : nil
         if let named, named != overflow {
             let key = Incidents.key(named: named, routes)
             return OpenIncidents.Incident(key: key, openedAt: planner.time)
@@ -129,15 +110,14 @@ struct DirectPlan {
     /// Returns the resolutions that close an incident. That of an alert whose incident another one
     /// keeps open is dropped if this group will close it, and otherwise deferred: two groups that
     /// resolve at once may each still see the other firing.
-    private func sendResolved(in run: inout GroupRun, superseded: [Item]) -> [Item] {
+    private func sendResolved(in run: inout AlertLists) -> [Item] {
         let abandoned = Set(run.abandoned.map(\.name)).sorted().map(AlertSource.abandoned)
-        var ended = (abandoned + run.sources).flatMap { source in
+        let ended = (abandoned + run.sources).flatMap { source in
             let alerts = before.alerts(of: source) {
                 $0.state == .resolved && isUnresolvedThere($0, source)
             }
             return alerts.map { Item(source: source, alert: $0) }
         }
-        ended += superseded
         if ended.isEmpty { return [] }
         let own = Incidents(run.allAlerts, at: receiver, routes)
         let others = Incidents(planner.otherAlerts(), at: receiver, routes)
@@ -215,7 +195,7 @@ struct DirectPlan {
     }
 
     private func rule(of item: Item) -> CompiledRule? {
-        item.source.rule.map { before.rules[$0].compiled }
+        before.rule(of: item.source)
     }
 
     private func bareNotice(_ item: Item) -> AlertNotice {
@@ -228,7 +208,7 @@ struct DirectPlan {
             notice.startsAt = openedAt
         }
         notice.reading = rule(of: item).map {
-            AlertReading(of: item.alert, $0, offset: before.group.queryOffset)
+            AlertReading(of: item.alert, $0, offset: before.queryOffset)
         }
         return notice
     }
@@ -241,12 +221,11 @@ struct DirectPlan {
     }
 
     private func causeQuery(_ item: Item) -> CauseQuery? {
-        guard let number = item.source.rule else { return nil }
+        guard let rule = rule(of: item) else { return nil }
         let alert = item.alert
-        let rule = before.rules[number].compiled
         let time = TimeRange(start: alert.activeAt, end: alert.valueAt ?? planner.time)
         var query = CauseQuery(
-            rule, series: alert.series, in: time, offset: before.group.queryOffset)
+            rule, series: alert.series, in: time, offset: before.queryOffset)
         if alert.state != .firing {
             query.time = query.since
             query.isResolved = true

@@ -9,21 +9,10 @@ public struct ErrorEvent: Equatable, Sendable {
         public var kind: Kind
         /// The group's search term, which names its page.
         public var term: String
-        public var environment: String
-        public var version: String
+        public var environment = ""
+        public var version = ""
         /// Of a surge, the usual count in an equally long period.
         public var usualCount: Double?
-
-        public init(
-            kind: Kind, term: String, environment: String = "", version: String = "",
-            usualCount: Double? = nil
-        ) {
-            self.kind = kind
-            self.term = term
-            self.environment = environment
-            self.version = version
-            self.usualCount = usualCount
-        }
     }
 
     /// The labels and annotations from the rule. Its value is the number of occurrences.
@@ -31,13 +20,6 @@ public struct ErrorEvent: Equatable, Sendable {
     public var facts: Facts
     /// Nil: nothing is quoted, and the labels are sent as they are.
     public var lines: LineQuery?
-    /// Nil: all to which its labels are routed.
-    public var receivers: Set<String>?
-
-    public init(alert: Alert, facts: Facts, lines: LineQuery?, receivers: Set<String>? = nil) {
-        self.alert = alert
-        self.facts = facts
-        self.lines = lines
-        self.receivers = receivers
-    }
+    /// No other receiver gets it.
+    public var isForAlertmanagers = false
 }

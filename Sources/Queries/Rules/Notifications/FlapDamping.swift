@@ -18,7 +18,7 @@ struct FlapDamping: Sendable {
 
     /// The longest pause and hold. It is short for a page: an open incident would hide a new one.
     private static func memory(for labels: Labels) -> Int64 {
-        let mayPage = labels["severity"] == "page" || labels.has(RuleFailure.label)
+        let mayPage = labels["severity"] == "page" || labels.has(Substitutes.label)
         return (mayPage ? 15 : 90) * minute
     }
 

@@ -40,6 +40,8 @@ public struct NotificationOutbox: Equatable, Sendable {
 }
 
 extension NotificationOutbox {
+    func write(to object: inout JSONObject) { if let json { object.raw("outbox", json) } }
+
     /// Nil if there is nothing to store.
     var json: [UInt8]? {
         let durable = pending.filter(\.isDurable)

@@ -19,7 +19,7 @@ extension NotificationPlanner {
         for event in events {
             let notice = notice(of: event)
             for name in recipients(of: event.alert)
-            where event.receivers?.contains(name) != false {
+            where !event.isForAlertmanagers || routes.alertmanagers.contains(name) {
                 notices[name, default: []].append(notice)
             }
         }

@@ -15,7 +15,7 @@ public struct NotificationPlanner {
     public var silences: [Silence] = []
     /// Silences apply as of this moment.
     public var now: Timestamp
-    /// Returns the ``GroupRun/allAlerts`` of the tenant's other groups.
+    /// Returns the alerts of the tenant's other groups.
     public var otherAlerts: () -> [Alert] = { [] }
 
     /// - Parameter time: of the evaluation.
@@ -27,15 +27,19 @@ public struct NotificationPlanner {
     }
 
     /// Whether the plan depends on what other nodes may just have changed: silences and alerts.
-    public func hasNews(in run: GroupRun) -> Bool {
-        routes.direct.contains { receiver in
+    package func hasNews(in owner: some AlertOwner) -> Bool {
+        let run = owner.alertLists
+        let alerts = run.lists.filter(\.isNotifying).flatMap(\.book.alerts.values)
+        return routes.direct.contains { receiver in
             !run.abandoned.isEmpty
-                || run.allAlerts.contains { isDue($0, for: receiver) && !$0.isResolutionDeferred }
+                || alerts.contains { isDue($0, for: receiver) && !$0.isResolutionDeferred }
         }
     }
 
     /// Returns what is due, and records it as sent: the caller adds it to the outbox.
-    public func plan(_ run: inout GroupRun) -> [Notification] {
+    package func plan(_ owner: inout some AlertOwner) -> [Notification] {
+        var run = owner.alertLists
+        defer { owner.alertLists = run }
         var planned: [Notification] = []
         for notification in planAlertmanagers(&run) { Self.add(notification, to: &planned) }
         let before = run
@@ -87,13 +91,14 @@ public struct NotificationPlanner {
         }
     }
 
-    private func planAlertmanagers(_ run: inout GroupRun) -> [Notification] {
+    private func planAlertmanagers(_ run: inout AlertLists) -> [Notification] {
         if routes.alertmanagers.isEmpty { return [] }
         let validity = 4 * min(max(interval, routes.resendDelay), EvaluationSlots.intervalMax)
         let repeats = routes.alertmanagers.contains(where: wantsRepeats)
         var notices: [AlertNotice] = []
         for source in run.sources {
-            let query = source.rule.map { run.rules[$0].compiled.shownQuery }
+            let rule = run.rule(of: source)
+            let query = rule?.shownQuery
             let link = query.map(routes.links.explore) ?? routes.links.pageURL
             let due = run.alerts(of: source) {
                 isDueForAlertmanagers($0, isSelfAlert: query == nil)
@@ -104,8 +109,8 @@ public struct NotificationPlanner {
                     alert, externalLabels: routes.externalLabels, validUntil: validUntil)
                 notice.isRepeat = alert.isKnown(to: .alertmanager)
                 notice.link = link
-                if let rule = source.rule, run.rules[rule].compiled.meaning.isSearch {
-                    describe(alert, of: run.rules[rule].compiled, run.group, in: &notice)
+                if let rule, rule.meaning.isSearch {
+                    describe(alert, of: rule, offset: run.queryOffset, in: &notice)
                 }
                 notices.append(notice)
                 run.update(alert.labels, of: source) { $0.lastSentAt[.alertmanager] = time }
@@ -124,10 +129,10 @@ public struct NotificationPlanner {
 
     /// Adds what an Alertmanager's templates cannot know. The alerts of an `expr` stay as in Loki.
     private func describe(
-        _ alert: Alert, of rule: CompiledRule, _ group: RuleGroup, in notice: inout AlertNotice
+        _ alert: Alert, of rule: CompiledRule, offset: Int64, in notice: inout AlertNotice
     ) {
         var described = AlertNotice(alert, externalLabels: routes.externalLabels, validUntil: time)
-        described.reading = AlertReading(of: alert, rule, offset: group.queryOffset)
+        described.reading = AlertReading(of: alert, rule, offset: offset)
         let lead = described.lead(MessageTime(now: time), textMax: 300)
         let name = notice.annotation("summary") == nil ? "summary" : "sigyn_summary"
         let others = notice.annotations.filter { $0.name != name }

@@ -117,7 +117,7 @@ struct OpenIncidents {
         }
         outage.incident.openedAt = min(outage.incident.openedAt, incident.openedAt)
         outage.note(alert, firedAt: firedAt)
-        if alert.labels[RuleFailure.label] == RuleFailure.overflowing {
+        if alert.labels[Substitutes.label] == Substitutes.overflowing {
             outage.overflowingRules.insert(alert.name)
         }
         latest[base] = outage

@@ -16,10 +16,10 @@ public struct SelfAlertGrouping: Sendable {
     /// Applies the changes that are released to `run`, and returns the time for which its notifications are to be planned.
     ///
     /// - Parameter conditions: all that hold now. An announced alert without a condition resolves, unless it flaps.
-    public mutating func update(_ run: inout GroupRun, conditions: [SelfAlertCondition], clock: WallClock) -> Timestamp {
+    package mutating func update(_ run: inout SelfAlertReport, conditions: [SelfAlertCondition], clock: WallClock) -> Timestamp {
         // A resolution must be later than the notification that it ends, whose node may have had a faster clock.
         let time = max(clock.now(), (run.lastTime ?? 0).saturatingAdd(1))
-        let firing = Dictionary(run.announced.active.map { ($0.labels, $0) }) { first, _ in first }
+        let firing = Dictionary(run.book.active.map { ($0.labels, $0) }) { first, _ in first }
         let conditions = conditions.map { condition in
             var condition = condition
             condition.cause = firing[condition.labels]?.cause ?? condition.cause
@@ -50,7 +50,7 @@ public struct SelfAlertGrouping: Sendable {
                 found += starting.map(\.alert)
             }
         }
-        run.announced.take(found, at: time, pendingTime: 0, keepFiringTime: 0)
+        run.book.take(found, at: time, pendingTime: 0)
         run.lastTime = time
         return time
     }

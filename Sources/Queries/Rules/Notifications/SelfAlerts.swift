@@ -59,13 +59,13 @@ public struct SelfAlertCondition: Sendable {
     /// False if it follows a person's edits, or stands in for the alerts of a rule.
     var mayFlap: Bool {
         let followsEdits = isAboutFile || labels["alertname"] == Self.retentionWillDelete
-        return !followsEdits && labels[RuleFailure.label] != RuleFailure.overflowing
+        return !followsEdits && labels[Substitutes.label] != Substitutes.overflowing
     }
 
     /// Whether it is worth an alert. The stand-in for the alerts of a failing rule is so only if
     /// that rule pages.
     public func isReported(to routes: AlertRoutes) -> Bool {
-        labels[RuleFailure.label] != RuleFailure.failing || routes.pages(labels)
+        labels[Substitutes.label] != Substitutes.failing || routes.pages(labels)
     }
 
     var alert: Alert {
@@ -84,7 +84,7 @@ public struct SelfAlertCondition: Sendable {
 extension Alert {
     var cause: String { series["cause"] ?? "" }
     var isUrgent: Bool { series.has("urgent") }
-    var isOfServer: Bool { series.has("server") }
+    package var isOfServer: Bool { series.has("server") }
     var sharedIncident: String? { series["incident"] }
 }
 
@@ -93,78 +93,4 @@ extension AlertNotice {
     func isAboutFailure(of receiver: String) -> Bool {
         name == SelfAlertCondition.receiverFailing && labels["receiver"] == receiver
     }
-}
-
-extension GroupRun {
-    /// Notes which rules have failed in the evaluation at `time`. The third failure in a row is
-    /// due; too many series are so after the rule's `for`, or at once if its alerts were firing.
-    public mutating func watchRules(namespace: String, at time: Timestamp, interval: Int64) {
-        var found = rules.flatMap(\.keptStandIns)
-        var overflowing: [Labels: Int64] = [:]
-        for run in rules where run.health == .err {
-            let name = run.rule.name
-            let pairs = [
-                ("alertname", SelfAlertCondition.ruleFailing), ("namespace", namespace),
-                ("rule_group", group.name), ("rule", name),
-            ]
-            let summary = "Rule \(name) cannot be evaluated: \(run.lastError.cut(to: 1000))"
-            var condition = SelfAlertCondition(
-                Labels(pairs.map { Label($0, $1) }), summary: summary, state: .pending, since: time)
-            condition.source = run.compiled.inputs.failureSource
-            // Errors that differ only in a count or a position have the same cause.
-            condition.cause =
-                run.isUnavailable
-                ? "unavailable" : run.lastError.cut(to: 200).filter { !$0.isNumber }
-            let overflows = run.failure?.overflows ?? []
-            condition.incident =
-                overflows.isEmpty ? "failing " + condition.cause : Incidents.overflow(of: name)
-            found.append(condition.alert)
-            guard let labels = run.failure?.labels else { continue }
-            condition.labels = Labels(
-                labels.pairs + [Label(RuleFailure.label, RuleFailure.failing)])
-            if overflows.isEmpty { found.append(condition.alert) }
-            for overflow in overflows {
-                condition.labels = Labels(
-                    overflow.labels.pairs + labels.pairs + [
-                        Label(RuleFailure.label, RuleFailure.overflowing)
-                    ])
-                condition.summary = overflow.summary
-                condition.cause = Incidents.overflow(of: name)
-                overflowing[condition.labels] = run.wasFiring ? 0 : run.rule.pendingTime
-                found.append(condition.alert)
-            }
-        }
-        failures.take(
-            found, at: time, pendingTime: interval.saturatingMultiply(by: 2), keepFiringTime: 0)
-        for (labels, pendingTime) in overflowing {
-            failures.update(labels) { alert in
-                guard alert.state == .pending,
-                    time.saturatingSubtract(alert.activeAt) >= pendingTime
-                else { return }
-                alert.state = .firing
-                alert.firedAt = time
-            }
-        }
-    }
-
-    /// The rules that are failing.
-    public var ruleFailures: [SelfAlertCondition] {
-        failures.active.map { alert in
-            var state: SelfAlertCondition.State = alert.state == .firing ? .due : .pending
-            // 0.3.0 announced these from the group, which therefore also resolves them.
-            if !alert.lastSentAt.isEmpty { state = .observed }
-            var condition = SelfAlertCondition(
-                alert.labels, summary: alert.annotation("summary") ?? "", state: state,
-                since: alert.activeAt)
-            condition.details = alert.annotations.filter { $0.name != "summary" }
-            condition.source = alert.source
-            condition.cause = alert.cause
-            condition.incident = alert.sharedIncident
-            return condition
-        }
-    }
-
-    /// The self-alerts that ``SelfAlertGrouping`` has released, including those that have resolved
-    /// recently.
-    public var announcedAlerts: [Alert] { announced.all }
 }

@@ -29,7 +29,7 @@ public struct Silence: Sendable {
     /// Releases up to 0.7.0 ignore the grant. This stored matcher, which no alert satisfies, keeps them from silencing too much.
     private static let restrictionMarker = Matcher("__restricted__", .equal, "true")
     /// Rules set these labels, so their absence says nothing about streams.
-    private static let ruleLabels = ["severity", RuleFailure.label, ErrorLabel.fingerprint, ErrorLabel.variant, ErrorLabel.title]
+    private static let ruleLabels = ["severity", Substitutes.label, ErrorLabel.fingerprint, ErrorLabel.variant, ErrorLabel.title]
 
     /// Whether it mutes an error by a fingerprint that a later release may have corrected.
     public var hasEarlierGrouping: Bool {

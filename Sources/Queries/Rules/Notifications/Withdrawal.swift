@@ -10,15 +10,14 @@ public struct Withdrawal: Sendable {
 
     /// - Parameters:
     ///   - run: the notification's group, as it is now.
-    ///   - isReport: its alerts are self-alerts, which have no rules.
-    ///   - otherAlerts: returns the ``GroupRun/allAlerts`` of the tenant's other groups.
-    public init(
-        _ notices: [AlertNotice], to name: String, from run: GroupRun, isReport: Bool,
+    ///   - otherAlerts: returns the alerts of the tenant's other groups.
+    package init(
+        _ notices: [AlertNotice], to name: String, from run: some AlertOwner,
         routes: AlertRoutes, silences: [Silence], now: Timestamp, otherAlerts: () -> [Alert]
     ) {
         let record = AlertReceiver.direct(name)
         self.record = record
-        remaining = notices.filter { $0.isResolved || isReport || run.hasRule(for: $0) }
+        remaining = notices.filter { $0.isResolved || run.mayHaveSent($0) }
         if notices.first?.event != nil {
             remaining.removeAll { silences.cover($0.labels, source: $0.source, at: now) }
             return
@@ -53,10 +52,10 @@ public struct Withdrawal: Sendable {
     public var changesAlerts: Bool { !silenced.isEmpty }
 
     /// The record of an earlier send stays, because an attempt that has timed out may have arrived.
-    public func apply(to run: inout GroupRun) {
-        for source in run.rules.indices.map(AlertSource.rule)
-            + run.sources.filter({ $0.rule == nil })
-        {
+    package func apply(to owner: inout some AlertOwner) {
+        var run = owner.alertLists
+        defer { owner.alertLists = run }
+        for source in run.lists.indices.map(AlertSource.list) {
             for alert in run.alerts(of: source, where: { silenced.contains($0.matchedLabels) }) {
                 guard let firedAt = alert.firedAt, alert.lastSentAt[record] != nil else { continue }
                 guard alert.state == .firing else { continue }
@@ -66,21 +65,13 @@ public struct Withdrawal: Sendable {
     }
 }
 
-extension GroupRun {
-    /// Whether a rule that is still evaluated may have caused the notice.
-    fileprivate func hasRule(for notice: AlertNotice) -> Bool {
-        // An edited rule would not send it again.
-        if notice.event != nil && rules.contains(where: { $0.compiled.newErrors != nil }) {
-            return true
-        }
-        // The notice of a shared incident has only the labels that all its alerts have.
-        func fits(_ label: Label) -> Bool {
-            label.value.contains("{{") || notice.labels[label.name] ?? label.value == label.value
-        }
-        return rules.lazy.map(\.rule).contains { rule in
-            let labels = rule.labels.filter { $0.name != "alertname" && !$0.value.isEmpty }
-            return rule.kind == .alert && fits(Label("alertname", rule.name))
-                && labels.allSatisfy(fits)
+extension AlertNotice {
+    /// Whether it fits a rule's name and fixed labels. The notice of a shared incident has only the
+    /// labels that all its alerts have.
+    func hasLabels(of rule: Rule) -> Bool {
+        let own = rule.labels.filter { $0.name != "alertname" && !$0.value.isEmpty }
+        return (own + [Label("alertname", rule.name)]).allSatisfy { label in
+            label.value.contains("{{") || labels[label.name] ?? label.value == label.value
         }
     }
 }

@@ -14,7 +14,11 @@ struct ActiveAlerts: Equatable, Sendable {
     /// Takes in what the query has answered now.
     ///
     /// - Parameter kept: the alerts that stay as they are although they were not found.
-    mutating func take(_ found: [Alert], at time: Timestamp, pendingTime: Int64, keepFiringTime: Int64, kept: Set<Labels> = []) {
+    /// - Parameter sooner: shorter pending times of single alerts.
+    mutating func take(
+        _ found: [Alert], at time: Timestamp, pendingTime: Int64, keepFiringTime: Int64 = 0, kept: Set<Labels> = [],
+        sooner: [Labels: Int64] = [:]
+    ) {
         for alert in found {
             if var known = alerts[alert.labels], known.state != .resolved {
                 (known.value, known.valueAt, known.series) = (alert.value, alert.valueAt, alert.series)
@@ -54,7 +58,7 @@ struct ActiveAlerts: Equatable, Sendable {
                     }
                 }
             }
-            if alert.state == .pending, time.saturatingSubtract(alert.activeAt) >= pendingTime {
+            if alert.state == .pending, time.saturatingSubtract(alert.activeAt) >= min(pendingTime, sooner[labels] ?? .max) {
                 alert.state = .firing
                 alert.firedAt = time
             }
@@ -64,6 +68,8 @@ struct ActiveAlerts: Equatable, Sendable {
 
     /// Those that are there, sorted by their labels.
     var active: [Alert] { alerts.values.filter { $0.state != .resolved }.sorted { $0.labels < $1.labels } }
+
+    var states: [Labels: Alert.State] { alerts.mapValues(\.state) }
 
     var all: [Alert] { alerts.values.sorted { $0.labels < $1.labels } }
 
@@ -83,12 +89,6 @@ struct ActiveAlerts: Equatable, Sendable {
             alerts[labels]?.lastSentAt = [:]
             alerts[labels]?.incidents = [:]
         }
-    }
-
-    /// Makes receivers hear of a firing alert as if it had just begun.
-    mutating func renew(_ alert: Alert, at time: Timestamp) {
-        alerts[alert.labels]?.activeAt = alert.activeAt
-        alerts[alert.labels]?.firedAt = time
     }
 
     mutating func update(_ labels: Labels, _ change: (inout Alert) -> Void) {

@@ -51,12 +51,7 @@ public struct AlertOverview {
         }
     }
 
-    /// Several nodes may report the same alert.
-    public mutating func addSelfAlerts(of reports: [VisibleGroup], onlyOfServer: Bool = false) {
-        var seen = Set(items.filter { $0.origin == nil }.map(\.alert.labels))
-        let alerts = reports.flatMap(\.selfAlerts).filter { !onlyOfServer || $0.isOfServer }
-        for alert in alerts where seen.insert(alert.labels).inserted { items.append(item(alert)) }
-    }
+    public mutating func addSelfAlerts(_ alerts: [Alert]) { items += alerts.map { item($0) } }
 
     /// - Parameter readOnlyReason: nil if the caller can change these rules.
     public mutating func addRules(of group: VisibleGroup, namespace: String, interval: Int64, readOnlyReason: String?) {
@@ -95,7 +90,7 @@ public struct AlertOverview {
         case .err: return "failing"
         case .ok:
             let states = Set(rule.alerts.map { item($0, of: rule.run.compiled).state })
-            return State.allCases.first(where: states.contains)?.rawValue ?? (rule.written.kind == .alert ? "inactive" : "recording")
+            return State.allCases.first(where: states.contains)?.rawValue ?? rule.run.kind.status.idleState
         }
     }
 

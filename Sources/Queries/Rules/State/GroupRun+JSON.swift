@@ -32,14 +32,6 @@ extension GroupRun {
         object.double("evaluationTime", seconds)
         return object.closed
     }
-
-    /// Returns one object for each of the self-alerts about agents. Like a rule's alerts, they concern the tenant's own systems, and not the server.
-    public static func agentAlertsJSON(of reports: [GroupRun]) -> [[UInt8]] {
-        let names = [SelfAlertCondition.sourceFailing, SelfAlertCondition.agentDown]
-        var seen: Set<Labels> = []
-        let alerts = reports.flatMap(\.announced.active).filter { names.contains($0.labels["alertname"] ?? "") }
-        return alerts.filter { seen.insert($0.labels).inserted }.map(\.json)
-    }
 }
 
 extension VisibleGroup {
@@ -50,7 +42,7 @@ extension VisibleGroup {
 extension VisibleGroup.ShownRule {
     /// `unknown` before the first evaluation, else the gravest of its alerts.
     private var state: String {
-        if run.evaluatedAt == nil { return "unknown" }
+        if run.outcome?.startedAt == nil { return "unknown" }
         let states = Set(alerts.map(\.state))
         return states.contains(.firing) ? "firing" : states.contains(.pending) ? "pending" : "inactive"
     }
@@ -76,14 +68,15 @@ extension VisibleGroup.ShownRule {
         if let undecided { object.raw("undecided", undecided.json) }
         if isPartial { object.bool("partial", true) }
         object.string("type", isAlert ? "alerting" : "recording")
-        object.time("lastEvaluation", run.evaluatedAt)
-        object.double("evaluationTime", run.seconds)
+        object.time("lastEvaluation", run.outcome?.startedAt)
+        object.double("evaluationTime", run.outcome?.seconds ?? 0)
         return object.closed
     }
 }
 
 extension Alert {
-    fileprivate var json: [UInt8] {
+    /// Its form in Prometheus' API.
+    package var json: [UInt8] {
         var object = JSONObject()
         object.pairs("labels", labels.pairs)
         object.pairs("annotations", annotations)

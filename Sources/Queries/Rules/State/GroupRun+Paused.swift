@@ -14,8 +14,7 @@ extension GroupRun {
             if !group.rules[index].isPaused, let rule = evaluated.next() {
                 all[index] = rule
             } else {
-                all[index].health = .ok
-                all[index].evaluatedAt = evaluatedAt
+                all[index].outcome = RuleRun.Outcome(startedAt: evaluatedAt)
             }
         }
         var run = self

@@ -55,31 +55,32 @@ extension RecordedSample {
     }
 }
 
-/// What a group stores in Sigyn itself.
-extension GroupRun {
+extension AlertOwner {
     private var firingAlerts: [Labels: Alert] {
         let firing = allAlerts.filter { $0.state == .firing }
         return Dictionary(firing.map { ($0.labels, $0) }) { first, _ in first }
     }
 
     /// - Parameter time: of the evaluation, or of the change of the rules.
-    public func transitions(since old: GroupRun, at time: Timestamp) -> [AlertTransition] {
+    package func transitions(since old: Self, at time: Timestamp) -> [AlertTransition] {
         let (before, after) = (old.firingAlerts, firingAlerts)
         let begun = after.values.filter { alert in before[alert.labels].map { $0.firedAt != alert.firedAt } ?? true }
         let ended = before.values.filter { after[$0.labels] == nil }
         return begun.map { AlertTransition(alert: $0, isFiring: true, time: $0.firedAt ?? time) }
             + ended.map { AlertTransition(endOf: $0, at: time) }
     }
+}
 
+/// What a group stores in Sigyn itself.
+extension GroupRun {
     /// Removes and returns the ends of the alerts that lost their rules.
     public mutating func takeUnrecordedEnds() -> [AlertTransition] { exchange(&unrecordedEnds, with: []) }
 
-    /// - Parameter errors: by the name of the series.
-    public mutating func failRecordingRules(_ errors: [String: String]) {
-        for index in rules.indices where rules[index].rule.kind == .record && rules[index].health != .err {
-            guard let error = errors[rules[index].rule.name] else { continue }
-            rules[index].health = .err
-            rules[index].lastError = error
+    /// - Parameter error: returns why the series of a name cannot be kept.
+    public mutating func failRecordedSeries(_ error: (_ name: String) -> String?) {
+        for index in rules.indices where rules[index].health == .ok {
+            guard let reason = rules[index].recordedName.flatMap(error) else { continue }
+            rules[index].outcome?.failure = RuleRun.Failure(reason)
         }
     }
 }

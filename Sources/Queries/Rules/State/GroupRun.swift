@@ -1,10 +1,22 @@
 import LogModel
 import LogQL
 
+/// What the rules of a group return from one evaluation.
+public struct GroupOutput: Sendable {
+    /// Each series once for a time, with the marks of those that have ended.
+    public var samples: [RecordedSample] = []
+    /// The events of each rule that has some.
+    public var events: [[ErrorEvent]] = []
+    /// The names of the series that Sigyn stores itself.
+    public var storedNames: Set<String> = []
+
+    public init() {}
+}
+
 /// A rule group as it stands: what its rules have found, and what they have written.
 ///
 ///     var run = try GroupRun(group)
-///     let samples = await run.evaluate(at: time, evaluation)      // for remote write
+///     let output = await run.evaluate(at: time, evaluation)
 ///     outbox.add(NotificationPlanner(routes, at: time, interval: interval).plan(&run))
 public struct GroupRun: Sendable {
     public let group: RuleGroup
@@ -22,85 +34,67 @@ public struct GroupRun: Sendable {
     var unrecordedEnds: [AlertTransition] = []
     /// See ``watchRules(namespace:at:interval:)``.
     var failures = ActiveAlerts()
-    /// Of a run without rules, the self-alerts that ``SelfAlertGrouping`` has released.
-    var announced = ActiveAlerts()
 
+    /// - Parameter isLive: false for backtests and rule tests.
     /// - Throws: ``RuleMistake`` for a rule that could not have been read.
-    public init(_ group: RuleGroup) throws(RuleMistake) {
+    public init(_ group: RuleGroup, isLive: Bool = true) throws(RuleMistake) {
         self.group = group
-        rules = try group.rules.map { rule throws(RuleMistake) in RuleRun(try CompiledRule(rule, groupLabels: group.labels)) }
+        rules = try group.rules.map { rule throws(RuleMistake) in RuleRun(try CompiledRule(rule, groupLabels: group.labels), isLive: isLive)
+        }
     }
 
-    /// A group without rules.
-    public init(empty name: String) { (group, rules) = (RuleGroup(name: name), []) }
+    /// A group that has been removed, and only ends its alerts and series.
+    public init(removed name: String) { self.init(RuleGroup(name: name), rules: []) }
 
-    /// The same rules before their first evaluation.
-    public var reset: GroupRun { GroupRun(group, rules.map { RuleRun($0.compiled) }) }
+    init(_ group: RuleGroup, rules: [RuleRun]) { (self.group, self.rules) = (group, rules) }
 
-    private init(_ group: RuleGroup, _ rules: [RuleRun]) { (self.group, self.rules) = (group, rules) }
+    /// Whether it should be evaluated before its next time: its rules have no steps, and one has yet to read the store.
+    public var isDueAtOnce: Bool { rules.allSatisfy { $0.kind.timing == .arrivals } && rules.contains(where: \.isLearning) }
 
     /// Evaluates the rules one after the other; one that fails does not keep the next from it.
-    ///
-    /// - Returns: what they write: each series once for a time, with the marks of those that have ended.
-    public mutating func evaluate(at time: Timestamp, _ evaluation: RuleEvaluation) async -> [RecordedSample] {
+    public mutating func evaluate(at time: Timestamp, _ evaluation: RuleEvaluation) async -> GroupOutput {
         let start = evaluation.clock.now()
-        let queries = rules.compactMap { rule -> MetricQuery? in if case .metric(let query) = rule.compiled.query { query } else { nil } }
-        let evaluation = SharedQueries.sharing(evaluation, queries)
+        let evaluation = SharedQueries.sharing(evaluation, rules.compactMap(\.compiled.metric))
         let tick = await LateTick(self, at: time, evaluation)
         let sampleTime = time.saturatingSubtract(group.queryOffset)
         var written: [Timestamp: Set<Labels>] = [:]
-        var samples: [RecordedSample] = []
-        var ended = orphans
-        orphans = []
+        var output = GroupOutput()
+        var ended = exchange(&orphans, with: [])
         for index in rules.indices {
-            let ownTick = tick?.watching(rules[index].compiled, number: index)
-            let found = await rules[index].evaluate(at: time, offset: group.queryOffset, limit: group.limit, evaluation, ownTick)
-            abandoned += exchange(&rules[index].book.abandoned, with: [])
-            let name = rules[index].rule.name
-            let standIns = failures.sorted {
-                $0.state == .firing && $0.name == name && $0.labels[RuleFailure.label] == RuleFailure.overflowing
-            }
-            rules[index].keptStandIns = rules[index].keeping(standIns)
+            let step = RuleStep(
+                time: time, group: group, evaluation: evaluation, tick: tick?.watching(rules[index].compiled, number: index),
+                isFirst: rules[index].outcome == nil, openSeries: rules[index].series)
+            let found = await rules[index].evaluate(step)
+            abandoned += exchange(&rules[index].kind.book.abandoned, with: [])
             guard let found else { continue }
-            let waiting = rules[index].series.filter(rules[index].recording.waits)
-            let now = waiting.union(found.filter { $0.time == sampleTime }.map(\.labels))
-            ended.formUnion(rules[index].series.subtracting(now))
-            rules[index].series = now
-            for sample in found where written[sample.time, default: []].insert(sample.labels).inserted { samples.append(sample) }
+            var open = exchange(&rules[index].series, with: found.waitingSeries)
+            for sample in found.samples {
+                if sample.isEnd { open.remove(sample.labels) } else { open.insert(sample.labels) }
+                if sample.time == sampleTime { rules[index].series.insert(sample.labels) }
+                if written[sample.time, default: []].insert(sample.labels).inserted { output.samples.append(sample) }
+            }
+            ended.formUnion(open.subtracting(rules[index].series))
+            if !found.events.isEmpty { output.events.append(found.events) }
         }
         // A rule that has failed keeps its series open.
         for rule in rules where rule.health == .err { ended.subtract(rule.series) }
         for labels in ended.subtracting(written[sampleTime] ?? []).sorted() {
-            samples.append(RecordedSample(endOf: labels, at: sampleTime))
+            output.samples.append(RecordedSample(endOf: labels, at: sampleTime))
         }
+        output.storedNames = group.isRemoteWriteOnly ? [] : Set(rules.compactMap(\.recordedName))
         evaluatedAt = start
         seconds = Double(max(0, evaluation.clock.now() - start)) / 1e9
         lastTime = time
-        return samples
+        return output
     }
 
     /// Its pending and firing alerts, including those about its own failures.
     public var activeAlerts: [Alert] {
-        let ownFailures = failures.active.filter { !$0.labels.has(RuleFailure.label) }
+        let ownFailures = failures.active.filter { !$0.labels.has(Substitutes.label) }
         return allAlerts.filter { $0.state != .resolved } + ownFailures
     }
 
     public var firingLabels: [Labels] { rules.flatMap(\.alerts).filter { $0.state == .firing }.map(\.labels) }
-
-    /// The alerts that receivers may know of, including those that have resolved recently, in no order.
-    public var allAlerts: [Alert] { rules.flatMap(\.matchableAlerts) + announced.alerts.values }
-
-    /// Whether alerts have appeared, changed their state or gone, or rules have begun or ceased to fail.
-    public func differsInState(from other: GroupRun) -> Bool {
-        func states(_ run: GroupRun) -> [[Labels: Alert.State]] {
-            (run.rules.map(\.book) + [run.failures, run.announced]).map { $0.alerts.mapValues(\.state) }
-        }
-        return rules.map(\.health) != other.rules.map(\.health) || states(self) != states(other)
-            || rules.map(\.errors.ledger?.position.reviewedAt) != other.rules.map(\.errors.ledger?.position.reviewedAt)
-            || rules.map(\.blindness) != other.rules.map(\.blindness)
-            || rules.map(\.late.state.definition) != other.rules.map(\.late.state.definition)
-            || rules.map(\.review.state.definition) != other.rules.map(\.review.state.definition)
-    }
 
     /// Evaluations before now are not backfilled.
     public mutating func forgetLastTime() { lastTime = nil }
@@ -120,12 +114,12 @@ public struct GroupRun: Sendable {
         (abandoned, failures) = (old.abandoned, old.failures)
         unrecordedEnds = old.unrecordedEnds
         for index in rules.indices {
-            guard let known = left.firstIndex(where: { rules[index].isSuccessor(of: $0) }) else { continue }
-            rules[index].inherit(left.remove(at: known), at: time)
-            abandoned += exchange(&rules[index].book.abandoned, with: [])
+            guard let known = left.firstIndex(where: { rules[index].inherit($0, at: time) }) else { continue }
+            left.remove(at: known)
+            abandoned += exchange(&rules[index].kind.book.abandoned, with: [])
         }
-        adopt(left.compactMap(\.errors.ledger))
-        abandon(left.flatMap(\.book.all), at: time)
+        for removed in left { _ = rules.indices.first { rules[$0].kind.adopt(any: removed.kind) } }
+        abandon(left.flatMap(\.kind.book.all), at: time)
         orphans = left.reduce(into: old.orphans) { $0.formUnion($1.series) }
         // Series that were never stored must not end stored ones, which may be those of other streams.
         if old.group.isRemoteWriteOnly && !group.isRemoteWriteOnly && !rules.isEmpty {
@@ -135,5 +129,40 @@ public struct GroupRun: Sendable {
         evaluatedAt = old.evaluatedAt
         seconds = old.seconds
         lastTime = old.lastTime
+    }
+}
+
+extension GroupRun: AlertOwner {
+    /// The alerts that receivers may know of, including those that have resolved recently, in no order.
+    public var allAlerts: [Alert] { rules.flatMap(\.matchableAlerts) }
+
+    /// The schedule of a group without alerts is still worth storing.
+    package var isEmpty: Bool { false }
+
+    /// One list for each rule, and a last one with the failures that 0.3.0 has announced from the group.
+    package var alertLists: AlertLists {
+        get {
+            let ofRules = rules.map {
+                AlertLists.List(book: ActiveAlerts($0.matchableAlerts), rule: $0.compiled, isNotifying: $0.kind.status.isNotifying)
+            }
+            let announced = AlertLists.List(book: ActiveAlerts(failures.sorted { !$0.lastSentAt.isEmpty }))
+            return AlertLists(lists: ofRules + [announced], abandoned: abandoned, queryOffset: group.queryOffset)
+        }
+        set {
+            for index in rules.indices { rules[index].kind.book = newValue.lists[index].book }
+            for alert in newValue.lists[rules.count].book.all { failures.update(alert.labels) { $0 = alert } }
+            abandoned = newValue.abandoned
+        }
+    }
+
+    package func mayHaveSent(_ notice: AlertNotice) -> Bool { rules.contains { $0.kind.mayHaveSent(notice) } }
+
+    /// Whether alerts have appeared, changed their state or gone, or rules have begun or ceased to fail.
+    package func differsInState(from other: GroupRun) -> Bool {
+        let areAlike = rules.elementsEqual(other.rules) {
+            $0.health == $1.health && $0.kind.book.states == $1.kind.book.states && $0.blindness == $1.blindness
+                && $0.kind.status.checkpoint == $1.kind.status.checkpoint
+        }
+        return !areAlike || failures.states != other.failures.states
     }
 }

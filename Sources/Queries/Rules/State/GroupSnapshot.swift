@@ -4,11 +4,11 @@ import LokiAPI
 /// What a group must know again after a restart, as text of the catalog: docs/format/rules.md.
 ///
 ///     {"v":1,"time":1795690800000000000,"rules":[{"kind":"alert","name":"Slow","labels":{},"alerts":[…],"series":[{…}]}]}
-public struct GroupSnapshot: Sendable {
-    public var run: GroupRun
-    public var outbox: NotificationOutbox
+package struct GroupSnapshot<Run: AlertOwner>: Sendable {
+    package var run: Run
+    package var outbox: NotificationOutbox
 
-    public init(_ run: GroupRun, outbox: NotificationOutbox = NotificationOutbox()) {
+    package init(_ run: Run, outbox: NotificationOutbox = NotificationOutbox()) {
         self.run = run
         self.outbox = outbox
     }
@@ -16,110 +16,118 @@ public struct GroupSnapshot: Sendable {
     /// Continues where the group was; rules that have changed since restart, and their series end.
     ///
     /// - Parameter rules: the group's current rules.
-    public init(restoring text: String, into rules: GroupRun) throws(FormatError) {
-        run = rules.reset
-        outbox = NotificationOutbox()
-        outbox = try run.restore(text)
-    }
-
-    /// Nil: the group was never evaluated.
-    public var text: String? { run.snapshot(outbox: outbox) }
-}
-
-extension GroupRun {
-    fileprivate func snapshot(outbox: NotificationOutbox) -> String? {
-        guard let lastTime else { return nil }
-        var object = JSONObject()
-        object.int("v", 1)
-        object.int("time", Int(lastTime))
-        // What changes with every evaluation comes first, so that a shared catalog stores only that.
-        let timings = [(evaluatedAt, seconds)] + rules.map { ($0.evaluatedAt, $0.seconds) }
-        object.array(
-            "timings", timings.map { Array("[\($0.map(String.init) ?? "null"),\($1)]".utf8) })
-        if let outbox = outbox.json { object.raw("outbox", outbox) }
-        object.array("rules", rules.map(\.snapshot))
-        for (name, alerts) in [
-            ("abandoned", abandoned), ("self", failures.all), ("announced", announced.all),
-        ] where !alerts.isEmpty {
-            object.array(name, alerts.map(\.snapshot))
-        }
-        if !orphans.isEmpty { object.array("orphans", orphans.sorted().map(Self.object)) }
-        return String(decoding: object.closed, as: UTF8.self)
-    }
-
-    fileprivate static func object(_ labels: Labels) -> [UInt8] {
-        var object = JSONObject()
-        for pair in labels.pairs { object.string(pair.name, pair.value) }
-        return object.closed
-    }
-
-    fileprivate mutating func restore(_ text: String) throws(FormatError) -> NotificationOutbox {
+    package init(restoring text: String, into rules: Run) throws(FormatError) {
         let json = try JSONValue(parsing: text)
         guard try json.required("v", \.integer) == 1 else {
             throw FormatError(.invalid("unsupported format version: use a newer sigyn"), at: 0)
         }
-        lastTime = try json.optional("time", \.integer)
-        var known: [RuleSnapshot] = []
-        for rule in try json.elements("rules") {
-            known.append(try RuleSnapshot(rule, number: known.count, time: lastTime ?? 0))
-        }
-        let timings = json["timings"] ?? .null
-        func timing(_ number: Int) -> (Timestamp?, Double) {
-            (timings[number]?[0]?.integer, timings[number]?[1].flatMap { Double($0.text) } ?? 0)
-        }
-        abandoned = try json.alerts("abandoned")
-        failures = ActiveAlerts(try json.alerts("self"))
-        announced = ActiveAlerts(try json.alerts("announced"))
-        (evaluatedAt, seconds) = timing(0)
-        for index in rules.indices {
-            let rule = rules[index].rule
-            let found = known.firstIndex {
-                $0.kind == rule.kind.rawValue && $0.name == rule.name
-                    && $0.labels == Labels(rule.labels)
-            }
-            guard let found else { continue }
-            let stored = known.remove(at: found)
-            rules[index].book = ActiveAlerts(stored.alerts)
-            if rules[index].compiled.newErrors != nil {
-                rules[index].errors = ErrorRuleState(ledger: stored.ledger, upgradedAt: lastTime)
-                for alert in stored.alerts {
-                    rules[index].book.update(alert.labels) { $0.isEvent = true }
-                }
-            } else if stored.ledger != nil {
-                rules[index].book = ActiveAlerts()
-            }
-            rules[index].series = stored.series
-            rules[index].late.state = stored.late
-            stored.undecided?.restore(into: &rules[index])
-            rules[index].blindness = stored.blindness
-            let (start, seconds) = timing(stored.number + 1)
-            (rules[index].evaluatedAt, rules[index].seconds, rules[index].lastError) = (
-                start, seconds, stored.error ?? ""
-            )
-            rules[index].health = start == nil ? .unknown : stored.error == nil ? .ok : .err
-        }
-        adopt(known.compactMap(\.ledger))
-        abandon(known.flatMap(\.alerts), at: lastTime ?? 0)
-        orphans = try json.labelSets("orphans").union(known.flatMap(\.series))
-        guard let outbox = json["outbox"] else { return NotificationOutbox() }
-        return try NotificationOutbox(outbox)
+        run = try rules.restored(from: json, at: try json.optional("time", \.integer))
+        outbox = try json["outbox"].map(NotificationOutbox.init) ?? NotificationOutbox()
+    }
+
+    /// Nil: the group was never evaluated.
+    package var text: String? {
+        guard let time = run.lastTime else { return nil }
+        var object = JSONObject()
+        object.int("v", 1)
+        object.int("time", Int(time))
+        run.write(to: &object, outbox: outbox)
+        return String(decoding: object.closed, as: UTF8.self)
     }
 }
 
+extension GroupRun {
+    package func write(to object: inout JSONObject, outbox: NotificationOutbox) {
+        // What changes with every evaluation comes first, so that a shared catalog stores only that.
+        let timings =
+            [(evaluatedAt, seconds)]
+            + rules.map { ($0.outcome?.startedAt, $0.outcome?.seconds ?? 0) }
+        object.array(
+            "timings", timings.map { Array("[\($0.map(String.init) ?? "null"),\($1)]".utf8) })
+        outbox.write(to: &object)
+        object.objects("rules", rules) { $0.write(to: &$1) }
+        object.alerts("abandoned", abandoned)
+        object.alerts("self", failures.all)
+        object.labelSets("orphans", orphans)
+    }
+
+    package func restored(from json: JSONValue, at time: Timestamp?) throws(FormatError) -> GroupRun
+    {
+        func timing(_ number: Int) -> (Timestamp?, Double) {
+            let pair = json["timings"]?[number]
+            return (pair?[0]?.integer, pair?[1].flatMap { Double($0.text) } ?? 0)
+        }
+        var run = GroupRun(group, rules: rules.map { RuleRun($0.compiled, isLive: true) })
+        run.lastTime = time
+        (run.evaluatedAt, run.seconds) = timing(0)
+        run.abandoned = try json.alerts("abandoned")
+        run.failures = ActiveAlerts(try json.alerts("self"))
+        run.orphans = try json.labelSets("orphans")
+        var unclaimed = Array(rules.indices)
+        var removed: [StoredRule] = []
+        reading: for (number, member) in try json.elements("rules").enumerated() {
+            let stored = StoredRule(
+                json: member, alerts: try member.alerts("alerts"), time: time ?? 0,
+                maxLateness: group.maxLateness)
+            for index in unclaimed where try run.rules[index].restore(stored, timing(number + 1)) {
+                unclaimed.removeAll { $0 == index }
+                continue reading
+            }
+            removed.append(stored)
+        }
+        for stored in removed {
+            for index in unclaimed {
+                var old = run.rules[index].kind
+                if try old.restore(stored), run.rules[index].kind.adopt(any: old) { break }
+            }
+            run.abandon(stored.alerts, at: stored.time)
+            run.orphans.formUnion(try stored.json.labelSets("series"))
+        }
+        return run
+    }
+}
+
+/// One rule of a group's stored state.
+struct StoredRule {
+    let json: JSONValue
+    let alerts: [Alert]
+    /// The group's last evaluation.
+    let time: Timestamp
+    /// Of the current group.
+    let maxLateness: Int64
+}
+
 extension RuleRun {
-    fileprivate var snapshot: [UInt8] {
-        var object = JSONObject()
+    fileprivate func write(to object: inout JSONObject) {
         object.string("kind", rule.kind.rawValue)
         object.string("name", rule.name)
         object.pairs("labels", rule.labels)
         if health == .err { object.string("error", lastError) }
-        if !book.all.isEmpty { object.array("alerts", book.all.map(\.snapshot)) }
-        if let late = late.state.json { object.raw("late", late) }
-        if let undecided = UndecidedSnapshot(self).json { object.raw("undecided", undecided) }
+        object.alerts("alerts", kind.book.all)
         if !blindness.isEmpty { object.array("blind", blindness.map(\.json)) }
-        if !series.isEmpty { object.array("series", series.sorted().map(GroupRun.object)) }
-        if let ledger = errors.ledger { object.raw("errors", ledger.json) }
-        return object.closed
+        object.labelSets("series", series)
+        kind.write(to: &object)
+    }
+
+    /// Returns false if the state is that of another rule.
+    fileprivate mutating func restore(
+        _ stored: StoredRule, _ timing: (start: Timestamp?, seconds: Double)
+    ) throws(FormatError) -> Bool {
+        let json = stored.json
+        guard try json.required("name", \.string) == rule.name,
+            try json.required("kind", \.string) == rule.kind.rawValue,
+            Labels(try json.pairs("labels")) == Labels(rule.labels)
+        else { return false }
+        var restored = kind
+        guard try restored.restore(stored) else { return false }
+        kind = restored
+        series = try json.labelSets("series")
+        blindness = try json.elements("blind").map(Blindness.init)
+        let failure = try json.optional("error", \.string).map { Failure($0) }
+        outcome = timing.start.map {
+            Outcome(startedAt: $0, seconds: timing.seconds, failure: failure)
+        }
+        return true
     }
 }
 
@@ -150,6 +158,7 @@ extension Alert {
             object.int("opened:" + receiver.rawValue, Int(time))
         }
         if isResolutionDeferred { object.bool("deferred", true) }
+        if isEvent { object.bool("event", true) }
         return object.closed
     }
 
@@ -167,6 +176,7 @@ extension Alert {
         valueAt = try json.optional("value_at", \.integer)
         missingSince = try json.optional("missing", \.integer)
         isResolutionDeferred = json["deferred"] == .boolean(true)
+        isEvent = json["event"] == .boolean(true)
         for pair in try json.optional("incidents", \.stringPairs) ?? [] {
             if let receiver = AlertReceiver(rawValue: pair.name) {
                 incidents[receiver] = pair.value
@@ -180,37 +190,21 @@ extension Alert {
     }
 }
 
-/// One rule of a group's snapshot.
-private struct RuleSnapshot {
-    let number: Int
-    let error: String?
-    let kind: String
-    let name: String
-    let labels: Labels
-    let alerts: [Alert]
-    let series: Set<Labels>
-    let blindness: [Blindness]
-    var late = LateRule.State()
-    var undecided: UndecidedSnapshot?
-    var ledger: ErrorLedger?
+extension JSONObject {
+    mutating func alerts(_ name: String, _ alerts: [Alert]) {
+        if !alerts.isEmpty { array(name, alerts.map(\.snapshot)) }
+    }
 
-    init(_ json: JSONValue, number: Int, time: Timestamp) throws(FormatError) {
-        self.number = number
-        error = try json.optional("error", \.string)
-        kind = try json.required("kind", \.string)
-        name = try json.required("name", \.string)
-        labels = Labels(try json.pairs("labels"))
-        alerts = try json.alerts("alerts")
-        series = try json.labelSets("series")
-        blindness = try json.elements("blind").map(Blindness.init)
-        if let state = json["late"] { late = try LateRule.State(state) }
-        if let state = json["undecided"] { undecided = try UndecidedSnapshot(state) }
-        if let errors = json["errors"] { ledger = try ErrorLedger(errors, readAt: time) }
+    fileprivate mutating func labelSets(_ name: String, _ sets: Set<Labels>) {
+        if sets.isEmpty { return }
+        objects(name, sets.sorted()) { labels, object in
+            for pair in labels.pairs { object.string(pair.name, pair.value) }
+        }
     }
 }
 
 extension JSONValue {
-    fileprivate func alerts(_ name: String) throws(FormatError) -> [Alert] {
+    func alerts(_ name: String) throws(FormatError) -> [Alert] {
         try elements(name).map(Alert.init(stored:))
     }
 

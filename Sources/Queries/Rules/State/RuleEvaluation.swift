@@ -35,8 +35,6 @@ public struct RuleEvaluation: Sendable {
     /// Returns the names of the labels that the tenant's routes test, and then those that its silences do.
     public var testedLabels: @Sendable () -> [String] = { [] }
 
-    var isLive: Bool { late != nil }
-
     public init(
         clock: WallClock, externalLabels: Labels = Labels(), externalURL: String = "", stateMemory: MemoryPool = MemoryPool(),
         query: @escaping @Sendable (MetricQuery, Timestamp) async -> RuleAnswer

@@ -46,7 +46,7 @@ public struct Backfill: Sendable {
         let results = StepResults(step: slots.interval, end: range.end.saturatingSubtract(group.queryOffset), query: query)
         let evaluation = RuleEvaluation(clock: WallClock { range.end }) { await results.result($0, at: $1) }
         let storedSamples = try storedSamplesQuery()
-        var run = try GroupRun(group)
+        var run = try GroupRun(group, isLive: false)
         var counts = Counts()
         var batch: [Labels: EntryColumns] = [:]
         var batched = 0
@@ -55,7 +55,7 @@ public struct Backfill: Sendable {
             batched = 0
         }
         for time in stride(from: slots.next(after: range.start), through: range.end, by: Int(slots.interval)) {
-            let samples = await run.evaluate(at: time, evaluation)
+            let samples = await run.evaluate(at: time, evaluation).samples
             let stored = await results.result(storedSamples, at: time.saturatingSubtract(group.queryOffset))
             if let failure = results.failure { throw failure }
             guard run.rules[0].health != .err, case .samples(let found) = stored else {

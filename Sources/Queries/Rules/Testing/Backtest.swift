@@ -75,7 +75,9 @@ public struct Backtest: Sendable {
         try check(range)
         let results = StepResults(step: slots.interval, end: range.end.saturatingSubtract(group.queryOffset), query: query)
         let evaluation = RuleEvaluation(clock: WallClock { range.end }) { await results.result($0, at: $1) }
-        var (run, episodes, open) = (try GroupRun(group), [Episode](), [[Labels?: Int]](repeating: [:], count: group.rules.count))
+        var (run, episodes, open) = (
+            try GroupRun(group, isLive: false), [Episode](), [[Labels?: Int]](repeating: [:], count: group.rules.count)
+        )
         for time in stride(from: slots.next(after: range.start), through: range.end, by: Int(slots.interval)) {
             _ = await run.evaluate(at: time, evaluation)
             run.abandoned = []

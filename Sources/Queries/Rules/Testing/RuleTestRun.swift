@@ -61,7 +61,7 @@ public struct RuleTestRun: Sendable {
             if !names.contains(wanted) { failures.append(Self.place(expectation) + "no file has this rule") }
         }
         for group in groups {
-            var run = try GroupRun(group)
+            var run = try GroupRun(group, isLive: false)
             let interval = group.interval > 0 ? group.interval : file.interval
             let ours = test.expectations.filter { expectation in
                 group.rules.contains { $0.name == expectation.name && ($0.kind == .record) == (expectation.kind == .series) }
@@ -76,7 +76,7 @@ public struct RuleTestRun: Sendable {
             var checked = Set<Int>()
             var offset: Int64 = 0
             while offset <= last {
-                samples = await run.evaluate(at: test.start.saturatingAdd(offset), evaluation)
+                samples = await run.evaluate(at: test.start.saturatingAdd(offset), evaluation).samples
                 for (index, expectation) in ours.enumerated() where expectation.at < offset + interval && checked.insert(index).inserted {
                     failures += Self.failures(of: expectation, run, samples)
                 }

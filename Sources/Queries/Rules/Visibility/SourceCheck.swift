@@ -43,11 +43,13 @@ public struct SourceCheck: Sendable {
             }
             let ofAlerts = await sources(of: results, rule.inputs.inputs, rule, in: group)
             for (alert, source) in zip(alerts, ofAlerts) {
-                run.update(alert.labels, of: .rule(number)) { $0.source = source }
+                run.rules[number].kind.book.update(alert.labels) { $0.source = source }
             }
 
-            guard rule.rule.kind == .record && !group.isRemoteWriteOnly else { continue }
-            let own = (byName[rule.rule.name] ?? []).filter {
+            guard let name = run.rules[number].recordedName, !group.isRemoteWriteOnly else {
+                continue
+            }
+            let own = (byName[name] ?? []).filter {
                 !samples[$0].isEnd && rule.inputs.mayProduce(samples[$0].streamLabels)
             }
             let recorded = own.map { (samples[$0].labels, samples[$0].time) }

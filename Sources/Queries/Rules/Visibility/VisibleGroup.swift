@@ -52,14 +52,11 @@ public struct VisibleGroup: Sendable {
 
     /// The names of the listed alerting rules.
     public var alertNames: [String] {
-        rules.map(\.written).filter { $0.kind == .alert }.map(\.name)
+        rules.filter { $0.run.recordedName == nil }.map(\.written.name)
     }
 
     /// The pending and firing alerts and self-alerts, as silences and routes see them.
     public var activeAlerts: [Alert] { run.activeAlerts.filter { shows($0.source) } }
-
-    /// The announced self-alerts that are pending or firing.
-    var selfAlerts: [Alert] { run.announced.active.filter { shows($0.source) } }
 
     /// Returns the pending and firing alerts of one of the group's rules.
     func alerts(of rule: RuleRun) -> [Alert] {

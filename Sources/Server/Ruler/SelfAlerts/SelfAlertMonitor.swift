@@ -6,15 +6,14 @@ import ServerSupport
 
 /// Turns the server's own failures into notifications (docs/decisions/0045-self-alerts.md).
 ///
-/// Each node keeps one *report* per tenant: a group without rules that holds the self-alerts which the node has announced. It is stored as a
-/// record, and delivered as any group is. When its node has gone, another one adopts it and resolves its alerts.
+/// Each node keeps one ``SelfAlertReport`` per tenant. When its node has gone, another one adopts it and resolves its alerts.
 final class SelfAlertMonitor: Sendable {
     typealias Key = CatalogRecord.Key
 
     struct Dependencies: Sendable {
         var notifier: Notifier
         var writer: RuleStateWriter
-        var context = GroupState.Context()
+        var context = DeliveryContext()
         /// Nil: this node is fenced.
         var work: @Sendable () -> SharedWork?
         var refreshWork: (@Sendable () -> Void)?
@@ -26,7 +25,7 @@ final class SelfAlertMonitor: Sendable {
     }
 
     private struct Report {
-        var state: GroupState
+        var state: ReportState
         var grouping = SelfAlertGrouping()
         /// As the catalog had it when it was last read.
         var stored = ""
@@ -51,8 +50,13 @@ final class SelfAlertMonitor: Sendable {
     init(_ dependencies: Dependencies) { self.dependencies = dependencies }
 
     /// - Parameter tenant: nil: of all.
-    func reports(of tenant: String?) -> [GroupState] {
+    func reports(of tenant: String?) -> [ReportState] {
         state.withLock { $0.reports.values.map(\.state) }.filter { tenant == nil || $0.key.tenant == tenant }
+    }
+
+    /// Returns each firing self-alert once, although several nodes may report it.
+    func firing(of tenant: String?) -> [Alert] {
+        reports(of: tenant).flatMap(\.allAlerts).filter { $0.state == .firing }.withDistinctLabels
     }
 
     /// Blocks on the disk. ``follow(_:)`` must have been called.
@@ -137,18 +141,18 @@ final class SelfAlertMonitor: Sendable {
         file.write(unsaved)
     }
 
-    private func update(_ report: inout Report, conditions: [SelfAlertCondition], others: [GroupState], isAdopted: Bool) {
-        let claimed = Set(others.flatMap(\.run.announcedAlerts).filter { $0.state == .firing }.map(\.labels))
+    private func update(_ report: inout Report, conditions: [SelfAlertCondition], others: [ReportState], isAdopted: Bool) {
+        let claimed = Set(others.flatMap(\.allAlerts).filter { $0.state == .firing }.map(\.labels))
         let conditions = conditions.map { condition in
             var condition = condition
             if isAdopted || claimed.contains(condition.labels) { condition.state = .observed }
             return condition
         }
         var draft = report.state.begin()
-        let before = draft.run.announcedAlerts
+        let before = draft.run.allAlerts
         let time = report.grouping.update(&draft.run, conditions: conditions, clock: dependencies.clock)
         draft.notifications = report.state.planner(at: time, interval: Self.nominalInterval).plan(&draft.run)
-        if !draft.notifications.isEmpty || draft.run.announcedAlerts != before { report.state.commit(draft) }
+        if !draft.notifications.isEmpty || draft.run.allAlerts != before { report.state.commit(draft) }
     }
 
     /// Waits for a condition's pending time. The responsible node announces it first, so that a cluster sends it once.
@@ -182,7 +186,7 @@ final class SelfAlertMonitor: Sendable {
         }
     }
 
-    private func load(_ text: String, into report: GroupState) {
+    private func load(_ text: String, into report: ReportState) {
         do throws(FormatError) { try report.restore(text) } catch {
             dependencies.log.error(
                 "the stored self-alerts are invalid, and will not be resolved",
@@ -191,12 +195,13 @@ final class SelfAlertMonitor: Sendable {
         if report.isOurs() { report.acquire() }
     }
 
-    private func makeState(_ key: Key, author: UInt64) -> GroupState {
+    private func makeState(_ key: Key, author: UInt64) -> ReportState {
         // All releases must agree on this name, which decides the node that adopts a report.
         let name = "self/\(author)"
-        return GroupState(
-            GroupRun(empty: name), RuleGroupRecord.Key(tenant: key.tenant, namespace: "", name: name),
-            notifier: dependencies.notifier, writer: dependencies.writer, clock: dependencies.clock, report: key,
+        return ReportState(
+            SelfAlertReport(), RuleGroupRecord.Key(tenant: key.tenant, namespace: "", name: name),
+            notifier: dependencies.notifier, writer: dependencies.writer, clock: dependencies.clock,
+            store: { text, change in change.records.set(key, to: text) },
             context: dependencies.context, refreshOwner: dependencies.refreshWork,
             isOurs: { [work = dependencies.work] in
                 guard let work = work() else { return false }
@@ -206,16 +211,20 @@ final class SelfAlertMonitor: Sendable {
 
     /// Returns the firing self-alerts of the reports in a catalog.
     static func firing(in state: RuleState) throws(FormatError) -> [Alert] {
-        var alerts: [Labels: Alert] = [:]
-        for (key, text) in state.bodies(of: .selfAlerts) {
-            let run = try GroupSnapshot(restoring: text, into: GroupRun(empty: key.id)).run
-            for alert in run.announcedAlerts where alert.state == .firing { alerts[alert.labels] = alert }
+        var alerts: [Alert] = []
+        for text in state.bodies(of: .selfAlerts).values {
+            alerts += try GroupSnapshot(restoring: text, into: SelfAlertReport()).run.allAlerts
         }
-        return alerts.values.sorted { $0.labels < $1.labels }
+        return alerts.filter { $0.state == .firing }.withDistinctLabels
     }
 
     private static func key(tenant: String, author: UInt64) -> Key { Key(.selfAlerts, tenant: tenant, id: "\(author)") }
 
     /// The node that began a report.
     private static func author(of key: Key) -> UInt64? { UInt64(key.id) }
+}
+
+extension [Alert] {
+    /// Keeps one alert of each set of labels, and sorts them.
+    var withDistinctLabels: [Alert] { Dictionary(map { ($0.labels, $0) }) { first, _ in first }.values.sorted { $0.labels < $1.labels } }
 }

@@ -70,7 +70,7 @@ struct SelfAlertSources: Sendable {
     ///
     /// - Parameter reports: the stored self-alerts of all nodes.
     func sharedConditions(
-        reports: [GroupState], authEnabled: Bool, routes: (_ tenant: String) -> AlertRoutes,
+        reports: [ReportState], authEnabled: Bool, routes: (_ tenant: String) -> AlertRoutes,
         at now: Timestamp
     ) -> [String: [SelfAlertCondition]] {
         var found: [String: [SelfAlertCondition]] = [:]
@@ -122,7 +122,7 @@ struct SelfAlertSources: Sendable {
     }
 
     /// By tenant. Attempts are counted in memory, so after a restart it is the stored backlog that shows a receiver has not recovered.
-    private func failures(of channel: ReceiverChannel, reports: [GroupState], at now: Timestamp)
+    private func failures(of channel: ReceiverChannel, reports: [ReportState], at now: Timestamp)
         -> [String: SelfAlertCondition]
     {
         let name = channel.receiver.name
@@ -145,10 +145,11 @@ struct SelfAlertSources: Sendable {
                 add(report.key.tenant, reason: "recorded series are waiting", state: .observed)
             }
         }
-        for group in groups + reports {
+        let firing = Set(groups.filter { !$0.run.firingLabels.isEmpty }.map(\.key))
+        for group in groups as [any AnyAlertState] + reports {
             let outbox = group.outbox
             guard let reason = outbox.errors[name],
-                outbox.count(for: name) > 0 || !group.run.firingLabels.isEmpty
+                outbox.count(for: name) > 0 || firing.contains(group.key)
             else { continue }
             add(group.key.tenant, reason: reason, state: .observed)
         }

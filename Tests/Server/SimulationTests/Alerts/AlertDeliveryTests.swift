@@ -148,8 +148,8 @@ private final class AlertWorld: @unchecked Sendable {
                         labels: Labels([Label("alertname", "A\(number)"), Label("host", "\(host)")]), annotations: [], value: 1,
                         activeAt: time(at))
                 }
-                draft.run.rules[0].book.take(found, at: time(at), pendingTime: 0, keepFiringTime: 0)
-                (draft.run.rules[0].health, draft.run.lastTime) = (.ok, time(at))
+                draft.run.rules[0].kind.book.take(found, at: time(at), pendingTime: 0, keepFiringTime: 0)
+                (draft.run.rules[0].outcome, draft.run.lastTime) = (RuleRun.Outcome(), time(at))
                 draft.notifications = group.planner(at: time(at), interval: Self.second).plan(&draft.run)
                 group.commit(draft)
             }

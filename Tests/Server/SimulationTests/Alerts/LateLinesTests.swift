@@ -249,7 +249,7 @@ private final class LateWorld: @unchecked Sendable {
         await world.tick(8)
         #expect(world.notified.isEmpty)
         world.push(world.file("imported", 2..<10) { _ in true })
-        await world.tick()
+        await world.tick(2)
         #expect(world.notified.map(\.lb) == ["imported", "imported"])
     }
 
@@ -258,7 +258,7 @@ private final class LateWorld: @unchecked Sendable {
         await world.tick()
         world.push(world.file("a", -20 ..< -19) { _ in true })
         await world.tick(3)
-        #expect(world.run.rules[0].lastError.contains("after late lines: bad line"))
+        #expect(world.run.rules[0].lastError.contains("bad line (at "))
         await world.tick()
         #expect(world.run.rules[0].health == .ok)
     }

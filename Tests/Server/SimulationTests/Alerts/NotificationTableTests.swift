@@ -41,6 +41,9 @@ import Testing
         #"sum by (service_name) (count_over_time({job="app"} |= "502" [3m]))"#
     private static let count = "expr: '\(errors) > 4'"
     private static let ratio = "expr: '\(errors) / \(lines) > 0.5', for: 2m"
+    private static let unusual = """
+        search: '{job="app"}', measure: 'count("502") / count()', by: service, above: 5%, window: 4m, unusual: true
+        """
     private static let absent = #"expr: 'absent_over_time({job="app"} [3m])'"#
 
     private static func service(
@@ -56,12 +59,12 @@ import Testing
 
     private static let punctual = [
         Row("a healthy service", count, service(), expected: "", "", ""),
-        Row("a count", count, outage, expected: "12-22", "12-22", "12-26*"),
-        Row("a ratio with for", ratio, outage, expected: "14-22", "14-22", "14-26*"),
+        Row("a count", count, outage, expected: "12-22", "12-22", "12-23*"),
+        Row("a ratio with for", ratio, outage, expected: "14-22", "14-22", "14-23*"),
         Row("a failure shorter than for", ratio, service(failing: [10..<12]), expected: "", "", ""),
         Row(
             "two failures", count, service(failing: [10..<14, 18..<22]), expected: "12-16 20-24",
-            "12-16 20-24", "12-* 20-28*"),
+            "12-16 20-24", "12-17* 20-25*"),
         Row(
             "keep_firing_for joins them", count + ", keep_firing_for: 4m",
             service(failing: [10..<14, 18..<22]), expected: "12-28", "12-28", "12-29*"),
@@ -70,90 +73,91 @@ import Testing
             ""),
         Row(
             "an older failure that goes on", ratio, service(failing: [-20..<9]), expected: "3-11",
-            "3-11", "1-15*"),
+            "3-11", "3-12*"),
     ]
 
     private static let late = [
-        Row("a late count", count, lateOutage, expected: "", "20-30*", "20-33*"),
-        Row("a late ratio", ratio, lateOutage, expected: "", "22-30*", "21-33*"),
+        Row("a late count", count, lateOutage, expected: "", "20-30*", "20-31*"),
+        Row("a late ratio", ratio, lateOutage, expected: "", "22-30*", "21-31*"),
+        Row("a late unusual share", unusual, lateOutage, expected: "21-32*", "21-32*", "21-33*"),
         Row("a late but healthy service", absent, service(late: 8), expected: "1-", "", ""),
         Row(
             "one late file", count, service(), [.until(40), .deliver(10..<15)], expected: "",
-            "41-42*", "41-46*"),
+            "41-42*", "41-42*"),
         Row(
             "a file beyond the horizon", count, service(), [.until(85), .deliver(5..<10)],
             expected: "", "", ""),
         Row(
             "a file that extends a known period", count, outage, [.until(35), .deliver(20..<25)],
-            expected: "12-22", "12-22", "12-26*"),
+            expected: "12-22", "12-22", "12-23*"),
         Row(
             "two periods in one file", count, service(),
             [.until(40), .deliver(10..<13), .deliver(30..<33)], expected: "", "41-42* 43-44*",
-            "41-46*"),
+            "41-42* 43-44*"),
         Row(
             "four periods in one file", count, service(),
             [.until(40)] + [5, 13, 21, 29].map { .deliver($0..<$0 + 2) }, expected: "", "41-42*",
-            "41-46*"),
+            "41-42*"),
         Row(
             "an old period during an alert", count, service(failing: [30..<50]),
-            [.until(40), .deliver(10..<15)], expected: "32-52", "32-52 53-54*", "32-* 41-56*"),
+            [.until(40), .deliver(10..<15)], expected: "32-52", "32-52 53-54*", "32-53* 54-55*"),
     ]
 
     private static let missing = [
         Row(
-            "a service stops", absent, service(dead: 10..<30), expected: "13-31", "13-31", "43-65*"),
+            "a service stops", absent, service(dead: 10..<30), expected: "13-31", "13-31", "43-44*"),
         Row(
             "a service stops for good", absent, service(dead: 10..<999), expected: "13-", "13-",
             "53-*"),
         Row(
             "a failing service stops", count, service(failing: [10..<20], dead: 20..<999),
-            expected: "12-22", "12-22", "12-61*"),
+            expected: "12-22", "12-22", "12-62*"),
         Row(
             "pushes are rejected", absent, service(), [.until(5), .until(25, .rejecting)],
             expected: "", "", ""),
         Row(
             "a failure while pushes are rejected", count, outage,
-            [.until(5), .until(25, .rejecting)], expected: "28-29*", "28-29*", "28-33*"),
+            [.until(5), .until(25, .rejecting)], expected: "28-29*", "28-29*", "28-29*"),
         Row(
             "an alert outlasts rejected pushes", ratio, service(failing: [2..<30]),
-            [.until(10), .until(20, .rejecting)], expected: "6-32", "6-32", "6-36*"),
+            [.until(10), .until(20, .rejecting)], expected: "6-32", "6-32", "6-33*"),
         Row(
             "the sender drops its lines", count, service(failing: [2..<30], retries: false),
-            [.until(10), .until(20, .rejecting)], expected: "4-32", "4-32", "4-* 23-36*"),
+            [.until(10), .until(20, .rejecting)], expected: "4-32", "4-32", "4-33*"),
     ]
 
     private static let restarts = [
         Row(
             "a restart while pending", ratio, outage, [.until(13), .restart], expected: "14-22",
-            "14-22", "14-26*"),
+            "14-22", "14-23*"),
         Row(
             "a restart while firing", count, outage, [.until(15), .restart], expected: "12-22",
-            "12-22", "12-26*"),
+            "12-22", "12-23*"),
         Row(
             "a restart afterwards", count, lateOutage, [.until(35), .restart], expected: "",
-            "20-30*", "20-33*"),
+            "20-30*", "20-31*"),
         Row(
             "a late alert and a restart", count, lateOutage, [.until(24), .restart], expected: "",
-            "20-30*", "20-33*"),
+            "20-30*", "20-31*"),
         Row(
             "a failure in downtime", ratio, outage, [.until(5), .until(25, .down)],
-            expected: "28-29*", "28-29*", "28-33*"),
+            expected: "28-29*", "28-29*", "28-29*"),
         Row(
             "a recovery in downtime", count, outage, [.until(15), .until(30, .down)],
-            expected: "12-33", "12-33", "12-38*"),
+            expected: "12-33", "12-33", "12-33*"),
     ]
 
     private static let edits = [
         Row(
             "a new annotation", count, outage,
             [.until(15), .edit(count + ", annotations: {a: b}")], expected: "12-22", "12-22",
-            "12-26*"),
+            "12-23*"),
         Row(
             "a new label", count, outage, [.until(15), .edit(count + ", labels: {a: b}")],
-            expected: "12-16 16-22", "12-16 16-22", "12-16* 16-26*"),
+            expected: "12-16 16-22", "12-16 16-22", "12-16* 16-23*"),
         Row(
             "a longer for", count, outage, [.until(13), .edit(count + ", for: 5m")],
-            expected: "12-14 17-22", "12-14 17-22", "12-14* 17-26*"),
+            expected: "12-14 17-22", "12-14 17-22", "12-14* 19-23*"),
         Row(
             "a higher threshold", count, outage, [.until(15), .edit("expr: '\(errors) > 99'")],
             expected: "12-16", "12-16", "12-16*"),
@@ -168,16 +172,16 @@ import Testing
     private static let failures = [
         Row(
             "queries fail during an alert", count, outage, [.broken(14..<17)], expected: "12-22",
-            "12-22", "12-* 47-62*"),
+            "12-22", "12-23*"),
         Row(
             "queries fail at its start", count, outage, [.broken(9..<15)], expected: "15-22",
-            "15-22", "15-60*"),
+            "15-22", "15-23*"),
         Row(
             "queries fail at its end", count, outage, [.broken(18..<28)], expected: "12-28",
-            "12-28", "12-57*"),
+            "12-28", "12-31*"),
         Row(
             "queries of a late source fail", count, lateOutage, [.broken(14..<17)], expected: "",
-            "20-30*", "20-* 55-62*"),
+            "20-30*", "20-31*"),
     ]
 
     @Test(arguments: punctual + late + missing + restarts + edits + failures)

@@ -158,9 +158,9 @@ private final class SelfAlertWorld: @unchecked Sendable {
     private func evaluate(_ group: GroupState, error: String?) {
         var draft = group.begin()
         draft.run.lastTime = simulation.now
-        draft.run.rules[0].health = error == nil ? .ok : .err
-        draft.run.rules[0].lastError = error ?? ""
-        draft.run.rules[0].isUnavailable = isCatalogDown
+        var failure = error.map { RuleRun.Failure($0) }
+        failure?.isUnavailable = isCatalogDown
+        draft.run.rules[0].outcome = RuleRun.Outcome(startedAt: simulation.now, failure: failure)
         draft.run.watchRules(namespace: "n", at: simulation.now, interval: Int64(intervalSeconds) * Self.second)
         group.commit(draft)
     }

@@ -147,8 +147,8 @@ final class UndecidedWorld: @unchecked Sendable {
 
     private func evaluate() async {
         let time = Self.time(now)
-        for sample in await run.evaluate(at: time, evaluation) where !sample.labels.has("alertname")
-        {
+        for sample in await run.evaluate(at: time, evaluation).samples
+        where !sample.labels.has("alertname") {
             recorded[sample.labels, default: []].append(sample)
         }
         #expect(

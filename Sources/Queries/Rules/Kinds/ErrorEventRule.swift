@@ -5,103 +5,132 @@ import LogScan
 import LokiAPI
 import PlainSearch
 
-/// The state of an alerting rule whose whole expression is `new_errors`.
-struct ErrorRuleState: Sendable {
-    var ledger: ErrorLedger?
-    /// The last evaluation by a release that kept no ledger.
-    var upgradedAt: Timestamp?
-    /// Of the last evaluation, until they are planned.
-    var events: [ErrorEvent] = []
-
-    /// Includes the stored form.
-    var byteCount: Int { ledger?.sources.values.reduce(0) { $0 + 256 * $1.records.count } ?? 0 }
-}
-
 extension CompiledRule {
-    /// Nil unless it is an event rule.
+    /// Nil unless its whole expression is `new_errors`.
     public var newErrors: RangeAggregation? {
         guard rule.kind == .alert, case .metric(.range(let range)) = query else { return nil }
         return range.operation == .newErrors ? range : nil
     }
 }
 
-extension GroupRun {
-    public var eventCount: Int { rules.reduce(0) { $0 + $1.errors.events.count } }
-
-    /// Whether it has only event rules, and one of them has not read the store yet.
-    public var awaitsKnownErrors: Bool {
-        rules.allSatisfy { $0.compiled.newErrors != nil }
-            && rules.contains { $0.errors.ledger == nil }
-    }
-
-    /// Removes and returns the events of each rule that has some.
-    public mutating func takeEvents() -> [[ErrorEvent]] {
-        rules.indices.map { exchange(&rules[$0].errors.events, with: []) }.filter { !$0.isEmpty }
-    }
-
-    /// Lets event rules whose name or labels were edited continue where they were.
-    mutating func adopt(_ ledgers: [ErrorLedger]) {
-        let lacking = rules.indices.filter {
-            rules[$0].compiled.newErrors != nil && rules[$0].errors.ledger == nil
-        }
-        for (index, ledger) in zip(lacking, ledgers) { rules[index].errors.ledger = ledger }
-    }
-}
-
-extension RuleRun {
+/// A rule whose whole expression is `new_errors`: announces each new error once (decision 0079).
+struct ErrorEventRule: RuleKind {
     private static let listedMax = 100
 
-    /// Whether it is still reading the stored errors, and so announces none.
-    public var isLearning: Bool { errors.ledger?.position.isLearning ?? true }
+    let compiled: CompiledRule
+    /// The recent events, which the API lists as alerts for the query's range.
+    var book = ActiveAlerts()
+    private let range: RangeAggregation
+    private var ledger: ErrorLedger?
+    /// The last evaluation by a release that kept no ledger.
+    private var upgradedAt: Timestamp?
+    private var substitutes = Substitutes()
 
-    /// Finds the events since the last evaluation. They are also listed as alerts for the query's
-    /// range, but those notify nobody.
-    mutating func findEvents(
-        _ range: RangeAggregation, from source: ErrorSource, at time: Timestamp,
-        _ evaluation: RuleEvaluation
-    ) async throws(Failure) {
-        let reading = try await read(range, from: source, at: time, clock: evaluation.clock)
+    /// Backtests and rule tests evaluate only the query.
+    init?(_ rule: CompiledRule, isLive: Bool) {
+        guard isLive, let range = rule.newErrors else { return nil }
+        compiled = rule
+        self.range = range
+    }
+
+    var timing: RuleTiming { .arrivals }
+
+    var status: RuleStatus {
+        RuleStatus(
+            isNotifying: false, isLearning: ledger?.position.isLearning ?? true,
+            substitutes: substitutes,
+            byteCount: ledger?.sources.values.reduce(0) { $0 + 256 * $1.records.count } ?? 0,
+            checkpoint: ledger?.position.reviewedAt)
+    }
+
+    /// An edited rule would not send an event again.
+    func mayHaveSent(_ notice: AlertNotice) -> Bool {
+        notice.event != nil || notice.hasLabels(of: rule)
+    }
+
+    // MARK: edits and restarts
+
+    mutating func inherit(_ old: ErrorEventRule, at time: Timestamp) {
+        ledger = old.ledger
+        upgradedAt = old.upgradedAt
+        substitutes = old.substitutes
+    }
+
+    mutating func adopt(_ old: ErrorEventRule) -> Bool {
+        guard ledger == nil, let known = old.ledger else { return false }
+        ledger = known
+        return true
+    }
+
+    func write(to object: inout JSONObject) {
+        if let ledger { object.raw("errors", ledger.json) }
+    }
+
+    mutating func restore(_ stored: StoredRule) throws(FormatError) -> Bool {
+        upgradedAt = stored.time
+        if let json = stored.json["errors"] { ledger = try ErrorLedger(json, readAt: stored.time) }
+        book = ActiveAlerts(stored.alerts)
+        // Up to 0.7.0, events were stored as ordinary alerts.
+        for labels in book.alerts.keys { book.update(labels) { $0.isEvent = true } }
+        return ledger != nil || stored.json["undecided"] == nil
+    }
+
+    // MARK: evaluation
+
+    mutating func fail(_ failure: RuleRun.Failure, _ step: RuleStep) async {
+        await substitutes.note(failure, of: compiled, alerts: book.active, step)
+    }
+
+    /// Returns the events since the last evaluation.
+    mutating func evaluate(_ step: RuleStep) async throws(RuleRun.Failure) -> RuleOutput {
+        guard let source = step.evaluation.errors else {
+            throw RuleRun.Failure("the stored errors cannot be read here")
+        }
+        let time = step.time
+        let reading = try await read(from: source, at: time, clock: step.evaluation.clock)
         guard var ledger = reading.ledger else { preconditionFailure("a reading has no ledger") }
-        let planner = source.planner()
-        var answers: [String: AlertTemplate.Answer] = [:]
+        let isRouted = source.routing()
+        var factory = AlertFactory(compiled, step, known: book)
         var alerts: [ErrorID: Alert] = [:]
         var routed: [ErrorNews] = []
         var skipped: [Alert] = []
         for news in reading.news {
-            var alert = try await alert(for: news.sample, at: time, evaluation, &answers)
+            var alert = try await factory.expand(news.sample, at: time)
             describe(news, in: &alert)
-            if planner.recipients(of: alert).isEmpty {
+            if !isRouted(alert) {
                 if ledger.skip(news) { skipped.append(alert) }
             } else {
                 alerts[news.sighting.id] = alert
                 routed.append(news)
             }
         }
-        let due = ledger.select(routed, at: planner.now, interval: source.interval)
+        let due = ledger.select(routed, at: step.evaluation.clock.now(), interval: source.interval)
         let events = due.compactMap { news in
             alerts[news.sighting.id].map { news.event($0, query: range.log) }
         }
-        errors.events = events + renewals(for: planner.routes.alertmanagers)
+        let output = RuleOutput(events: events + renewals)
 
-        let isRewritten = errors.ledger?.position.isRewritten(until: ledger.position) ?? false
+        let isRewritten = self.ledger?.position.isRewritten(until: ledger.position) ?? false
         let earlier = isRewritten ? [] : book.sorted { $0.state == .firing }
         list(earlier + skipped + events.map(\.alert), since: time.saturatingSubtract(range.range))
-        errors.ledger = ledger
+        self.ledger = ledger
+        substitutes = Substitutes()
+        return output
     }
 
-    private func read(
-        _ range: RangeAggregation, from source: ErrorSource, at time: Timestamp, clock: WallClock
-    ) async throws(Failure) -> ErrorReading {
+    private func read(from source: ErrorSource, at time: Timestamp, clock: WallClock)
+        async throws(RuleRun.Failure) -> ErrorReading
+    {
         var start = source.start
-        start.time = errors.upgradedAt ?? max(start.time, time.saturatingSubtract(range.range))
+        start.time = upgradedAt ?? max(start.time, time.saturatingSubtract(range.range))
         do {
             return try await source.read(
-                ErrorReading(query: range.log, start: start, clock: clock, ledger: errors.ledger))
+                ErrorReading(query: range.log, start: start, clock: clock, ledger: ledger))
         } catch let error as APIError {
             let isUnavailable = error.status >= 500 || error.status == 429
-            throw Failure(query: error.message, isUnavailable: isUnavailable)
+            throw RuleRun.Failure(query: error.message, isUnavailable: isUnavailable)
         } catch {
-            throw Failure(query: "\(error)")
+            throw RuleRun.Failure(query: "\(error)")
         }
     }
 
@@ -117,14 +146,14 @@ extension RuleRun {
     }
 
     /// An Alertmanager would soon report the alerts that an earlier release has sent as resolved.
-    private func renewals(for alertmanagers: [String]) -> [ErrorEvent] {
+    private var renewals: [ErrorEvent] {
         book.sorted { $0.state == .firing && $0.lastSentAt[.alertmanager] != nil }.map { alert in
             let key = ErrorKey(
                 service: alert.series[ErrorLabel.service] ?? "",
                 fingerprint: alert.series[ErrorLabel.fingerprint] ?? "")
             return ErrorEvent(
                 alert: alert, facts: ErrorEvent.Facts(kind: .new, term: key.term),
-                lines: nil, receivers: Set(alertmanagers))
+                lines: nil, isForAlertmanagers: true)
         }
     }
 

@@ -1,8 +1,8 @@
 import LogModel
 import LogQL
 
-/// The alerts that stand in for those of an alerting rule while it fails.
-struct RuleFailure: Sendable {
+/// The alerts that replace those of a rule while it fails. They have its name and labels.
+struct Substitutes: Sendable {
     /// Series that reach the same receivers.
     struct Overflow: Sendable {
         var labels: Labels
@@ -10,7 +10,7 @@ struct RuleFailure: Sendable {
         var summary: String
     }
 
-    /// The label that tells a stand-in from the rule's own alerts, and its values.
+    /// The label that tells a substitute from the rule's own alerts, and its values.
     static let label = "sigyn_problem"
     static let failing = "rule_failing"
     static let overflowing = "too_many_series"
@@ -18,46 +18,59 @@ struct RuleFailure: Sendable {
     private static let examplesMax = 3
     private static let overflowsMax = 50
 
-    /// The rule's labels and name, and the labels that its selectors give every series.
-    var labels: Labels
+    /// Why the current window may lack lines because of the server.
+    var outageReason: String?
+    /// Nil while the rule is healthy. They stay while it fails, so that one failure is one alert.
+    private(set) var labels: Labels?
     /// Empty unless the rule's condition holds for more series than it may return.
-    var overflows: [Overflow] = []
+    private(set) var overflows: [Overflow] = []
+    /// How long too many series must last.
+    private(set) var overflowDelay: Int64 = 0
+    private var isUnavailable = false
 
-    /// - Parameters:
-    ///   - time: of the query.
-    ///   - previous: of the last evaluation; its labels stay, so that one failure is one alert.
-    init(
-        _ rule: CompiledRule, isOverLimit: Bool, previous: RuleFailure?, at time: Timestamp,
-        _ evaluation: RuleEvaluation
+    /// Whether the rule's own alerts are still sent. After an error of the rule itself, they expire
+    /// in an Alertmanager, as with Loki.
+    var keepsAlerts: Bool { labels == nil || isUnavailable || !overflows.isEmpty }
+
+    init(outageReason: String? = nil) { self.outageReason = outageReason }
+
+    /// - Parameter alerts: the rule's own before the failed evaluation.
+    mutating func note(
+        _ failure: RuleRun.Failure, of rule: CompiledRule, alerts: [Alert], _ step: RuleStep
     ) async {
+        isUnavailable = failure.isUnavailable
+        overflowDelay = alerts.contains { $0.state == .firing } ? 0 : rule.rule.pendingTime
+        overflows = []
         var examples: [RuleSample] = []
-        var known: [Label] = []
-        if case .metric(let query) = rule.query {
-            known = query.resultMatchers.filter { $0.operation == .equal }.map {
-                Label($0.name, $0.value)
-            }
-            if isOverLimit {
-                let top = VectorAggregation(
-                    operation: .topk, parameter: Self.examplesMax, inner: query)
-                examples = await evaluation.query(.vector(top), time).samples
-                overflows = await Self.overflows(
-                    of: query, examples: examples, at: time, evaluation)
-            }
+        if let query = rule.metric, failure.isOverLimit, step.tick != nil {
+            let top = VectorAggregation(operation: .topk, parameter: Self.examplesMax, inner: query)
+            examples = await step.evaluation.query(.vector(top), step.queryTime).samples
+            overflows = await Self.overflows(
+                of: query, examples: examples, at: step.queryTime, step.evaluation)
         }
-        if let previous {
-            labels = previous.labels
-            return
+        guard labels == nil else { return }
+        let fixed = rule.metric?.resultMatchers.filter {
+            $0.operation == .equal && !$0.value.isEmpty
         }
-        labels = Labels(known.filter { !$0.value.isEmpty })
-        let data = AlertData(
-            labels: examples.first?.labels ?? labels, value: examples.first?.value ?? 0, time: time,
-            externalLabels: evaluation.externalLabels, externalURL: evaluation.externalURL)
-        var answers: [String: AlertTemplate.Answer] = [:]
-        for label in rule.labels {
-            let text = await evaluation.expanded(label.template, data, &answers)
-            labels[label.name] = text.isEmpty ? nil : text
+        let known = Labels(fixed?.map { Label($0.name, $0.value) } ?? [])
+        var factory = AlertFactory(rule, step, known: ActiveAlerts())
+        let data = factory.data(of: examples.first ?? RuleSample(known, 0), at: step.queryTime)
+        labels = await factory.labels(over: known, data)
+    }
+
+    /// Returns those of the firing substitutes for too many series that must not resolve yet,
+    /// although the last evaluation has not found too many.
+    func keeping(_ firing: [Alert], beside alerts: [Alert]) -> [Alert] {
+        guard overflows.isEmpty else { return [] }
+        // The rule's own alerts take over after its `for`.
+        let isOnlyPending = labels == nil && Set(alerts.map(\.state)) == [.pending]
+        if isOnlyPending || isUnavailable { return firing }
+        guard let outageReason else { return [] }
+        return firing.map { alert in
+            var alert = alert
+            alert.annotate(Alert.heldAnnotation, outageReason)
+            return alert
         }
-        labels["alertname"] = rule.rule.name
     }
 
     /// Counts the series by the labels that routes and silences test, as far as those have few values.
@@ -99,24 +112,6 @@ struct RuleFailure: Sendable {
                 "The condition holds for \(GoNumber.general(group.value, limit: 21)) series"
             return Overflow(
                 labels: group.labels, summary: summary + (own.isEmpty ? "" : ", such as \(named)"))
-        }
-    }
-}
-
-extension RuleRun {
-    /// Returns those of the stand-ins for too many series that must not resolve yet, although the
-    /// last evaluation has not found too many.
-    func keeping(_ standIns: [Alert]) -> [Alert] {
-        guard failure?.overflows.isEmpty ?? true else { return [] }
-        let states = Set(alerts.map(\.state))
-        // The rule's own alerts take over after its `for`.
-        let isOnlyPending = health == .ok && states == [.pending]
-        if isUnavailable || isOnlyPending { return standIns }
-        guard let outageReason else { return [] }
-        return standIns.map { alert in
-            var alert = alert
-            alert.annotate(Alert.heldAnnotation, outageReason)
-            return alert
         }
     }
 }

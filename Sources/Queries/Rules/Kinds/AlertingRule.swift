@@ -1,0 +1,172 @@
+import LogModel
+import LokiAPI
+
+/// A rule with `alert`: each series of its query is an alert.
+///
+/// While all lines are punctual, ``ActiveAlerts`` changes the alerts as Loki does. Otherwise an
+/// ``AlertReview`` evaluates the past steps again, and decides their states.
+struct AlertingRule: RuleKind {
+    let compiled: CompiledRule
+    var book = ActiveAlerts()
+    private var baseline: Baseline?
+    private var wait = BacklogWait()
+    private var review = AlertReview()
+    private var substitutes = Substitutes()
+
+    init?(_ rule: CompiledRule, isLive: Bool) {
+        compiled = rule
+        baseline = rule.baseline
+    }
+
+    var timing: RuleTiming { .reviewedSteps(isInReview: review.state.since != nil) }
+
+    var status: RuleStatus {
+        RuleStatus(
+            isNotifying: substitutes.keepsAlerts, undecided: wait.undecided,
+            substitutes: substitutes, byteCount: review.byteCount,
+            checkpoint: review.state.definition.map(Int64.init))
+    }
+
+    // MARK: evaluation
+
+    mutating func prepare(_ step: inout RuleStep) async {
+        guard var tick = step.tick else { return }
+        tick = await wait.applied(to: tick, of: compiled, outlastsSilence: false)
+        step.tick = tick
+        let isLost = !Loss.suspected(by: compiled, from: tick.time, tick).isEmpty
+        let backlog = tick.coverage.debts.first { !$0.isLate }
+        substitutes.outageReason = backlog?.reason ?? (isLost ? Loss.reason : nil)
+        await review.begin(compiled, isNew: step.isFirst, tick)
+    }
+
+    mutating func evaluate(_ step: RuleStep) async throws(RuleRun.Failure) -> RuleOutput {
+        try await updateAlerts(try await step.samples(of: compiled), step)
+        let limit = step.group.limit
+        if limit > 0, case let count = book.active.count, count > limit {
+            var failure = RuleRun.Failure("exceeded limit of \(limit) with \(count) alerts")
+            failure.isOverLimit = true
+            failure.clearsAlerts = true
+            throw failure
+        }
+        review.succeed()
+        substitutes = Substitutes(outageReason: substitutes.outageReason)
+        return RuleOutput()
+    }
+
+    mutating func fail(_ failure: RuleRun.Failure, _ step: RuleStep) async {
+        if let tick = step.tick { review.fail(failure, tick) }
+        await substitutes.note(failure, of: compiled, alerts: book.active, step)
+        if failure.clearsAlerts {
+            book.clear(at: step.time, reason: "the rule has exceeded its limit")
+        }
+        guard substitutes.keepsAlerts else { return }
+        let reason = "the rule cannot be evaluated: " + failure.reason.cut(to: 200)
+        for alert in book.active where alert.state == .firing {
+            book.update(alert.labels) { $0.annotate(Alert.heldAnnotation, reason) }
+        }
+    }
+
+    /// Takes the samples of the current step, and reviews past ones if that is needed.
+    private mutating func updateAlerts(_ present: [RuleSample], _ step: RuleStep)
+        async throws(RuleRun.Failure)
+    {
+        var present = present
+        var held: [Labels: String] = [:]
+        if let tick = step.tick {
+            do throws(RuleRun.Failure) {
+                if let verdicts = try await review.verdicts(compiled, alerts: book.active, tick) {
+                    return try await apply(verdicts, step, tick)
+                }
+            } catch {
+                // An unreadable past must not hide a failure of the present. With a fixed
+                // `max_lateness`, only the past shows whether the present has its lines.
+                guard error.isUnavailable, !tick.hasFixedLateness else { throw error }
+                let reason = "earlier windows cannot be evaluated: " + error.reason.cut(to: 200)
+                wait.undecided = Undecided(since: review.state.since ?? step.time, reason: reason)
+                present = present.filter { tick.trustedSteps(of: $0.labels, compiled)(step.time) }
+                for alert in book.active {
+                    held[alert.labels] = tick.coverage.debt(of: alert.series)?.reason
+                }
+            }
+        }
+        let judged = book.active.filter { held[$0.labels] == nil }
+        let unusual = try await baseline?.samples(
+            present, alerts: judged, at: step.queryTime, offset: step.group.queryOffset,
+            step.evaluation)
+        var factory = AlertFactory(compiled, step, known: book)
+        var found: [Alert] = []
+        for sample in unusual ?? present { found.append(try await factory.alert(for: sample)) }
+        book.take(
+            found, at: step.time, pendingTime: rule.pendingTime,
+            keepFiringTime: rule.keepFiringTime, kept: Set(held.keys))
+        for (labels, reason) in held {
+            book.update(labels) { $0.annotate(Alert.heldAnnotation, reason) }
+        }
+        if let tick = step.tick { review.close(book.sorted { $0.resolvedAt == step.time }, tick) }
+    }
+
+    private mutating func apply(
+        _ verdicts: [Labels: ReviewedSeries.Verdict], _ step: RuleStep, _ tick: LateTick
+    ) async throws(RuleRun.Failure) {
+        let punctual = book.active.filter { $0.state == .firing && !$0.namesPeriod }
+        let punctualSeries = Set(punctual.map(\.series))
+        var factory = AlertFactory(compiled, step, known: book)
+        var found: [Alert] = []
+        for (series, verdict) in verdicts.sorted(by: { $0.key < $1.key }) {
+            guard let point = verdict.point else { continue }
+            let past = point.time < step.time ? point.time : nil
+            var alert = try await factory.alert(for: RuleSample(series, point.value), at: past)
+            let isLate =
+                !punctualSeries.contains(series) && (past != nil || verdict.periods.count > 1)
+            if verdict.isFiring && (isLate || tick.hasFixedLateness) {
+                alert.name(verdict.periods, of: compiled, tick)
+            }
+            found.append(alert)
+        }
+        let unchanged = book.active.filter { alert in
+            verdicts[alert.series].map { $0.point == nil } ?? false
+        }
+        book.take(
+            found, at: step.time, pendingTime: .max,
+            kept: Set(unchanged.map(\.labels)))
+        for alert in unchanged + found {
+            guard let verdict = verdicts[alert.series] else { continue }
+            book.update(alert.labels) { $0.apply(verdict, tick) }
+        }
+    }
+
+    // MARK: edits and restarts
+
+    mutating func inherit(_ old: AlertingRule, at time: Timestamp) {
+        wait = old.wait
+        review = old.review
+        if rule != old.rule { review.forgetResults() }
+        substitutes = old.substitutes
+        book.waitAgain(at: time, pendingTime: rule.pendingTime)
+    }
+
+    func write(to object: inout JSONObject) {
+        object.object("undecided") { object in
+            wait.write(to: &object)
+            review.state.write(to: &object)
+        }
+    }
+
+    mutating func restore(_ stored: StoredRule) throws(FormatError) -> Bool {
+        book = ActiveAlerts(stored.alerts)
+        try wait.restore(stored.json["undecided"] ?? .null)
+        review.state = try AlertReview.State(stored)
+        return stored.json["errors"] == nil
+    }
+}
+
+extension Alert {
+    fileprivate mutating func apply(_ verdict: ReviewedSeries.Verdict, _ tick: LateTick) {
+        annotate(Self.heldAnnotation, verdict.reason)
+        if state == .pending { activeAt = verdict.periods[0].first }
+        guard verdict.isFiring, let last = verdict.periods.last?.last else { return }
+        state = .firing
+        firedAt = firedAt ?? tick.time
+        missingSince = last < tick.time ? last + tick.interval : nil
+    }
+}

@@ -1,0 +1,98 @@
+import LogModel
+import LokiAPI
+
+/// One kind of rule, with the state that only this kind has.
+///
+/// A new kind is a type in this folder and an entry in ``RuleKinds/all``. It needs the first four
+/// members; the others have defaults that suit a rule which raises alerts. ``RuleRun`` keeps what
+/// all kinds share, such as the health.
+protocol RuleKind: Sendable {
+    /// Returns nil if the rule is of another kind.
+    ///
+    /// - Parameter isLive: false in backtests and rule tests, which notify nobody.
+    init?(_ rule: CompiledRule, isLive: Bool)
+    var compiled: CompiledRule { get }
+    /// Its alerts. They are stored, listed and notified without further code.
+    var book: ActiveAlerts { get set }
+    /// Evaluates one step. It runs on a copy, which is discarded if it throws.
+    mutating func evaluate(_ step: RuleStep) async throws(RuleRun.Failure) -> RuleOutput
+
+    // MARK: around an evaluation
+
+    /// Runs before ``evaluate(_:)``. Its changes last even if the evaluation fails.
+    mutating func prepare(_ step: inout RuleStep) async
+    /// Runs after a failed evaluation, on the state from before it.
+    mutating func fail(_ failure: RuleRun.Failure, _ step: RuleStep) async
+    var timing: RuleTiming { get }
+    var status: RuleStatus { get }
+
+    // MARK: edits and restarts
+
+    /// Continues the rule of the same name and labels that it replaces, and whose `book` it has.
+    mutating func inherit(_ old: Self, at time: Timestamp)
+    /// Returns whether it continues a removed rule that had another name or other labels.
+    mutating func adopt(_ old: Self) -> Bool
+    /// Writes its members of the rule's stored state (docs/format/rules.md).
+    func write(to object: inout JSONObject)
+    /// Reads its alerts and those members. Returns false if another kind has written them.
+    mutating func restore(_ stored: StoredRule) throws(FormatError) -> Bool
+
+    // MARK: notifications
+
+    /// Whether a notice that waits for its receiver may be of this rule, and so is still sent.
+    func mayHaveSent(_ notice: AlertNotice) -> Bool
+}
+
+enum RuleKinds {
+    /// A rule is of the first kind that accepts it.
+    static let all: [any RuleKind.Type] = [
+        RecordingRule.self, ErrorEventRule.self, AlertingRule.self,
+    ]
+}
+
+/// How a kind of rule depends on the arrival of its lines.
+enum RuleTiming: Equatable {
+    /// It reads whatever has arrived, so it can be evaluated at any time.
+    case arrivals
+    /// It reads the window of each step, and is told which lines the server has delayed.
+    case steps
+    /// It also evaluates past steps again when late lines change them.
+    case reviewedSteps(isInReview: Bool)
+}
+
+/// What a kind of rule reports about its state.
+struct RuleStatus {
+    /// The rule's state in the API while it has no alerts.
+    var idleState = "inactive"
+    /// Whether receivers are told of its alerts.
+    var isNotifying = true
+    /// It is still reading the stored lines, and announces nothing.
+    var isLearning = false
+    var undecided: Undecided?
+    /// The alerts that replace its own while it fails.
+    var substitutes = Substitutes()
+    /// The name of the series that Sigyn stores for it.
+    var recordedName: String?
+    /// The memory of its state, apart from its alerts.
+    var byteCount = 0
+    /// The state is stored at once when this changes, as it is when an alert does.
+    var checkpoint: Int64?
+}
+
+extension RuleKind {
+    var rule: Rule { compiled.rule }
+    var timing: RuleTiming { .steps }
+    var status: RuleStatus { RuleStatus() }
+
+    func prepare(_ step: inout RuleStep) {}
+    func fail(_ failure: RuleRun.Failure, _ step: RuleStep) {}
+    func inherit(_ old: Self, at time: Timestamp) {}
+    func adopt(_ old: Self) -> Bool { false }
+    func write(to object: inout JSONObject) {}
+    func mayHaveSent(_ notice: AlertNotice) -> Bool { notice.hasLabels(of: rule) }
+
+    mutating func restore(_ stored: StoredRule) -> Bool {
+        book = ActiveAlerts(stored.alerts)
+        return true
+    }
+}

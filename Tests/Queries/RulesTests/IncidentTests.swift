@@ -17,7 +17,7 @@ private struct PagerWorld {
     private(set) var open: Set<String> = []
     private(set) var opened = 0
     private(set) var notices: [AlertNotice] = []
-    private(set) var time: Timestamp = 0
+    var time: Timestamp = 0
 
     init(groups: Int = 1, groupBy: [String]? = nil) throws {
         let yaml =
@@ -113,6 +113,45 @@ private struct PagerWorld {
         #expect(world.open == open)
         try await world.step([[100]])
         #expect(world.opened == opened + 2 && world.open.count == 1)
+    }
+
+    @Test(arguments: SeededRandom.seeds(30), [nil, []] as [[String]?])
+    func `each outage pages and resolves at once, however the clock steps`(
+        seed: UInt64, groupBy: [String]?
+    ) async throws {
+        var random = SeededRandom(seed: seed)
+        var world = try PagerWorld(groupBy: groupBy)
+        world.time = 20_000 * UTCDay.nanoseconds
+        var outages = 0
+        var isFiring = false
+        for _ in 0..<100 {
+            if Bool.random(using: &random) {
+                let seconds = [1, 2, 30, 540, 40_000_000][.random(in: 0..<5, using: &random)]
+                world.time +=
+                    Int64(Bool.random(using: &random) ? seconds : -seconds) * PagerWorld.second
+            }
+            let fires = Bool.random(using: &random)
+            if fires && !isFiring { outages += 1 }
+            isFiring = fires
+            try await world.step([fires ? [1, 2] : []])
+            let incidents = groupBy == nil ? 2 : 1
+            try #require(world.open.count == (fires ? incidents : 0))
+            try #require(world.opened == outages * incidents)
+        }
+    }
+
+    @Test(arguments: [1, 2])
+    func `an incident from before the clock was set back takes no later outage`(groups: Int)
+        async throws
+    {
+        var world = try PagerWorld(groups: groups, groupBy: [])
+        let idle = Array(repeating: [Int](), count: groups - 1)
+        world.time = 3600 * PagerWorld.second
+        for _ in 0..<12 { try await world.step(idle + [[1]]) }
+        world.time = 0
+        // With two groups, the one that has the incident is not evaluated again.
+        try await world.step([groups == 1 ? [1, 2] : [2]])
+        #expect(world.opened == 2 && world.open.count == 2)
     }
 
     @Test func `a flapping alert does not keep its incident open for another service`() async throws

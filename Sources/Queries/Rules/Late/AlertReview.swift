@@ -67,8 +67,8 @@ struct AlertReview: Sendable {
         let last = tick.previous ?? tick.time - tick.interval
         let isAligned = last < tick.time && (tick.time - last).isMultiple(of: tick.interval)
         if !isAligned || reviewedAt < last - Self.resultsAge { cache = Cache() }
-        // The clock was set back.
-        if last > tick.time { state = State() }
+        // After the clock was set back, periods in the future would mute the outages of those times.
+        if last > tick.time { self = AlertReview() }
         let definition = Self.definition(of: rule, tick)
         if definition != state.definition {
             let isUpgraded = state.definition == nil && !isNew
@@ -77,7 +77,7 @@ struct AlertReview: Sendable {
             cache = Cache()
             await muteHistory(of: rule, isNew: isNew, tick)
         }
-        previous = min(last, (state.since ?? .max) - tick.interval)
+        previous = min(last, tick.time, (state.since ?? .max) - tick.interval)
         reportedUntil = reportedUntil ?? previous
         let missed = tick.firstUnevaluated < tick.time ? tick.firstUnevaluated : nil
         let lost = Loss.suspected(by: rule, from: tick.time, tick).isEmpty ? nil : tick.time

@@ -37,6 +37,7 @@ struct BacklogWait: Sendable {
         -> LateTick
     {
         var tick = tick
+        if tick.previous ?? .min > tick.time { self = BacklogWait() }
         let pause = tick.time.saturatingSubtract(tick.previous ?? tick.time) - tick.interval
         if resumedAt == nil || pause > Self.retryTime { resumedAt = tick.time }
         if rule.readsSeries { linger(&tick) }

@@ -72,7 +72,9 @@ public struct NotificationPlanner {
 
     private func wantsRepeats(_ receiver: String) -> Bool {
         let sinceRecovery = time.saturatingSubtract(outbox.recoveredAt[receiver] ?? .min)
-        let hasJustRecovered = sinceRecovery <= min(routes.resendDelay, routes.directResendDelay)
+        // A recovery that lies far ahead is from before the clock was set back.
+        let hasJustRecovered =
+            sinceRecovery.magnitude <= min(routes.resendDelay, routes.directResendDelay)
         return !hasJustRecovered && outbox.count(for: receiver) == 0
     }
 

@@ -35,6 +35,7 @@ struct OpenIncidents {
     /// Alerts that begin within this time are one outage.
     private let gathering: Int64
     private let time: Timestamp
+    private let now: Timestamp
     private let receiver: AlertReceiver
     /// By base key, the outage with the highest number.
     private var latest: [String: Outage] = [:]
@@ -46,6 +47,7 @@ struct OpenIncidents {
         let evaluations = planner.interval.saturatingMultiply(by: Self.gatheringEvaluations)
         gathering = min(max(evaluations, Self.gatheringMin), Self.gatheringMax)
         time = planner.time
+        now = planner.now
         self.receiver = receiver
         for alert in alerts {
             guard let sentAt = alert.lastSentAt[receiver] else { continue }
@@ -94,6 +96,8 @@ struct OpenIncidents {
 
     private func belongs(_ alert: Alert, to outage: Outage, base: String) -> Bool {
         if outage.overflowingRules.contains(alert.name) { return true }
+        // Another group may not have been evaluated since the clock was set back.
+        guard outage.grownAt.saturatingSubtract(max(time, now)) <= gathering else { return false }
         guard alert.activeAt.saturatingSubtract(outage.grownAt) <= gathering else { return false }
         let age = alert.activeAt.saturatingSubtract(outage.incident.openedAt)
         if outage.services.contains(alert.service) { return age <= Self.spreadingMax }

@@ -17,8 +17,8 @@ public struct SelfAlertGrouping: Sendable {
     ///
     /// - Parameter conditions: all that hold now. An announced alert without a condition resolves, unless it flaps.
     package mutating func update(_ run: inout SelfAlertReport, conditions: [SelfAlertCondition], clock: WallClock) -> Timestamp {
-        // A resolution must be later than the notification that it ends, whose node may have had a faster clock.
-        let time = max(clock.now(), (run.lastTime ?? 0).saturatingAdd(1))
+        let time = clock.now()
+        if let step = ClockStep(from: run.lastTime, to: time) { run.book.rewind(by: step) }
         let firing = Dictionary(run.book.active.map { ($0.labels, $0) }) { first, _ in first }
         let conditions = conditions.map { condition in
             var condition = condition

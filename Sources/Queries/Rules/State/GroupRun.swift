@@ -54,6 +54,7 @@ public struct GroupRun: Sendable {
     /// Evaluates the rules one after the other; one that fails does not keep the next from it.
     public mutating func evaluate(at time: Timestamp, _ evaluation: RuleEvaluation) async -> GroupOutput {
         let start = evaluation.clock.now()
+        if let step = ClockStep(from: lastTime, to: time) { rewind(by: step) }
         let evaluation = SharedQueries.sharing(evaluation, rules.compactMap(\.compiled.metric))
         let tick = await LateTick(self, at: time, evaluation)
         let sampleTime = time.saturatingSubtract(group.queryOffset)

@@ -57,7 +57,9 @@ struct EvidenceCollector: Sendable {
                 watch.noteSilence(of: peer.node)
             }
             let saved = activity.savedProgress(of: request.tenant, except: Array(current.keys))
-            for progress in saved + current.values { sum.merge(progress) }
+            for progress in saved + current.values {
+                sum.merge(progress.withoutFuture(at: clock.now()))
+            }
         }
         let own = activity.withProgress { $0.progress(of: request.tenant, keys: request.keys) }
         if cluster == nil { return own }

@@ -18,13 +18,12 @@ struct ProgressAssessment {
     private let tolerance: Int64
 
     init(_ progress: TenantProgress, lookback: Int64, now: Timestamp) {
+        let progress = progress.withoutFuture(at: now)
         self.progress = progress
         self.lookback = min(max(0, lookback), 26 * 60 * Self.minute)
         self.now = now
         tolerance = min(max(lookback / 4, StreamProgress.latenessMin), 30 * Self.second)
-        // One that begins far ahead was recorded before the clock was set back.
-        let past = progress.outages.filter { $0.start.saturatingSubtract(now) < Self.minute }
-        outages = past.filter { $0.isLasting(at: now) }.compactMap { outage in
+        outages = progress.outages.filter { $0.isLasting(at: now) }.compactMap { outage in
             var outage = outage
             if outage.isOpen, progress.storedAt.saturatingSubtract(outage.start) > Self.second {
                 // Another node stores pushes, and a load balancer finds it within a minute.

@@ -28,11 +28,14 @@ struct ProgressTable: Sendable {
     private var unstoredBytes = 0
     private var awakeAt: Timestamp?
 
-    /// Detects the sleep of a machine, during which the monotonic clock stands still.
+    /// Detects the sleep of a machine, during which the monotonic clock stands still. A forward
+    /// step of the clock looks the same, until the clock is set back.
     mutating func noteAwake(at now: Timestamp) {
-        if let awakeAt, now.saturatingSubtract(awakeAt) > Self.clockStepMax {
+        let elapsed = now.saturatingSubtract(awakeAt ?? now)
+        if let awakeAt, elapsed > Self.clockStepMax {
             outages.record(Outage(cause: .freeze, start: awakeAt, end: now))
         }
+        if elapsed < -Outage.second { removeExpired(at: now) }
         awakeAt = now
     }
 
@@ -96,9 +99,8 @@ struct ProgressTable: Sendable {
         return progress
     }
 
-    /// Forgets what has expired, and returns what the catalog should keep, by tenant.
-    mutating func checkpoint(at now: Timestamp) -> [String: TenantProgress] {
-        hasNews = false
+    /// Forgets what has expired or lies in the future.
+    private mutating func removeExpired(at now: Timestamp) {
         outages = TenantProgress(outages: outages).recent(at: now).outages
         tenants = tenants.compactMapValues { tenant in
             let recent = tenant.progress.recent(at: now)
@@ -109,6 +111,12 @@ struct ProgressTable: Sendable {
         unstoredBytes = tenants.values.flatMap(\.progress.unstored).reduce(0) {
             $0 + $1.memoryBytes
         }
+    }
+
+    /// Forgets what has expired, and returns what the catalog should keep, by tenant.
+    mutating func checkpoint(at now: Timestamp) -> [String: TenantProgress] {
+        hasNews = false
+        removeExpired(at: now)
         var saved = tenants.mapValues { tenant in
             let ranked = tenant.notable.map { ($0, tenant.progress.streams[$0]?.lateness ?? 0) }
             let latest = ranked.sorted { $0.1 > $1.1 }.prefix(Self.savedStreamsMax)

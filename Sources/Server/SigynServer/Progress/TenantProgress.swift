@@ -2,6 +2,9 @@ import LogModel
 
 /// What one node, or all, have seen of a tenant's pushes (docs/format/sources.md).
 struct TenantProgress: Equatable, Sendable {
+    /// The clocks of a cluster's healthy nodes differ by at most this.
+    private static let skewMax = 15 * Timestamp.nanosecondsPerSecond
+
     var outages: [Outage] = []
     var streams: [StreamKey: StreamProgress] = [:]
     /// The time of the last stored push.
@@ -18,11 +21,25 @@ struct TenantProgress: Equatable, Sendable {
         unstored.formUnion(other.unstored)
     }
 
-    /// Returns what has not expired.
+    /// Returns it without what a clock has recorded that was ahead: this node's before it was set
+    /// back, or a peer's. Rules would wait for lines until those times have come.
+    func withoutFuture(at now: Timestamp) -> TenantProgress {
+        let latest = now.saturatingAdd(Self.skewMax)
+        var past = self
+        past.outages.removeAll { $0.end > latest }
+        for (key, stream) in streams
+        where max(stream.storedAt, stream.rejection?.end ?? .min) > latest {
+            past.streams[key] = nil
+        }
+        if storedAt > latest { past.storedAt = 0 }
+        return past
+    }
+
+    /// Returns what has not expired, and does not lie in the future.
     func recent(at now: Timestamp) -> TenantProgress {
-        var recent = self
+        var recent = withoutFuture(at: now)
         recent.outages.removeAll { now.saturatingSubtract($0.end) > Outage.retention }
-        recent.streams = streams.compactMapValues { $0.recent(at: now) }
+        recent.streams = recent.streams.compactMapValues { $0.recent(at: now) }
         recent.unstored = unstored.filter { labels in
             streams[StreamKey(labels)]?.rejection.map { now <= $0.retryDeadline } ?? false
         }

@@ -54,7 +54,8 @@ final class ActivityTable: Sendable {
                 guard let activity else { continue }
                 state.tenants[key.tenant] = TenantActivity(services: activity.services)
                 state.serviceCount += activity.services.count
-                withProgress { $0.restore(activity.progress, tenant: key.tenant) }
+                let past = activity.progress.withoutFuture(at: clock.now())
+                withProgress { $0.restore(past, tenant: key.tenant) }
             }
         }
     }

@@ -197,6 +197,22 @@ private struct World {
         #expect(world.lateness(at: 1130).isEmpty)
     }
 
+    @Test(arguments: [70, 540, 40_000_000])
+    mutating func `nothing is owed after the server's clock was ahead`(lead: Int) {
+        for now in [0, 1, lead + 2, lead + 4, lead + 6, 7, 8] {
+            world.nodes[0].noteAwake(at: World.time(now))
+            world.push("shop", now % lead...now % lead, at: now)
+        }
+        #expect(world.evidence(at: 9) == SourceEvidence())
+    }
+
+    @Test mutating func `a peer whose clock is ahead makes no rule wait`() {
+        world.nodes[1].noteAwake(at: World.time(0))
+        world.nodes[1].noteAwake(at: World.time(540))
+        for now in 0..<30 { world.push("shop", now...now, at: now + 540, node: 1) }
+        #expect(world.evidence(at: 30) == SourceEvidence())
+    }
+
     @Test mutating func `streams are bounded, expire, and are saved without labels`() {
         for number in 0..<12_000 {
             world.push("pod\(number)", -60...0, at: 0)

@@ -59,6 +59,8 @@ final class GroupLoop: Sendable {
             evaluation.errors = ErrorSource(start: start, interval: slots.interval) { reading in
                 // Another node may have accepted a resolution or a mute a moment ago.
                 _ = await dependencies.follow()
+                var reading = reading
+                reading.imports = imports.all(of: key.tenant)
                 return try await read(reading)
             } routing: { [state] in
                 let planner = state.planner(at: dependencies.clock.now(), interval: interval)

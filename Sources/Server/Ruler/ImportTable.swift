@@ -17,6 +17,12 @@ extension ImportRange: Document {
         self.init(
             selector: String(id.drop { $0 != "/" }.dropFirst()), first: first, last: last,
             until: until)
+        for pair in json["restored"]?.array ?? [] {
+            guard let start = pair[0]?.integer, let end = pair[1]?.integer else {
+                throw FormatError(.invalid("expected pairs of times in restored"), at: 0)
+            }
+            restored.append(TimeRange(start: start, end: end))
+        }
     }
 
     public var stored: String { ImportRecord.body(first: first, last: last, until: until) }

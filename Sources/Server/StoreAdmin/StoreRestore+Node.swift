@@ -171,7 +171,10 @@ extension StoreRestore {
             checkOwner: ownership.check, options: options, clock: clock
         ) { [warn] event in event.warningText.map(warn) }
         let result = Result {
-            try Undo(in: store, to: entries).run(requests: plan.catalog.deletes)
+            let rules = try SQLiteCatalog(directory: directory)
+            return try Undo(in: store, to: entries).run(requests: plan.catalog.deletes) {
+                try rules.commit($0).get()
+            }
         }
         try store.close()
         let outcome = try result.get()

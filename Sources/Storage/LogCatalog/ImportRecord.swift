@@ -10,15 +10,27 @@ public enum ImportRecord {
     public static func body(first: Timestamp, last: Timestamp, until: Timestamp) -> String {
         #"{"v":1,"first":\#(first),"last":\#(last),"until":\#(until)}"#
     }
+
+    /// Returns the record of the lines that a restore or an undo has brought back.
+    ///
+    /// - Parameter times: ascending, and not empty.
+    public static func restoring(_ times: [TimeRange], tenant: String, author: String, at now: Timestamp) -> CatalogRecord {
+        let (first, last) = (times[0].start, times[times.count - 1].end.saturatingSubtract(1))
+        let restored = times.map { "[\($0.start),\($0.end)]" }.joined(separator: ",")
+        return CatalogRecord(
+            key: key(tenant: tenant, author: author, selector: ""),
+            body: #"{"v":1,"first":\#(first),"last":\#(last),"until":\#(now),"restored":[\#(restored)]}"#)
+    }
 }
 
 extension RuleState {
     /// The state for a restored store, whose rules must not notify again what the original may have notified after the backup.
     public func restored(at now: Timestamp) -> RuleState {
         var state = self
-        for (key, memory) in memories where memory.contains(#""late":{"#) {
-            let record = ImportRecord.key(tenant: key.tenant, author: "restore", selector: "")
-            state.records[record] = CatalogRecord(key: record, body: ImportRecord.body(first: 0, last: now, until: now))
+        for tenant in Set(memories.keys.map(\.tenant)) {
+            let record = ImportRecord.restoring(
+                [TimeRange(start: 0, end: now.saturatingAdd(1))], tenant: tenant, author: "restore", at: now)
+            state.records[record.key] = record
         }
         return state
     }

@@ -10,6 +10,9 @@ extension StoreSnapshot {
     /// Changes with the rules for fingerprints and variants.
     public static var errorEdition: Int { ErrorIndexObject.edition }
 
+    /// The part of ``history`` in which entries may have been added.
+    public var additions: SnapshotHistory? { view.additions }
+
     /// The raw size of the segments of each UTC day.
     public var dayBytes: [Int64: Int] {
         var sizes: [Int64: Int] = [:]

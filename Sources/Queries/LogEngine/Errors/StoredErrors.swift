@@ -22,6 +22,8 @@ public struct ErrorOccurrences: Sendable {
 /// What is known of a tenant's lines without reading any. Two of them tell what has changed.
 public struct StoreOutline: Sendable {
     public var history: SnapshotHistory?
+    /// The part of `history` in which lines may have been added, and not only erased or masked.
+    public var additions: SnapshotHistory?
     /// The raw size of the segments of each UTC day.
     public var dayBytes: [Int64: Int] = [:]
     /// Covers all entries that are in no segment yet.
@@ -30,8 +32,12 @@ public struct StoreOutline: Sendable {
     public var edition = 0
     /// A hash of the IDs of the delete requests.
     public var erasures = ""
+    /// A hash of the IDs and states of the redactions; empty if there are none.
+    public var redactions = ""
     /// When the latest redaction was requested.
     public var redactedAt: Timestamp = 0
+    /// The times of the lines that redactions cover.
+    public var redacted: [TimeRange] = []
     /// Rules with `after` mask lines before this time.
     public var maskedBefore = Timestamp.min
 

@@ -6,6 +6,10 @@ import LokiAPI
 extension ErrorLedger {
     var json: [UInt8] {
         let unread = position.unread.map { Row.text([], [$0.start, $0.end]) }
+        let rewritten = position.rewritten.map { Row.text([], [$0.start, $0.end]) }
+        let erased = sources.sorted { $0.key < $1.key }.flatMap { name, source in
+            source.erasedTimes.sorted().map { Row.text([name], [$0]) }
+        }
         let days = position.dayBytes.sorted { $0.key > $1.key }.map {
             Row.text([], [$0.key, Int64($0.value)])
         }
@@ -25,16 +29,20 @@ extension ErrorLedger {
         var object = JSONObject()
         object.int("v", 1)
         object.strings("unread", unread)
+        object.strings("rewritten", rewritten)
         object.string("query", position.query)
         object.int("edition", position.edition)
         object.string("erasures", position.erasures)
         object.int("redacted", Int(position.redactedAt))
+        object.string("redactions", position.redactions)
+        object.strings("restores", position.restores.sorted().map { Row.text([], [$0]) })
         object.int("reviewed", Int(position.reviewedAt))
         if let end = position.reviewEnd { object.string("review_end", Row.text([], [end])) }
         object.bool("learning", position.isLearning)
         object.strings("days", days)
         object.strings("sources", paces)
         object.strings("groups", groups)
+        object.strings("erased", erased)
         return object.closed
     }
 
@@ -59,6 +67,10 @@ extension ErrorLedger {
             record.flags = row.fields[2]
             self[ErrorID(source: row.fields[0], variant: row.fields[1])] = record
         }
+        for element in try json.elements("erased") {
+            let row = try Row(element, count: 2)
+            sources[row.fields[0], default: Source()].erasedTimes.insert(try row.number(1))
+        }
     }
 }
 
@@ -76,12 +88,21 @@ extension ErrorPosition {
             let row = try Row(element, count: 2)
             dayBytes[try row.number(0)] = Int(try row.number(1))
         }
-        var ranges: [TimeRange] = []
-        for element in try json.elements("unread") {
-            let row = try Row(element, count: 2)
-            ranges.append(TimeRange(start: try row.number(0), end: try row.number(1)))
+        redactions = try json.optional("redactions", \.string) ?? ""
+        for element in try json.elements("restores") {
+            restores.insert(try Row(element, count: 1).number(0))
         }
-        setUnread(ranges)
+        setUnread(try json.ranges("unread"))
+        setRewritten(try json.ranges("rewritten"))
+    }
+}
+
+extension JSONValue {
+    fileprivate func ranges(_ name: String) throws(FormatError) -> [TimeRange] {
+        try elements(name).map { element throws(FormatError) in
+            let row = try Row(element, count: 2)
+            return TimeRange(start: try row.number(0), end: try row.number(1))
+        }
     }
 }
 

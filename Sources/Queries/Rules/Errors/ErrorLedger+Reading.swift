@@ -25,36 +25,49 @@ public struct ErrorRuleStart: Sendable {
 
 /// Brings a ledger up to date with one snapshot of the store.
 extension ErrorLedger {
-    init(_ start: ErrorRuleStart, store: StoreOutline, at now: Timestamp) {
+    init(
+        _ start: ErrorRuleStart, store: StoreOutline, after restores: ErrorRestores,
+        at now: Timestamp
+    ) {
         self.init(position: ErrorPosition(readAt: now))
         position.advance(to: store, at: now)
-        let arrived = start.mark.flatMap { store.history?.changes(sinceMark: $0) } ?? []
+        position.restores = Set(restores.times.keys)
+        let recent = [TimeRange(first: start.time, last: now)]
         position.setUnread(
-            arrived.filter { $0 != .all } + [TimeRange(first: start.time, last: now)])
+            store.additions(sinceMark: start.mark)
+                + recent.without(Array(restores.times.values.joined())))
     }
 
     /// Returns the news among the lines that have arrived. The caller passes each to
     /// ``select(_:at:interval:)`` or ``skip(_:)``.
     mutating func read(
-        _ query: LogQuery, from store: any StoredErrors, at now: Timestamp
+        _ query: LogQuery, from store: any StoredErrors, after restores: ErrorRestores,
+        at now: Timestamp
     ) async throws(QueryError) -> [ErrorNews] {
-        let rewritten = follow(store.outline, query: query, at: now)
         // An error is known by any line of the selector. Without stages, indexes have all of them.
         let selector = LogQuery(matchers: query.matchers)
+        if now < position.readAt { rewind(to: now) }
+        guard try await learn(restores, selector, from: store) else { return [] }
+        follow(store.outline, query: query, at: now)
         let arrived = position.unread
         if position.isLearning { try await review(selector, in: store, except: arrived) }
         if position.isLearning { return [] }
-        for slice in store.outline.slices(of: rewritten) where store.hasTime {
-            try await learn(selector, in: slice, from: store)
-        }
+        let left = try await learn(selector, in: position.rewritten.without(arrived), from: store)
+        position.setRewritten(left)
+        if !left.isEmpty { return [] }
 
-        let sightings = try await readArrivals(query, from: store)
         var found: [ErrorNews] = []
         var known: [ErrorSighting] = []
+        let sightings = try await readArrivals(query, from: store)
+        let moved = timesOfMovedLines(among: sightings)
+        confirmMasked(among: sightings, in: store.outline.masked)
         for var sighting in sightings {
             try await sighting.findReturn(in: store, told: self[sighting.id]?.resolved)
             confirm(sighting)
-            if let kind = kind(of: sighting) {
+            let isMoved = moved[sighting.id.source]?.isDisjoint(with: sighting.knownTimes) == false
+            if self[sighting.id] == nil && isMoved {
+                add(sighting)
+            } else if let kind = kind(of: sighting) {
                 found.append(ErrorNews(kind: kind, sighting: sighting))
             } else if sighting.latest.resolved == nil || sighting.resolved != nil {
                 // An error that the inbox shows as resolved does not surge.
@@ -68,30 +81,26 @@ extension ErrorLedger {
         if !store.isComplete { setUnconfirmed(false) }
         if position.reviewEnd == .min && position.unread.isEmpty {
             position.reviewEnd = nil
-            for (id, record) in records where record.isUnconfirmed { self[id] = nil }
+            forgetUnconfirmed()
         }
         return found
     }
 
-    /// Notes what has arrived, and begins a review if one is due.
-    ///
-    /// - Returns: the times in which rules with `after` may have given known errors other variants.
-    private mutating func follow(
-        _ store: StoreOutline, query: LogQuery, at now: Timestamp
-    ) -> [TimeRange] {
+    /// Notes what has arrived or was rewritten, and begins a review if one is due.
+    private mutating func follow(_ store: StoreOutline, query: LogQuery, at now: Timestamp) {
         let hash = AlertNotice.hash([query.description])
-        let isRegrouped =
-            store.redactedAt > position.redactedAt || store.edition != position.edition
-        var oldest: Timestamp = position.isLearning ? position.reviewEnd ?? .min : .min
-        // A rewritten line looks like one that has arrived.
-        if isRegrouped { oldest = max(oldest, position.readAt) }
-        let changes = position.query.isEmpty ? [] : position.arrivals(in: store)
-        // Where the review has not been, only a change of unflushed entries proves an arrival.
-        let proven = position.version != nil && !isRegrouped ? store.unflushed : []
-        let doubtful = TimeRange(start: .min, end: oldest).gaps(between: proven)
-        let changed = changes.flatMap { $0.gaps(between: doubtful) }
-        let aged = TimeRange(start: .min, end: store.maskedBefore).gaps(between: store.unflushed)
-        position.setUnread(position.unread + changed.flatMap { $0.gaps(between: aged) })
+        let isRegrouped = store.edition != position.edition
+        if !position.query.isEmpty {
+            let changes = position.changes(in: store)
+            // A changed day proves no arrival where its known errors have no records.
+            var unrecordedEnd: Timestamp = position.isLearning ? position.reviewEnd ?? .min : .min
+            if isRegrouped { unrecordedEnd = max(unrecordedEnd, position.readAt) }
+            let doubtful = changes.isExact ? [] : [TimeRange(start: .min, end: unrecordedEnd)]
+            position.setUnread(position.unread + changes.added.without(doubtful))
+            // Queries mask the text of a pending redaction before any line is rewritten.
+            let redacted = store.redactions == position.redactions ? [] : store.redacted
+            position.setRewritten(position.rewritten + changes.rewritten + redacted)
+        }
 
         let mustLearn = isRegrouped || hash != position.query
         let isDue = now.saturatingSubtract(position.reviewedAt) >= UTCDay.nanoseconds
@@ -101,17 +110,15 @@ extension ErrorLedger {
             position.reviewedAt = now
             position.reviewEnd = .max
             position.isLearning = mustLearn
-            // The application may still log the variants that a redaction has replaced.
             setUnconfirmed(!mustLearn)
         }
         position.advance(to: store, at: now)
-        return changed.flatMap { $0.gaps(between: position.unread) }
     }
 
     private mutating func readArrivals(
         _ query: LogQuery, from store: any StoredErrors
     ) async throws(QueryError) -> [ErrorSighting] {
-        var sightings = ErrorSightings(self)
+        var sightings = ErrorSightings(self, knownTimesIn: position.unread)
         var slices = store.outline.slices(of: position.unread)[...]
         while let slice = slices.popFirst() {
             try await store.forEach(query, in: slice) { sightings.add($0) }
@@ -145,7 +152,7 @@ extension ErrorLedger {
         guard let end = position.reviewEnd else { return }
         let left = TimeRange(start: .min, end: end).gaps(between: arrived)
         for slice in store.outline.slices(of: left) {
-            try await learn(selector, in: slice, from: store)
+            try await learn(selector, in: slice, from: store, withReturns: position.isLearning)
             position.reviewEnd = slice.start
             // Lines arrive at the present, so the review must not pause before it.
             if !store.hasTime && slice.start < position.readAt { return }
@@ -154,13 +161,48 @@ extension ErrorLedger {
         position.isLearning = false
     }
 
+    /// Learns the errors that restores have brought back, before their days count as changed.
+    ///
+    /// - Returns: false if the query's time has ended first.
     private mutating func learn(
-        _ selector: LogQuery, in time: TimeRange, from store: any StoredErrors
+        _ restores: ErrorRestores, _ selector: LogQuery, from store: any StoredErrors
+    ) async throws(QueryError) -> Bool {
+        let restored = restores.times.filter { !position.restores.contains($0.key) }.flatMap(
+            \.value)
+        if !restored.isEmpty {
+            let arrived = position.unread + store.outline.additions(sinceMark: restores.startMark)
+            let learned = TimeRange(start: position.restoreEnd, end: .max)
+            let left = try await learn(
+                selector, in: restored.without(arrived + [learned]), from: store)
+            position.restoreEnd = left.first?.end ?? .max
+            if !left.isEmpty { return false }
+        }
+        position.restores = Set(restores.times.keys)
+        return true
+    }
+
+    /// Returns the parts for which the query had no time, newest first.
+    private mutating func learn(
+        _ selector: LogQuery, in times: [TimeRange], from store: any StoredErrors
+    ) async throws(QueryError) -> [TimeRange] {
+        var slices = store.outline.slices(of: times)[...]
+        while let slice = slices.popFirst() {
+            try await learn(selector, in: slice, from: store, withReturns: true)
+            if !store.hasTime { break }
+        }
+        return Array(slices)
+    }
+
+    private mutating func learn(
+        _ selector: LogQuery, in time: TimeRange, from store: any StoredErrors, withReturns: Bool
     ) async throws(QueryError) {
-        var sightings = ErrorSightings(self)
+        let masked = store.outline.masked.map(time.intersection)
+        var sightings = ErrorSightings(self, knownTimesIn: masked)
         try await store.forEach(selector, in: time) { sightings.add($0) }
-        for var sighting in sightings.finish() {
-            if position.isLearning {
+        let found = sightings.finish()
+        confirmMasked(among: found, in: masked)
+        for var sighting in found {
+            if withReturns {
                 try await sighting.findReturn(in: store, told: self[sighting.id]?.resolved)
             }
             add(sighting)

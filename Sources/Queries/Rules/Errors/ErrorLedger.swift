@@ -47,6 +47,8 @@ struct ErrorLedger: Sendable {
         var pace = ErrorPace()
         /// Records up to this time were evicted, so the lack of one proves nothing.
         var evictedUntil: Timestamp?
+        /// The first and last timestamps of the groups whose lines were erased or have expired.
+        var erasedTimes: Set<Timestamp> = []
     }
 
     static let recordsMax = 10_000
@@ -98,6 +100,17 @@ struct ErrorLedger: Sendable {
         self[sighting.id] = record
     }
 
+    /// Moves the times that the ledger has taken from the clock, after that was set back.
+    mutating func rewind(to now: Timestamp) {
+        let step = ClockStep(from: position.readAt, to: now)
+        position.readAt = now
+        position.reviewedAt = step.corrected(position.reviewedAt)
+        for (name, source) in sources {
+            sources[name]?.pace.rewind(by: step)
+            sources[name]?.evictedUntil = source.evictedUntil.map(step.corrected)
+        }
+    }
+
     /// Evicts from the sources with the most records: first errors that occurred once, then old ones.
     mutating func trim(at now: Timestamp) {
         let counts = sources.values.map(\.records.count)
@@ -111,7 +124,9 @@ struct ErrorLedger: Sendable {
             }
             sources[name] = kept
         }
-        sources = sources.filter { !$1.records.isEmpty || $1.pace.waitingSpan > 0 }
+        sources = sources.filter {
+            !$1.records.isEmpty || $1.pace.waitingSpan > 0 || !$1.erasedTimes.isEmpty
+        }
         guard sources.count > Self.recordsMax else { return }
         let newestFirst = sources.map { ($1.records.first?.value.last ?? .min, $0) }.sorted(by: >)
         for (_, name) in newestFirst.dropFirst(Self.recordsMax) { sources[name] = nil }

@@ -49,6 +49,12 @@ struct ErrorPace: Equatable, Sendable {
             * min(Self.waitTicksMax, 1 << min(doublings, 8))
     }
 
+    mutating func rewind(by step: ClockStep) {
+        let corrected = step.corrected(sentAt)
+        paidAt = paidAt.saturatingSubtract(sentAt.saturatingSubtract(corrected))
+        sentAt = corrected
+    }
+
     mutating func send(_ news: [ErrorNews], at now: Timestamp, tick: Int64) {
         let point = Self.ticksPerPoint * tick
         let limit = news.contains(where: \.isUrgent) ? Self.urgentPointsMax : Self.pointsMax
@@ -84,7 +90,9 @@ extension ErrorLedger {
             }
             if !pace.awaitsBacklog(own, at: now, interval: interval) && isAllowed {
                 pace.send(own, at: now, tick: tick)
-                due.append(own.filter(\.isUrgent) + own.filter { !$0.isUrgent })
+                let ranked = own.filter(\.isUrgent) + own.filter { !$0.isUrgent }
+                let isFlood = news.count > Self.digestErrorsMax
+                due.append(isFlood ? ranked.movingNewestFirst(by: \.sighting.first) : ranked)
             } else {
                 waiting += own
             }

@@ -4,17 +4,30 @@ import LogScan
 
 /// Which stored lines a rule has examined.
 ///
-/// A running process knows the times in which lines have arrived. After a restart, or on another
-/// node, a line that has arrived since is either unflushed or has changed the size of its day.
+/// A running process knows the times in which lines were added, and those in which they were only
+/// rewritten. After a restart, or on another node, a line that has arrived since is either unflushed
+/// or has changed the size of its day.
 struct ErrorPosition: Sendable {
+    /// What has happened to the store since the last reading.
+    struct Changes {
+        /// The times in which lines may have arrived.
+        var added: [TimeRange]
+        /// The times in which lines may have been masked or erased.
+        var rewritten: [TimeRange] = []
+        /// False if `added` has whole days, which may only have been rewritten.
+        var isExact = false
+    }
+
     private static let rangesMax = 64
 
     /// A hash of the rule's query.
     var query = ""
-    /// When the store had the next four values; see `StoreOutline`.
+    /// When the store had the next five values; see `StoreOutline`.
     var readAt: Timestamp
     var edition = 0
     var erasures = ""
+    var redactions = ""
+    /// Only 0.7.0 reads it, on another node of the cluster.
     var redactedAt: Timestamp = 0
     var dayBytes: [Int64: Int] = [:]
     /// It is not stored, because it is valid only in this process.
@@ -22,6 +35,13 @@ struct ErrorPosition: Sendable {
 
     /// The times with lines that have arrived and are not examined, or that wait for a digest.
     private(set) var unread: [TimeRange] = []
+    /// The times in which masks may have given known errors other variants. Nothing is announced
+    /// until those are learned.
+    private(set) var rewritten: [TimeRange] = []
+    /// The times of the restores whose lines are learned.
+    var restores: Set<Timestamp> = []
+    /// The lines of further restores are learned from this time on. It is not stored.
+    var restoreEnd = Timestamp.max
     /// When the last review of all stored errors began.
     var reviewedAt: Timestamp = 0
     /// The running review has not reached the lines before this time.
@@ -31,41 +51,60 @@ struct ErrorPosition: Sendable {
 
     init(readAt: Timestamp) { self.readAt = readAt }
 
-    /// Returns the times in which lines may have arrived since the last reading.
-    func arrivals(in store: StoreOutline) -> [TimeRange] {
-        if let version, let changes = store.history?.changes(since: version),
-            !changes.contains(.all)
+    func changes(in store: StoreOutline) -> Changes {
+        if let version, let added = store.additions?.changes(since: version),
+            let changed = store.history?.changes(since: version), !changed.contains(.all)
         {
-            return changes
+            return Changes(added: added, rewritten: changed, isExact: true)
         }
         let changed = store.dayBytes.filter { dayBytes[$0] != $1 }.keys
-        return store.unflushed + changed.map(TimeRange.init(day:))
+        return Changes(added: store.unflushed + changed.map(TimeRange.init(day:)))
     }
 
     /// Whether lines were erased or redacted between the two.
     func isRewritten(until later: ErrorPosition) -> Bool {
-        erasures != later.erasures || redactedAt != later.redactedAt
+        erasures != later.erasures || redactions != later.redactions
     }
 
     mutating func advance(to store: StoreOutline, at now: Timestamp) {
         readAt = now
         edition = store.edition
         erasures = store.erasures
+        redactions = store.redactions
         redactedAt = max(redactedAt, store.redactedAt)
         dayBytes = store.dayBytes
         version = store.history?.version
     }
 
+    mutating func setUnread(_ ranges: [TimeRange]) { unread = Self.limited(ranges) }
+
+    mutating func setRewritten(_ ranges: [TimeRange]) { rewritten = Self.limited(ranges) }
+
     /// Joins the closest ranges if there are too many. To examine a line again is harmless.
-    mutating func setUnread(_ ranges: [TimeRange]) {
+    private static func limited(_ ranges: [TimeRange]) -> [TimeRange] {
         let gaps = TimeRange.all.gaps(between: ranges).sorted { $0.length > $1.length }
-        unread = TimeRange.all.gaps(between: Array(gaps.prefix(Self.rangesMax + 1)))
+        return TimeRange.all.gaps(between: Array(gaps.prefix(rangesMax + 1)))
+    }
+}
+
+extension [TimeRange] {
+    /// Returns the parts of these ranges that the others do not cover.
+    func without(_ others: [TimeRange]) -> [TimeRange] {
+        TimeRange.all.gaps(between: TimeRange.all.gaps(between: self) + others)
     }
 }
 
 extension StoreOutline {
     private static let sliceBytes = 512 << 20
     private static let sliceDaysMax = 128
+
+    /// The times of the lines that a redaction or an age rule may have masked.
+    var masked: [TimeRange] { redacted + [TimeRange(start: .min, end: maskedBefore)] }
+
+    /// Returns the times in which lines were added after a mark, as far as they are known.
+    func additions(sinceMark mark: UInt64?) -> [TimeRange] {
+        mark.flatMap { additions?.changes(sinceMark: $0) }?.filter { $0 != .all } ?? []
+    }
 
     /// Cuts the ranges into slices that each take a small part of a query's time, newest first.
     func slices(of ranges: [TimeRange]) -> [TimeRange] {
@@ -80,8 +119,7 @@ extension StoreOutline {
             let length = UTCDay.nanoseconds / count
             return (0..<count).map { UTCDay.start(day).saturatingAdd($0 * length) }
         }
-        let disjoint = TimeRange.all.gaps(between: TimeRange.all.gaps(between: ranges))
-        let slices = disjoint.flatMap { range -> [TimeRange] in
+        let slices = ranges.without([]).flatMap { range -> [TimeRange] in
             let edges = Set(cuts.filter(range.contains) + [range.start, range.end]).sorted()
             return zip(edges, edges.dropFirst()).map { TimeRange(start: $0, end: $1) }
         }

@@ -32,11 +32,28 @@ public struct ErrorReading: Sendable {
     /// Nil before the rule's first reading.
     var ledger: ErrorLedger?
     var news: [ErrorNews] = []
+    /// The tenant's imports and restores.
+    public var imports: [ImportRange] = []
 
     public func completed(from store: any StoredErrors) async throws(QueryError) -> ErrorReading {
         let now = clock.now()
-        var current = ledger ?? ErrorLedger(start, store: store.outline, at: now)
-        let news = try await current.read(query, from: store, at: now)
+        let restores = ErrorRestores(imports, startMark: start.mark)
+        var current = ledger ?? ErrorLedger(start, store: store.outline, after: restores, at: now)
+        let news = try await current.read(query, from: store, after: restores, at: now)
         return ErrorReading(query: query, start: start, clock: clock, ledger: current, news: news)
+    }
+}
+
+/// The restores and undos of a store. The lines that they have brought back are no arrivals.
+struct ErrorRestores: Sendable {
+    /// By the time of the restore, the timestamps of its lines.
+    let times: [Timestamp: [TimeRange]]
+    /// Whatever the store has added after this mark was pushed after the restores.
+    let startMark: UInt64?
+
+    init(_ imports: [ImportRange], startMark: UInt64?) {
+        let restores = imports.filter { !$0.restored.isEmpty }.map { ($0.until, $0.restored) }
+        times = Dictionary(restores, uniquingKeysWith: +)
+        self.startMark = startMark
     }
 }

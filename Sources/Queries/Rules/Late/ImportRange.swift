@@ -9,6 +9,8 @@ public struct ImportRange: Equatable, Sendable {
     public var last: Timestamp
     /// The time by which the lines are stored.
     public var until: Timestamp
+    /// The times of the lines, if a restore or an undo has brought them back; empty for an import.
+    public var restored: [TimeRange] = []
 
     public init(selector: String, first: Timestamp, last: Timestamp, until: Timestamp) {
         self.selector = selector

@@ -36,14 +36,23 @@ extension QueryData.Tenant {
     fileprivate var outline: StoreOutline {
         var outline = StoreOutline()
         outline.history = stored.history
+        outline.additions = stored.additions
         outline.dayBytes = stored.dayBytes
         outline.unflushed = stored.unflushedTimes
         outline.edition = StoreSnapshot.errorEdition
         let records = requests.map(\.record)
-        let deletes = records.filter { $0.kind == .delete }.map(\.id).sorted().joined()
-        outline.erasures = Hex.text(Array(SecretHash.sha256(Array(deletes.utf8)).prefix(8)))
-        outline.redactedAt = records.filter { $0.kind == .redaction }.map(\.created).max() ?? 0
+        outline.erasures = Self.hash(of: records.filter { $0.kind == .delete }.map(\.id))
+        let redactions = records.filter { $0.kind == .redaction }
+        if !redactions.isEmpty {
+            outline.redactions = Self.hash(of: redactions.map { "\($0.id)/\($0.state.rawValue)" })
+        }
+        outline.redactedAt = redactions.map(\.created).max() ?? 0
+        outline.redacted = redactions.map { TimeRange(first: $0.start, last: $0.end) }
         outline.maskedBefore = maskedBefore
         return outline
+    }
+
+    private static func hash(of ids: [String]) -> String {
+        Hex.text(Array(SecretHash.sha256(Array(ids.sorted().joined().utf8)).prefix(8)))
     }
 }

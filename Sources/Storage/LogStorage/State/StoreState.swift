@@ -41,7 +41,7 @@ struct StoreState {
     /// Applies a change that this node has committed.
     mutating func apply(_ change: CatalogChange, clock: WallClock) {
         let removed = segments.replace(change.removing, with: change.adding, now: clock.monotonic())
-        note(added: change.adding, removed: removed, isFlush: change.flushedLog != nil)
+        note(added: change.adding, removed: removed, isFlush: change.flushedLog != nil, isRewrite: !removed.isEmpty)
         if let node = change.takenLog?.of { cluster.remove(node) }
         guard cluster.format >= .lifecycle else { return }
         var lifecycle = segments.lifecycle
@@ -57,7 +57,7 @@ struct StoreState {
         cluster.follow(catalog)
         if cluster.work != work { segments.schedule.examineAll(segments.index) }
         let (added, removed) = segments.follow(catalog.segments, now: clock.monotonic())
-        note(added: added, removed: removed, isFlush: false)
+        note(added: added, removed: removed, isFlush: false, isRewrite: false)
         follow(catalog.lifecycle, clock: clock)
         return removed.map(\.id)
     }
@@ -67,7 +67,8 @@ struct StoreState {
         retention.follow(lifecycle.retention, clock: clock)
     }
 
-    private mutating func note(added: [SegmentRecord], removed: [SegmentRecord], isFlush: Bool) {
+    /// - Parameter isRewrite: the added segments are known to have only entries of the removed ones.
+    private mutating func note(added: [SegmentRecord], removed: [SegmentRecord], isFlush: Bool, isRewrite: Bool) {
         retention.forget(removed.map(\.id))
         if cluster.format < .lifecycle {
             unretired += removed.filter { [node = cluster.node] in OtherServer.node(ofSegment: $0.id) == node }
@@ -80,6 +81,11 @@ struct StoreState {
             let isMerge = new.count == 1 && old.allSatisfy { $0.level < new[0].level } && new[0].rows == old.reduce(0) { $0 + $1.rows }
             // A peer may have masked entries before it merged them.
             if isMerge && new[0].rawBytes == old.reduce(0, { $0 + $1.rawBytes }) { continue }
+            // Among the commits of peers, only a mask is certain to add nothing. It keeps the rows and times of its segment.
+            let oldRows = Dictionary(old.map { ($0.time, $0.rows) }) { $1 }
+            for record in new where !isRewrite && (record.isFlushed || oldRows[record.time] != record.rows) {
+                subscribers.noteAddition(in: record.time, tenant: tenant)
+            }
             let unchanged = TimeRange.all.gaps(between: (old + new).map(\.time))
             for time in TimeRange.all.gaps(between: unchanged) { subscribers.noteChange(in: time, tenant: tenant) }
         }

@@ -16,6 +16,8 @@ struct Subscribers {
     /// By tenant.
     var followers: [String: [BatchFeed]] = [:]
     private var arrivals: [String: Arrivals] = [:]
+    /// The part of `arrivals` that may have added entries: without erasures, masks and merges.
+    private var additions: [String: Arrivals] = [:]
     /// Grows with each push.
     private(set) var mark: UInt64 = 0
 
@@ -25,15 +27,25 @@ struct Subscribers {
     /// From now on at the latest it is known what comes for the tenant.
     mutating func watchArrivals(of tenant: String) -> Arrivals {
         if let arrivals = arrivals[tenant] { return arrivals }
-        if arrivals.count >= Self.watchedMost { arrivals = [:] }
+        if arrivals.count >= Self.watchedMost { (arrivals, additions) = ([:], [:]) }
         let new = Arrivals(since: mark)
         arrivals[tenant] = new
+        additions[tenant] = new
         return new
     }
+
+    /// Call it after ``watchArrivals(of:)``.
+    func additions(of tenant: String) -> Arrivals? { additions[tenant] }
 
     mutating func noteArrival(_ entries: PushedEntries, tenant: String) {
         mark += 1
         arrivals[tenant]?.add(times: entries.columns.timestamps, mark: mark)
+        additions[tenant]?.add(times: entries.columns.timestamps, mark: mark)
+    }
+
+    /// The next ``noteChange(in:tenant:)`` may have added entries in this time.
+    mutating func noteAddition(in time: TimeRange, tenant: String) {
+        additions[tenant]?.add(time, mark: mark + 1)
     }
 
     /// Entries in this time were added or removed.

@@ -22,6 +22,8 @@ public struct TenantView: Sendable {
     /// What has expired is not there, wherever it still lies.
     public var horizon: RetentionHorizon
     public var history: SnapshotHistory?
+    /// The part of `history` in which entries may have been added, and not only erased or rewritten.
+    public private(set) var additions: SnapshotHistory?
     public var gaps = KnownGaps()
     /// Told the bytes that a query has read of `heads`.
     public private(set) var noteHeadRead: @Sendable (_ bytes: Int) -> Void = { _ in }
@@ -36,12 +38,14 @@ public struct TenantView: Sendable {
         let now = store.clock.now()
         (self.tenant, self.now, cache, clock) = (tenant, now, store.cache, store.clock)
         var (nodes, unindexed, arrivals) = ([OtherServer](), HeadColumns?.none, Arrivals(since: 0))
+        var added: Arrivals?
         (stored, (indexed, heads), horizon, gaps) = store.state.withLock { state in
             if let follower {
                 follower.position = TailPosition(after: peers, in: state.cluster, now: store.clock.monotonic())
                 state.subscribers.followers[tenant, default: []].append(follower)
             }
             (nodes, arrivals) = (state.cluster.peers, state.subscribers.watchArrivals(of: tenant))
+            added = state.subscribers.additions(of: tenant)
             let needsIndexing = state.wal.active.needsIndexing(tenant, bytesMin: store.options.headIndexBytesMin)
             if needsIndexing { unindexed = state.wal.active.unindexed(tenant) }
             return (
@@ -62,6 +66,7 @@ public struct TenantView: Sendable {
                 tenant: tenant, arrivals: arrivals, mark: peers.mark ?? arrivals.mark, now: now,
                 retentionStarts: horizon.periodStarts, incomplete: gaps.warnedTimes
             ).variant([Int(horizon.checksum)])
+            additions = added.map { SnapshotHistory(tenant: tenant, arrivals: $0, mark: $0.mark, now: now) }
         }
         if let unindexed { noteHeadRead = HeadIndexer.request(unindexed, of: tenant, isForRule: isForRule, in: store.state) }
     }

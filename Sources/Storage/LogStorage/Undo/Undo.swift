@@ -29,16 +29,22 @@ public struct Undo {
         self.backup = backup
     }
 
-    /// - Parameter requests: replace the store's delete and redaction requests.
-    public func run(requests: [DeleteRecord]) throws -> Outcome {
+    /// - Parameters:
+    ///   - requests: replace the store's delete and redaction requests.
+    ///   - commit: stores the records from which rules learn that the lines are no news.
+    public func run(requests: [DeleteRecord], commit: (RuleChange) throws -> Void) throws -> Outcome
+    {
         try store.repair.ensureStarted()
         try store.flushHeads()
         try replaceRequests(with: requests)
         let later = index.inArrivalOrder.filter { !backup.contains($0) }
         var outcome = Outcome()
         // Originals come first, so that an interruption never leaves a line without a copy.
+        var restored = RestoredTimes(at: store.clock.now())
         for segment in backup.segments(missingFrom: index) {
-            outcome.restoredLines += try addMissingEntries(of: segment)
+            outcome.restoredLines += try addMissingEntries(of: segment) { record, times in
+                try commit(restored.add(record, times: times))
+            }
         }
         for record in later {
             outcome.removedCopies += try removeCopies(in: record)
@@ -59,18 +65,30 @@ public struct Undo {
 
     /// Writes them as a flush does. As a second successor of the backup's segment, a reconciler would
     /// take them for the result of a merge that has lost a race.
-    private func addMissingEntries(of segment: LiveSegment) throws -> Int {
+    ///
+    /// - Parameter willCommit: gets the new segment, and the timestamps of its first rows.
+    private func addMissingEntries(
+        of segment: LiveSegment, willCommit: (SegmentRecord, [Timestamp]) throws -> Void
+    ) throws -> Int {
         let overlapping = index.segments(overlapping: segment.record.extent)
         let lookup = try EntryLookup(overlapping.map { store.merger.live($0) }, winsTies: false)
         let key = store.cache.tagKey(of: segment.record.tenant)
         let log = store.state.withLock { $0.wal.flushedLog }
         let order = ArrivalOrder.ofFlush(after: index.highestOrder, node: 0, isCluster: false)
         let origin = { SegmentOrigin.flushed($0, log: log, logBytes: 0, order: order) }
-        let written = try copy(segment, origin: origin) {
+        var times: [Timestamp] = []
+        let written = try copy(segment, origin: origin) { row, cursor in
             // After an earlier undo, the store may have the original of what this backup has masked.
-            try lookup.contains($0, of: $1) || lookup.hasEarlierForm(of: $0, in: $1, key: key)
+            let isStored =
+                try lookup.contains(row, of: cursor)
+                || lookup.hasEarlierForm(of: row, in: cursor, key: key)
+            if !isStored && times.count < RestoredTimes.exactRowsMax {
+                times.append(cursor.entries.timestamps[row])
+            }
+            return isStored
         }
         guard let record = written.first else { return 0 }
+        try willCommit(record, times)
         try store.catalog.commit(CatalogChange(adding: written), isWrittenHere: true)
         return record.rows
     }

@@ -11,6 +11,8 @@ final class ErrorSimulation: StoredErrors {
         var key: ErrorKey
         var time: Timestamp
         var isFlushed = false
+        /// Tells it from all other lines, also when it is masked.
+        var number = 0
     }
 
     static let minute = 60 * Timestamp.nanosecondsPerSecond
@@ -25,6 +27,10 @@ final class ErrorSimulation: StoredErrors {
     var linesRead = 0
     private(set) var ledger: ErrorLedger?
     private var arrivals = Arrivals(since: 0)
+    private var additions = Arrivals(since: 0)
+    private var redacted: [TimeRange] = []
+    private var restores: [ImportRange] = []
+    private var pushedCount = 0
 
     /// Different numbers are unrelated errors.
     static func key(_ number: Int, environment: String = "") -> ErrorKey {
@@ -33,16 +39,29 @@ final class ErrorSimulation: StoredErrors {
             service: "shop", fingerprint: "f", variant: variant, environment: environment)
     }
 
+    /// The key that an error has once its message is masked.
+    static func masked(_ key: ErrorKey) -> ErrorKey {
+        var masked = key
+        masked.fingerprint = key.variant
+        masked.variant = AlertNotice.hash([AlertNotice.hash([key.variant, "masked"])])
+        return masked
+    }
+
     var outline: StoreOutline {
         var outline = StoreOutline()
         outline.history = SnapshotHistory(
             tenant: "", arrivals: arrivals, mark: arrivals.mark, now: now)
+        outline.additions = SnapshotHistory(
+            tenant: "", arrivals: additions, mark: additions.mark, now: now)
         outline.erasures = erasures
+        outline.redacted = redacted
+        outline.redactions = redacted.isEmpty ? "" : "\(redacted.count)"
         outline.maskedBefore = maskedBefore
         for line in lines {
             if line.isFlushed {
                 // Each day is large enough for a slice of its own.
-                outline.dayBytes[UTCDay.number(line.time), default: 300 << 20] += 1
+                outline.dayBytes[UTCDay.number(line.time), default: 300 << 20] +=
+                    1 + line.number * line.key.fingerprint.count
             } else {
                 outline.unflushed.append(TimeRange(first: line.time, last: line.time))
             }
@@ -64,9 +83,56 @@ final class ErrorSimulation: StoredErrors {
     func hasReturned(_ errors: ErrorOccurrences) -> Bool { true }
 
     func push(_ key: ErrorKey, count: Int = 1, minutesAgo: Int = 0) {
-        let times = (0..<count).map { now - Int64(minutesAgo) * Self.minute + Int64($0 + 1) }
-        lines += times.map { Line(key: key, time: $0) }
-        arrivals.add(times: times, mark: arrivals.mark + 1)
+        let numbers = pushedCount + 1...pushedCount + max(1, count)
+        let added = numbers.prefix(count).map {
+            Line(key: key, time: now - Int64(minutesAgo) * Self.minute + Int64($0), number: $0)
+        }
+        pushedCount += count
+        lines += added
+        arrivals.add(times: added.map(\.time), mark: arrivals.mark + 1)
+        additions.add(times: added.map(\.time), mark: arrivals.mark)
+    }
+
+    /// Masks lines as a redaction does.
+    ///
+    /// - Parameter isPending: only queries mask them, so that no segment changes.
+    func redact(isPending: Bool = false, where isMasked: (Line) -> Bool) {
+        redacted.append(.all)
+        mask(isPending: isPending, where: isMasked)
+    }
+
+    /// Masks lines as an age rule does.
+    func mask(isPending: Bool = false, where isMasked: (Line) -> Bool) {
+        if !isPending { flush() }
+        for (index, line) in lines.enumerated() where isMasked(line) {
+            lines[index].key = Self.masked(line.key)
+            if !isPending { noteRewrite(of: line) }
+        }
+    }
+
+    func delete(where isDeleted: (Line) -> Bool) {
+        erasures += "d"
+        for line in lines where isDeleted(line) { noteRewrite(of: line) }
+        lines.removeAll(where: isDeleted)
+    }
+
+    private func noteRewrite(of line: Line) {
+        let day = UTCDay.number(line.time)
+        let segment = TimeRange(start: UTCDay.start(day), end: UTCDay.end(day))
+        arrivals.add(segment, mark: arrivals.mark + 1)
+    }
+
+    /// Stops the server, brings the lines of the backup back as they were, and starts it.
+    func undo(to backup: [Line]) throws {
+        let current = Dictionary(uniqueKeysWithValues: lines.map { ($0.number, $0.key) })
+        let restored = backup.filter { current[$0.number] != $0.key }
+        lines = lines.filter { line in !restored.contains { $0.number == line.number } } + restored
+        flush()
+        erasures += "u"
+        var record = ImportRange(selector: "", first: 0, last: now, until: Int64(restores.count))
+        record.restored = restored.map { TimeRange(first: $0.time, last: $0.time) }
+        restores.append(record)
+        try restart()
     }
 
     func flush() {
@@ -75,8 +141,18 @@ final class ErrorSimulation: StoredErrors {
 
     func restart() throws {
         arrivals = Arrivals(since: 0)
-        guard let stored = ledger?.json else { return }
-        ledger = try ErrorLedger(JSONValue(parsing: stored), readAt: now)
+        additions = arrivals
+        guard let stored = ledger else { return }
+        ledger = try ErrorLedger(JSONValue(parsing: stored.json), readAt: stored.position.readAt)
+    }
+
+    /// Restarts with the state that 0.7.0 would have stored.
+    func upgrade() throws {
+        let added = ["rewritten", "redactions", "restores", "erased"]
+        let members = try JSONValue(parsing: ledger?.json ?? []).object ?? []
+        let old = JSONValue.members(members.filter { !added.contains($0.name) })
+        ledger = try ErrorLedger(old, readAt: now)
+        try restart()
     }
 
     /// Returns the digest of the next minute.
@@ -84,8 +160,10 @@ final class ErrorSimulation: StoredErrors {
     func evaluate() async throws -> [ErrorNews] {
         now += Self.minute
         let start = ErrorRuleStart(time: now, mark: nil)
-        var current = ledger ?? ErrorLedger(start, store: outline, at: now)
-        let news = try await current.read(LogQuery(matchers: []), from: self, at: now)
+        let restores = ErrorRestores(restores, startMark: 0)
+        var current = ledger ?? ErrorLedger(start, store: outline, after: restores, at: now)
+        let news = try await current.read(
+            LogQuery(matchers: []), from: self, after: restores, at: now)
         defer { ledger = current }
         return current.select(news, at: now, interval: Self.minute)
     }

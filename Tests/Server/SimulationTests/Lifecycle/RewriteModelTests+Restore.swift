@@ -139,7 +139,7 @@ extension RewriteModelTests {
             if attempt == 1 { disk.fail(at: .random(in: 0..<40, using: &random), .error(ENOSPC)) }
             let undo = Undo(in: server.simulation.store, to: entries)
             do {
-                let outcome = try undo.run(requests: plan.catalog.deletes)
+                let outcome = try undo.run(requests: plan.catalog.deletes) { _ in }
                 #expect(attempt < 3 || outcome == Undo.Outcome())
             } catch { if attempt > 1 { throw error } }
             disk.heal()

@@ -34,7 +34,7 @@ import Testing
         (#"label_replace(LINES, "app", "shop", "", "")"#, false, true),
         (#"rate({app=~".+"} | label_format app="shop" [1m])"#, false, true),
         (#"rate({app=~".+"} | drop env [1m])"#, true, false),
-        (#"rate({job="x"} | logfmt [1m])"#, false, true),
+        (#"rate({job=~".+"} | logfmt [1m])"#, false, true),
         (#"absent_over_time({app="shop"} [1m])"#, true, false),
         (#"rate({__metric__="x", app="shop", env!="prod"} [1m])"#, true, false),
     ])
@@ -47,6 +47,11 @@ import Testing
         for labels in [Self.series, Labels([Label("app", "shop"), Label("env", "dev")])] {
             #expect(try ResultSource(source.json(relativeTo: labels), relativeTo: labels) == source)
         }
+    }
+
+    @Test func `a grant covers itself, even with a selector that matches nothing`() throws {
+        let grant = try Self.grant(#"{env="dev", env="prod"}"#)
+        #expect(grant.covers(streamsOf: grant))
     }
 
     @Test func `a stored source repeats no value of its result`() throws {

@@ -93,12 +93,12 @@ extension LabelMatching {
     func verdict(of index: Int, given selector: [Matcher]) -> Bool? {
         let matcher = matchers[index]
         // Swift's equality of strings would also accept another Unicode normalization.
-        for given in selector where Labels.bytesEqual(given.name, matcher.name) {
-            if given.operation == .equal { return holds(index, given.value) }
-            let isSame = Labels.bytesEqual(given.value, matcher.value)
-            if given.operation == matcher.operation && isSame { return true }
+        let given = selector.filter { Labels.bytesEqual($0.name, matcher.name) }
+        let isRepeated = given.contains {
+            $0.operation == matcher.operation && Labels.bytesEqual($0.value, matcher.value)
         }
-        return nil
+        if isRepeated { return true }
+        return given.first { $0.operation == .equal }.map { holds(index, $0.value) }
     }
 }
 

@@ -18,7 +18,8 @@ final class GroupLoop: Sendable {
         var log: Logger
         var undecidedMax: Int64
         var backfills: Bool
-        var errorStart: ErrorRuleStart
+        var loadedAt: Timestamp
+        var hasPeers: Bool
     }
 
     private static let evaluationTimeMax: Int64 = 180 * .nanosecondsPerSecond
@@ -34,6 +35,8 @@ final class GroupLoop: Sendable {
     private let evaluation: RuleEvaluation
     private let blindness: BlindnessWatch
     private let sources: SourceCheck
+    /// Its metadata names the group.
+    private let log: Logger
     /// The monotonic time of its last evaluation, or at which it began to wait for the first.
     private let progressAt = Mutex<Int64?>(nil)
     private let task = Mutex<Task<Void, Never>?>(nil)
@@ -54,18 +57,11 @@ final class GroupLoop: Sendable {
             return imports.all(of: key.tenant)
         }
         evaluation.late?.limit = dependencies.undecidedMax
-        if let read = data.errors {
-            let start = dependencies.errorStart
-            evaluation.errors = ErrorSource(start: start, interval: slots.interval) { reading in
-                // Another node may have accepted a resolution or a mute a moment ago.
-                _ = await dependencies.follow()
-                var reading = reading
-                reading.imports = imports.all(of: key.tenant)
-                return try await read(reading)
-            } routing: { [state] in
-                let planner = state.planner(at: dependencies.clock.now(), interval: interval)
-                return { !planner.recipients(of: $0).isEmpty }
-            }
+        evaluation.late?.loadedAt = dependencies.loadedAt
+        evaluation.late?.hasPeers = dependencies.hasPeers
+        evaluation.routing = { [state, clock = dependencies.clock] in
+            let planner = state.planner(at: clock.now(), interval: interval)
+            return { !planner.recipients(of: $0).isEmpty }
         }
         evaluation.testedLabels = { [state, clock = dependencies.clock] in
             let planner = state.planner(at: clock.now(), interval: interval)
@@ -78,6 +74,7 @@ final class GroupLoop: Sendable {
         ] {
             log[metadataKey: name] = "\(value)"
         }
+        self.log = log
         sources = SourceCheck(data, dependencies.evaluation, clock: dependencies.clock, log: log)
         blindness = BlindnessWatch(
             data.probe, interval: slots.interval, clock: dependencies.clock, log: log)
@@ -179,7 +176,7 @@ final class GroupLoop: Sendable {
         let pause = min(max(interval, 2 * .nanosecondsPerSecond), 5 * .nanosecondsPerSecond)
         var draft = await attempt(at: time, evaluation)
         var eventCount = 0
-        while let found = draft?.output.events.joined().count, found > eventCount,
+        while let found = draft?.output.events.count, found > eventCount,
             dependencies.clock.monotonic() < deadline
         {
             guard (try? await Task.sleep(for: .nanoseconds(pause))) != nil else { return nil }
@@ -215,9 +212,9 @@ final class GroupLoop: Sendable {
             _ = await dependencies.follow()
         }
         draft.notifications = state.planner(at: time, interval: interval).plan(&draft.run)
-        for events in draft.output.events {
-            draft.notifications += state.planner(at: time, interval: interval).plan(events: events)
-        }
+        draft.notifications += state.planner(at: time, interval: interval).plan(
+            events: draft.output.events)
+        draft.storedNames = draft.run.storedNames
         await state.quotes?.addQuotes(to: &draft.notifications)
         if Task.isCancelled { return }
         state.commit(draft)
@@ -228,16 +225,14 @@ final class GroupLoop: Sendable {
     private func logChanges(from before: GroupRun, to after: GroupRun) {
         for (old, new) in zip(before.rules, after.rules)
         where (old.health == .err) != (new.health == .err) {
-            let key = state.key
-            var metadata: Logger.Metadata = [
-                "tenant": "\(key.tenant)", "namespace": "\(key.namespace)", "group": "\(key.name)",
-                "rule": "\(new.rule.name)",
-            ]
-            if new.health == .err { metadata["error"] = "\(new.lastError.cut(to: 1000))" }
-            dependencies.log.log(
-                level: new.health == .err ? .warning : .info,
-                new.health == .err ? "cannot evaluate a rule" : "a rule has stopped failing",
-                metadata: metadata)
+            guard new.health == .err else {
+                log.info("a rule has stopped failing", metadata: ["rule": "\(new.rule.name)"])
+                continue
+            }
+            let error = new.lastError.cut(to: 1000)
+            log.warning(
+                "cannot evaluate a rule",
+                metadata: ["rule": "\(new.rule.name)", "error": "\(error)"])
         }
     }
 }

@@ -142,7 +142,8 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
     /// What an evaluation works on.
     struct Draft: Sendable {
         var run: Run
-        var output = GroupOutput()
+        var output = RuleOutput.empty
+        var storedNames: Set<String> = []
         var notifications: [Notification] = []
         fileprivate var version: Int
         fileprivate var tenure: Int
@@ -170,7 +171,7 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
         let isNews = state.withLock { state -> Bool? in
             guard state.isOwned, state.version == draft.version, state.tenure == draft.tenure else { return nil }
             writer.add(draft.output.samples.filter { state.endsSeries || !$0.isEnd }, of: key)
-            writer.results.add(draft.output.samples, of: key, names: draft.output.storedNames)
+            writer.results.add(draft.output.samples, of: key, names: draft.storedNames)
             writer.results.add(draft.run.transitions(since: state.run, at: draft.run.lastTime ?? clock.now()), of: key)
             let before = exchange(&state.run, with: draft.run)
             for withdrawal in exchange(&state.withdrawals, with: []) { withdrawal.apply(to: &state.run) }

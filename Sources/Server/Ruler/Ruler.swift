@@ -22,16 +22,6 @@ public final class Ruler: Service {
         var body: String?
     }
 
-    private final class Reference: Sendable {
-        private struct Weak { weak var ruler: Ruler? }
-        private let value = Mutex(Weak())
-
-        var ruler: Ruler? {
-            get { value.withLock { $0.ruler } }
-            set { value.withLock { $0.ruler = newValue } }
-        }
-    }
-
     typealias Key = RuleGroupRecord.Key
 
     private let config: Config
@@ -57,8 +47,6 @@ public final class Ruler: Service {
     private let work: @Sendable () -> SharedWork?
     private let refreshWork: (@Sendable () -> Void)?
     private let context: DeliveryContext
-    /// Breaks the cycle between the ruler and its ``DeliveryContext``.
-    private let reference = Reference()
     private let groups = Mutex<[Key: Held]>([:])
     private let folder: Mutex<RuleFolder?>
     private let folderPolling = PeriodicTask()
@@ -101,8 +89,9 @@ public final class Ruler: Service {
         } catch { throw StorageError(.cannotOpen, error is DiskError ? "cannot open the queue of recorded series: \(error)" : "\(error)") }
         (self.documents, self.silences, self.notifier) = (documents, silences, notifier)
         receivers = ReceiverTable(store: documents, notifier: notifier, log: log)
-        context = DeliveryContext(
-            silences: { silences.all(of: $0) }, otherAlerts: { [reference] in reference.ruler?.alerts(beside: $0) ?? [] }, logs: logs)
+        // The context is needed before the ruler, whose alerts it reads, exists.
+        let otherAlerts = Monitor(DeliveryContext().otherAlerts)
+        context = DeliveryContext(silences: { silences.all(of: $0) }, otherAlerts: { otherAlerts.withLock { $0 }($0) }, logs: logs)
         stateWriter = RuleStateWriter(notifier.writers, interval: config.ruler.batchSendDeadline, log: log, store: results) {
             change throws(CatalogError) in
             try documents.commit(change)
@@ -114,7 +103,7 @@ public final class Ruler: Service {
                 authEnabled: config.authEnabled, clock: clock, log: log))
         imports = ImportTable(store: documents, log: log)
         folder = Mutex(RuleFolder(config, log: log))
-        reference.ruler = self
+        otherAlerts.withLock { $0 = { [weak self] in self?.alerts(beside: $0) ?? [] } }
     }
 
     // MARK: life
@@ -128,12 +117,7 @@ public final class Ruler: Service {
         do throws(CatalogError) { try documents.reload() } catch { throw StorageError(.cannotOpen, error.message) }
         selfAlerts.start { [weak self] in self?.selfAlertSources(conditions) }
         if config.ruler.directory.isEmpty { return }
-        let pause = config.ruler.pollInterval
-        folderPolling.start(after: pause) { [weak self] in
-            guard let self else { return nil }
-            pollFolder()
-            return pause
-        }
+        folderPolling.start(every: config.ruler.pollInterval) { [weak self] in self?.pollFolder() }
     }
 
     private func selfAlertSources(_ conditions: ([Alert]) -> [ServerCondition]) -> SelfAlertSources {
@@ -245,9 +229,6 @@ public final class Ruler: Service {
                 refreshOwner: refreshWork, isOurs: { [work] in work()?.isOurs("\(key.tenant)/\(key.namespace)/\(key.name)") == true })
         if old != nil || run == nil { state.replace(with: run, endsSeries: endsSeries) }
         if old == nil, let memory { restore(memory, to: state) }
-        let data = data(key.tenant)
-        // In a cluster, the entries of peers count as arrived when they are first fetched, however old they are.
-        let errorStart = ErrorRuleStart(time: setAt ?? clock.now(), mark: documents.isShared ? nil : data.arrivalMark())
         let dependencies = GroupLoop.Dependencies(
             evaluation: RuleEvaluation(
                 clock: clock, externalLabels: config.ruler.externalLabelSet, externalURL: config.ruler.externalBase,
@@ -256,8 +237,8 @@ public final class Ruler: Service {
             work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
             follow: { [documents] in await documents.follow() },
             metrics: metrics, clock: clock, log: log, undecidedMax: undecidedMax, backfills: config.ruler.catchUpMax > 0,
-            errorStart: errorStart)
-        let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, dependencies, data: data, imports: imports)
+            loadedAt: setAt ?? clock.now(), hasPeers: documents.isShared)
+        let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, dependencies, data: data(key.tenant), imports: imports)
         groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }
         loop.start(after: old)
     }

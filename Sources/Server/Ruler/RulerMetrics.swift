@@ -17,7 +17,7 @@ final class RulerMetrics: Sendable {
         state.withLock { state in
             state.evaluations += run.rules.count
             state.failures += run.rules.count { $0.health == .err }
-            state.seconds += run.seconds
+            state.seconds += run.outcome.seconds
         }
     }
 

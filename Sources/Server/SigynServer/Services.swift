@@ -32,7 +32,7 @@ final class Services: Sendable {
     let backups: ScheduledBackups
     let destruction: DestructionWatch
     let source: QueryDataSource
-    let deleteWorker: DeleteWorker
+    let deletePass: DeletePass
     let documents: DocumentStore
     let accounts: Accounts
     let searches: SavedSearchTable
@@ -115,7 +115,7 @@ final class Services: Sendable {
         ) { [cluster, store] in
             cluster?.distributor(of: $0, in: store)
         }
-        deleteWorker = DeleteWorker(deletes, store: store, queries: queryService, log: log) { [cluster, store] in
+        deletePass = DeletePass(deletes, store: store, queries: queryService, log: log) { [cluster, store] in
             cluster?.flushOthers(store) ?? []
         } purgeJournal: { [cluster] in
             try cluster?.session.catalog?.purgeEndedRedactions()
@@ -215,7 +215,7 @@ final class Services: Sendable {
         started.append(audit.start())
         if !isPassive {
             started += backups.start { [store] in store.cluster.work.isOurs("backup") }
-            started.append(deleteWorker.start(interval: config.storage.maintenanceInterval))
+            started.append(deletePass.start(interval: config.storage.maintenanceInterval))
         }
         started += [outageWatch.start(), ruler]
         if isPassive { started.append(ActivationWatch(documents: documents, log: log).start()) }

@@ -223,6 +223,22 @@ import Testing
         #expect(await other.evaluate(at: 5 * Self.second, world.evaluation).samples.count { $0.isEnd } == 2)
     }
 
+    @Test(arguments: [false, true]) func `a rule that changes its kind resolves its alerts`(isRestarted: Bool) async throws {
+        let world = World()
+        world.answer(Self.query, [("north", 1)])
+        var old = try run("name: g\nrules:\n- {alert: A, expr: '\(Self.query)'}")
+        _ = await old.evaluate(at: Self.second, world.evaluation)
+        #expect(old.notices(for: .direct("x"), at: Self.second, resendDelay: .max, interval: Self.second).count == 1)
+        var events = try run("name: g\nrules:\n- {alert: A, expr: 'new_errors({a=\"b\"} [1h])'}")
+        if isRestarted {
+            events = try GroupSnapshot(restoring: try #require(GroupSnapshot(old).text), into: events).run
+        } else {
+            events.inherit(old, at: 2 * Self.second)
+        }
+        let notices = events.notices(for: .direct("x"), at: 2 * Self.second, resendDelay: .max, interval: Self.second)
+        #expect(states(events) == [] && notices.map(\.isResolved) == [true])
+    }
+
     @Test func `what a group knows survives as text`() async throws {
         let world = World()
         let yaml =

@@ -66,19 +66,6 @@ extension CompiledRule {
     func source(of alert: Alert) -> ResultSource { alert.source ?? inputs.source(of: alert.series) }
 }
 
-extension RuleRun {
-    /// All its alerts, with ``Alert/selectedService`` and ``Alert/source``, in no order.
-    var matchableAlerts: [Alert] {
-        let service = compiled.selectedService
-        return kind.book.alerts.values.map { alert in
-            var alert = alert
-            alert.selectedService = service
-            alert.source = compiled.source(of: alert)
-            return alert
-        }
-    }
-}
-
 extension Alert {
     /// Its labels as routes and silences see them.
     public var matchedLabels: Labels { labels.selecting(service: selectedService) }

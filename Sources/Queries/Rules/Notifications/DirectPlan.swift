@@ -68,6 +68,7 @@ struct DirectPlan {
 
     /// Gives each alert that begins its incident.
     private func assignIncidents(in run: inout AlertLists) {
+        let isBeginning = { (alert: Alert) in alert.lastSentAt[record] == nil }
         let bySource = run.sources.map { ($0, dueAlerts(of: $0, in: run).filter(isBeginning)) }
         if bySource.allSatisfy(\.1.isEmpty) { return }
         var incidents = OpenIncidents(
@@ -85,8 +86,6 @@ struct DirectPlan {
             }
         }
     }
-
-    private func isBeginning(_ alert: Alert) -> Bool { alert.lastSentAt[record] == nil }
 
     private func incident(
         for alert: Alert, of source: AlertSource, hasRoom: Bool, _ incidents: inout OpenIncidents

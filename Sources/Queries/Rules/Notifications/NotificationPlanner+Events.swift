@@ -13,8 +13,14 @@ extension NotificationPlanner {
         silences.cover(alert, routes, at: now) ? [] : routes.receivers(of: alert.labels)
     }
 
-    /// Returns one digest for each receiver and each value of its `group_by`.
+    /// Returns one digest for each rule, each receiver and each value of its `group_by`.
     public func plan(events: [ErrorEvent]) -> [Notification] {
+        Dictionary(grouping: events, by: \.alert.name).sorted { $0.key < $1.key }.flatMap {
+            digests(of: $1)
+        }
+    }
+
+    private func digests(of events: [ErrorEvent]) -> [Notification] {
         var notices: [String: [AlertNotice]] = [:]
         for event in events {
             let notice = notice(of: event)

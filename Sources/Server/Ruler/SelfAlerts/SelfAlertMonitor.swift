@@ -61,14 +61,10 @@ final class SelfAlertMonitor: Sendable {
 
     /// Blocks on the disk. ``follow(_:)`` must have been called.
     ///
-    /// - Parameter sources: nil ends the checks.
+    /// - Parameter sources: nil skips a check.
     func start(sources: @escaping @Sendable () -> SelfAlertSources?) {
         restoreFile()
-        task.start(after: Self.checkInterval) { [self] in
-            guard let current = sources() else { return nil }
-            check(current)
-            return Self.checkInterval
-        }
+        task.start(every: Self.checkInterval) { [self] in sources().map(check) }
     }
 
     /// Blocks until a running check has ended.

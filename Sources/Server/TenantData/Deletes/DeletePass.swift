@@ -3,12 +3,13 @@ import LogCatalog
 import LogModel
 import LogStorage
 import Logging
+import ServerSupport
 
 /// Carries out due delete and redaction requests and the ingest rules with `after`, one segment after the other. All calls block.
 ///
 /// A request is processed once every object that held its entries is deleted, and a last flush of all nodes has brought no more of them.
 /// After a crash the pass resumes from its stored progress, and the catalog still lists those objects.
-struct DeletePass: Sendable {
+public struct DeletePass: Sendable {
     let requests: DeleteRequests
     let store: LogStore
     /// Has the other servers put into segments what they have in memory, and answers those that did not.
@@ -149,4 +150,18 @@ struct DeletePass: Sendable {
         let message: Logger.Message = known.isRedaction ? "entries masked" : "entries deleted"
         log.info(message, metadata: ["tenant": "\(record.tenant)", "request": "\(record.id)"])
     }
+}
+
+extension DeletePass {
+    public init(
+        _ requests: DeleteRequests, store: LogStore, queries: QueryService, log: Logger,
+        flushOthers: @escaping @Sendable () -> [OtherServer], purgeJournal: @escaping @Sendable () throws -> Void
+    ) {
+        self.init(
+            requests: requests, store: store, flushOthers: flushOthers, isStopping: { requests.passes.isStopping }, log: log,
+            clearResults: { queries.clearResultCache() }, purgeJournal: purgeJournal)
+    }
+
+    /// Runs it whenever something may be due. A stop waits for the running pass, so the store may be closed after it.
+    public func start(interval: Int64) -> PeriodicTask { requests.passes.start(every: interval, run) }
 }

@@ -12,7 +12,7 @@ import Synchronization
 import WorkScheduling
 
 /// Requests to delete entries: what they cover is hidden from every answer at once, and taken out of the segments later by
-/// ``DeleteWorker``. Redaction requests are kept and processed alike. Known again after a restart.
+/// ``DeletePass``. Redaction requests are kept and processed alike. Known again after a restart.
 public final class DeleteRequests: Sendable {
     /// One request as it stands.
     struct Known: Sendable {
@@ -85,7 +85,7 @@ public final class DeleteRequests: Sendable {
     private let hasNewlyProcessed = Atomic(false)
     private let log: Logger
     private let pool: MemoryPool
-    /// Runs the passes of the ``DeleteWorker``. It is woken when there may be something to do.
+    /// Runs the passes of the ``DeletePass``. It is woken when there may be something to do.
     let passes = PeriodicTask(stopTimeout: nil)
 
     public init(

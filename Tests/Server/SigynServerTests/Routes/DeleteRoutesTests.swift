@@ -77,7 +77,7 @@ import Testing
         #expect(await harness.send(.put, Self.target("{app=\"x\"} |= \"secret\"")).status == 204)
         #expect(await harness.send(.post, Self.target("{app=\"nosuch\"}")).status == 204)
         #expect(await Self.statuses(harness) == ["received", "received"])
-        harness.services.deleteWorker.pass.run()
+        harness.services.deletePass.run()
         #expect(await Self.statuses(harness) == ["processed", "processed"])
         #expect(harness.services.store.metrics.segmentRows == 1, "gone from the disk")
         #expect(await Self.count(harness, "{app=\"x\"}") == "1")

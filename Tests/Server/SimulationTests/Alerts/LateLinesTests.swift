@@ -263,6 +263,31 @@ private final class LateWorld: @unchecked Sendable {
         #expect(world.run.rules[0].health == .ok)
     }
 
+    @Test func `state of 0.7.0 repeats no period, and drops none that arrived before the upgrade`() async throws {
+        let count = #"- {alert: A, expr: 'sum by (lb) (count_over_time({job="alb"} |= "502" [5m])) > 4'}"#
+        let world = try LateWorld(lateness: "1h", rules: count)
+        world.push(world.file("told", -50..<0) { (-45 ..< -40).contains($0) || $0 >= -10 })
+        world.push(world.file("untold", -50..<0) { (-30 ..< -25).contains($0) })
+        func period(_ first: Int, _ last: Int, isNamed: Bool) -> String {
+            #"{"first":\#(world.time(first)),"last":\#(world.time(last)),"named":\#(isNamed)}"#
+        }
+        let late = """
+            {"definition":2408369272,"checked":\(world.now),"series":[{"of":{"lb":"told"},"changed":\(world.now),"value":"15.0",\
+            "step":\(world.now),"periods":[\(period(-43, -37, isNamed: false)),\(period(-8, 0, isNamed: true))]}]}
+            """
+        let alert = """
+            {"labels":{"alertname":"A","lb":"told"},"annotations":{},"of":{"lb":"told"},"value":"15.0","state":"firing",\
+            "active":\(world.time(-8)),"fired":\(world.time(-8)),"chat:chat":\(world.time(-8))}
+            """
+        let rule = #"{"kind":"alert","name":"A","labels":{},"alerts":[\#(alert)],"late":\#(late)}"#
+        try world.boot(from: #"{"v":1,"time":\#(world.now),"timings":[[0,0],[0,0]],"rules":[\#(rule)]}"#)
+        await world.tick(10)
+        #expect(world.notified.map(\.lb) == ["untold"] && world.run.firingLabels.map { $0["lb"] } == ["told"])
+        world.push(world.file("told", 0..<10) { _ in false })
+        await world.tick()
+        #expect(world.notified.count == 1 && world.run.firingLabels.isEmpty)
+    }
+
     @Test func `state of 0.4.0 opens, and its firing alert goes on without a second notification`() async throws {
         let world = try LateWorld(lateness: "1h", rules: #"- {alert: A, expr: 'sum by (lb) (count_over_time({job="alb"} [5m])) > 0'}"#)
         world.push(world.file("a", -20..<0) { _ in true })

@@ -30,8 +30,8 @@ public struct RuleEvaluation: Sendable {
     public var stateMemory: MemoryPool
     /// Nil in backtests and rule tests, which have all their lines and notify nobody.
     public var late: LateSource?
-    /// Nil in backtests and rule tests, where `new_errors` is a query like any other.
-    public var errors: ErrorSource?
+    /// Returns a test of whether anybody would be told of an event now.
+    public var routing: @Sendable () -> (Alert) -> Bool = { { _ in true } }
     /// Returns the names of the labels that the tenant's routes test, and then those that its silences do.
     public var testedLabels: @Sendable () -> [String] = { [] }
 

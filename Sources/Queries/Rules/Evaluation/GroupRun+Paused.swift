@@ -14,7 +14,7 @@ extension GroupRun {
             if !group.rules[index].isPaused, let rule = evaluated.next() {
                 all[index] = rule
             } else {
-                all[index].outcome = RuleRun.Outcome(startedAt: evaluatedAt)
+                all[index].outcome = RuleRun.Outcome(startedAt: outcome.startedAt)
             }
         }
         var run = self

@@ -39,11 +39,10 @@ package struct GroupSnapshot<Run: AlertOwner>: Sendable {
 extension GroupRun {
     package func write(to object: inout JSONObject, outbox: NotificationOutbox) {
         // What changes with every evaluation comes first, so that a shared catalog stores only that.
-        let timings =
-            [(evaluatedAt, seconds)]
-            + rules.map { ($0.outcome?.startedAt, $0.outcome?.seconds ?? 0) }
-        object.array(
-            "timings", timings.map { Array("[\($0.map(String.init) ?? "null"),\($1)]".utf8) })
+        let timings = ([outcome] + rules.map { $0.outcome ?? RuleRun.Outcome() }).map {
+            Array("[\($0.startedAt.map(String.init) ?? "null"),\($0.seconds)]".utf8)
+        }
+        object.array("timings", timings)
         outbox.write(to: &object)
         object.objects("rules", rules) { $0.write(to: &$1) }
         object.alerts("abandoned", abandoned)
@@ -53,13 +52,13 @@ extension GroupRun {
 
     package func restored(from json: JSONValue, at time: Timestamp?) throws(FormatError) -> GroupRun
     {
-        func timing(_ number: Int) -> (Timestamp?, Double) {
+        func timing(_ number: Int) -> RuleRun.Outcome {
             let pair = json["timings"]?[number]
-            return (pair?[0]?.integer, pair?[1].flatMap { Double($0.text) } ?? 0)
+            return .init(startedAt: pair?[0]?.integer, seconds: Double(pair?[1]?.text ?? "") ?? 0)
         }
         var run = GroupRun(group, rules: rules.map { RuleRun($0.compiled, isLive: true) })
         run.lastTime = time
-        (run.evaluatedAt, run.seconds) = timing(0)
+        run.outcome = timing(0)
         run.abandoned = try json.alerts("abandoned")
         run.failures = ActiveAlerts(try json.alerts("self"))
         run.orphans = try json.labelSets("orphans")
@@ -110,9 +109,9 @@ extension RuleRun {
     }
 
     /// Returns false if the state is that of another rule.
-    fileprivate mutating func restore(
-        _ stored: StoredRule, _ timing: (start: Timestamp?, seconds: Double)
-    ) throws(FormatError) -> Bool {
+    fileprivate mutating func restore(_ stored: StoredRule, _ timing: Outcome) throws(FormatError)
+        -> Bool
+    {
         let json = stored.json
         guard try json.required("name", \.string) == rule.name,
             try json.required("kind", \.string) == rule.kind.rawValue,
@@ -123,10 +122,8 @@ extension RuleRun {
         kind = restored
         series = try json.labelSets("series")
         blindness = try json.elements("blind").map(Blindness.init)
-        let failure = try json.optional("error", \.string).map { Failure($0) }
-        outcome = timing.start.map {
-            Outcome(startedAt: $0, seconds: timing.seconds, failure: failure)
-        }
+        outcome = timing.startedAt == nil ? nil : timing
+        outcome?.failure = try json.optional("error", \.string).map { Failure($0) }
         return true
     }
 }

@@ -32,12 +32,14 @@ struct RuleStep: Sendable {
 }
 
 /// What one evaluation of a rule returns, beside the changes of its alerts.
-struct RuleOutput: Sendable {
+public struct RuleOutput: Sendable {
     /// Oldest first. A series without a sample at this step ends, unless it is waiting.
-    var samples: [RecordedSample] = []
+    public var samples: [RecordedSample] = []
     var waitingSeries: Set<Labels> = []
     /// Notices that are sent once, and never resolve.
-    var events: [ErrorEvent] = []
+    public var events: [ErrorEvent] = []
     /// Set if the rule has failed in part.
     var error: String?
+
+    public static let empty = RuleOutput()
 }

@@ -1,18 +1,6 @@
 import LogModel
 import LogQL
 
-/// What the rules of a group return from one evaluation.
-public struct GroupOutput: Sendable {
-    /// Each series once for a time, with the marks of those that have ended.
-    public var samples: [RecordedSample] = []
-    /// The events of each rule that has some.
-    public var events: [[ErrorEvent]] = []
-    /// The names of the series that Sigyn stores itself.
-    public var storedNames: Set<String> = []
-
-    public init() {}
-}
-
 /// A rule group as it stands: what its rules have found, and what they have written.
 ///
 ///     var run = try GroupRun(group)
@@ -21,9 +9,7 @@ public struct GroupOutput: Sendable {
 public struct GroupRun: Sendable {
     public let group: RuleGroup
     public internal(set) var rules: [RuleRun]
-    /// When its last evaluation began, by the clock.
-    public internal(set) var evaluatedAt: Timestamp?
-    public internal(set) var seconds = 0.0
+    public internal(set) var outcome = RuleRun.Outcome()
     /// The time that was last evaluated.
     public internal(set) var lastTime: Timestamp?
     /// Series of rules that are gone: they end with the next evaluation.
@@ -39,8 +25,8 @@ public struct GroupRun: Sendable {
     /// - Throws: ``RuleMistake`` for a rule that could not have been read.
     public init(_ group: RuleGroup, isLive: Bool = true) throws(RuleMistake) {
         self.group = group
-        rules = try group.rules.map { rule throws(RuleMistake) in RuleRun(try CompiledRule(rule, groupLabels: group.labels), isLive: isLive)
-        }
+        let compiled = try group.rules.map { rule throws(RuleMistake) in try CompiledRule(rule, groupLabels: group.labels) }
+        rules = compiled.map { RuleRun($0, isLive: isLive) }
     }
 
     /// A group that has been removed, and only ends its alerts and series.
@@ -52,14 +38,16 @@ public struct GroupRun: Sendable {
     public var isDueAtOnce: Bool { rules.allSatisfy { $0.kind.timing == .arrivals } && rules.contains(where: \.isLearning) }
 
     /// Evaluates the rules one after the other; one that fails does not keep the next from it.
-    public mutating func evaluate(at time: Timestamp, _ evaluation: RuleEvaluation) async -> GroupOutput {
+    ///
+    /// - Returns: their events, and each series once for a time, with the marks of those that have ended.
+    public mutating func evaluate(at time: Timestamp, _ evaluation: RuleEvaluation) async -> RuleOutput {
         let start = evaluation.clock.now()
         if let step = ClockStep(from: lastTime, to: time) { rewind(by: step) }
         let evaluation = SharedQueries.sharing(evaluation, rules.compactMap(\.compiled.metric))
         let tick = await LateTick(self, at: time, evaluation)
         let sampleTime = time.saturatingSubtract(group.queryOffset)
         var written: [Timestamp: Set<Labels>] = [:]
-        var output = GroupOutput()
+        var output = RuleOutput()
         var ended = exchange(&orphans, with: [])
         for index in rules.indices {
             let step = RuleStep(
@@ -75,19 +63,20 @@ public struct GroupRun: Sendable {
                 if written[sample.time, default: []].insert(sample.labels).inserted { output.samples.append(sample) }
             }
             ended.formUnion(open.subtracting(rules[index].series))
-            if !found.events.isEmpty { output.events.append(found.events) }
+            output.events += found.events
         }
         // A rule that has failed keeps its series open.
         for rule in rules where rule.health == .err { ended.subtract(rule.series) }
         for labels in ended.subtracting(written[sampleTime] ?? []).sorted() {
             output.samples.append(RecordedSample(endOf: labels, at: sampleTime))
         }
-        output.storedNames = group.isRemoteWriteOnly ? [] : Set(rules.compactMap(\.recordedName))
-        evaluatedAt = start
-        seconds = Double(max(0, evaluation.clock.now() - start)) / 1e9
+        outcome = RuleRun.Outcome(startedAt: start, seconds: Double(max(0, evaluation.clock.now() - start)) / 1e9)
         lastTime = time
         return output
     }
+
+    /// The names of the series that Sigyn stores itself.
+    public var storedNames: Set<String> { group.isRemoteWriteOnly ? [] : Set(rules.compactMap(\.recordedName)) }
 
     /// Its pending and firing alerts, including those about its own failures.
     public var activeAlerts: [Alert] {
@@ -127,8 +116,7 @@ public struct GroupRun: Sendable {
             orphans = []
             for index in rules.indices { rules[index].series = [] }
         }
-        evaluatedAt = old.evaluatedAt
-        seconds = old.seconds
+        outcome = old.outcome
         lastTime = old.lastTime
     }
 }

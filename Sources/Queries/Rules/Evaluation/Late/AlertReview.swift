@@ -1,7 +1,6 @@
 import LogModel
 import LogQL
 import LogScan
-import Synchronization
 
 /// Evaluates the past steps of an alerting rule that were undecided, missed, or changed by late
 /// lines (decision 0081). While there are none, the rule is evaluated as in Loki. A fixed
@@ -28,11 +27,6 @@ struct AlertReview: Sendable {
         var unusual: BaselineReview?
     }
 
-    /// The copies of a review share their results, so that a failed evaluation keeps its progress.
-    private final class Cache: Sendable {
-        let results = Mutex(Results())
-    }
-
     /// A failed past step fails so many evaluations, which a self-alert needs.
     private static let failuresMax = 3
     /// Lines that are this late, and at most a tenth of the window, change no past step.
@@ -41,7 +35,8 @@ struct AlertReview: Sendable {
     private static let resultsAge: Int64 = 900 * .nanosecondsPerSecond
 
     var state = State()
-    private var cache = Cache()
+    /// The copies of a review share it, so that a failed evaluation keeps its progress.
+    private var cache = Monitor(Results())
     /// The last evaluation that had steps to review.
     private var reviewedAt = Timestamp.min
     private var version: SnapshotHistory.Version?
@@ -52,7 +47,7 @@ struct AlertReview: Sendable {
     private var reportedUntil: Timestamp?
 
     var byteCount: Int {
-        let cached = cache.results.withLock { [$0.query, $0.lines].compactMap(\.?.byteCount) }
+        let cached = cache.withLock { [$0.query, $0.lines].compactMap(\.?.byteCount) }
         return state.series.reduce(cached.reduce(0, +)) {
             $0 + 4 * $1.key.memoryBytes + 256 * ($1.value.closed.count + 1)
         }
@@ -66,7 +61,7 @@ struct AlertReview: Sendable {
     mutating func begin(_ rule: CompiledRule, isNew: Bool, _ tick: LateTick) async {
         let last = tick.previous ?? tick.time - tick.interval
         let isAligned = last < tick.time && (tick.time - last).isMultiple(of: tick.interval)
-        if !isAligned || reviewedAt < last - Self.resultsAge { cache = Cache() }
+        if !isAligned || reviewedAt < last - Self.resultsAge { forgetResults() }
         // After the clock was set back, periods in the future would mute the outages of those times.
         if last > tick.time { self = AlertReview() }
         let definition = Self.definition(of: rule, tick)
@@ -74,7 +69,7 @@ struct AlertReview: Sendable {
             let isUpgraded = state.definition == nil && !isNew
             state.definition = definition
             state.floor = isUpgraded ? tick.firstUnevaluated : tick.time
-            cache = Cache()
+            forgetResults()
             await muteHistory(of: rule, isNew: isNew, tick)
         }
         previous = min(last, tick.time, (state.since ?? .max) - tick.interval)
@@ -148,7 +143,7 @@ struct AlertReview: Sendable {
             state.series[labels, default: ReviewedSeries()].mute(old, interval: tick.interval)
         }
         state.floor = tick.oldestLateStep
-        cache.results.withLock { [timeline] in $0.query = timeline }
+        cache.withLock { [timeline] in $0.query = timeline }
         reviewedAt = tick.time
     }
 
@@ -166,9 +161,12 @@ struct AlertReview: Sendable {
         let lead = min(rule.rule.pendingTime, tick.reach).saturatingAdd(tick.interval)
         let start = min(
             tick.step(from: max(since.saturatingSubtract(lead), state.floor ?? .min)), tick.time)
-        var results = cache.results.withLock { exchange(&$0, with: Results()) }
-        defer { cache.results.withLock { [results] in $0 = results } }
-        let found = try await points(of: metric, from: start, cached: &results.query, tick)
+        var results = cache.withLock { exchange(&$0, with: Results()) }
+        defer { cache.withLock { [results] in $0 = results } }
+        if results.query == nil { results.query = Timeline(metric) }
+        try await results.query?.refresh(from: start, tick)
+        try check(results.query)
+        let found = results.query?.series ?? [:]
         await muteImports(in: found, of: rule, from: start, tick)
         let active = Dictionary(alerts.map { ($0.series, $0) }) {
             $0.state == .firing && $0.missingSince == nil ? $0 : $1
@@ -212,17 +210,11 @@ struct AlertReview: Sendable {
         return verdicts
     }
 
-    private func points(
-        of metric: MetricQuery, from start: Timestamp, cached: inout Timeline?, _ tick: LateTick
-    ) async throws(RuleRun.Failure) -> [Labels: [Timeline.Point]] {
-        var timeline = cached.take() ?? Timeline(metric)
-        defer { cached = timeline }
-        try await timeline.refresh(from: start, tick)
-        let unreported = timeline.errors.filter { $0.value.since > reportedUntil ?? .min }
-        if let (step, error) = unreported.min(by: { $0.key < $1.key }) {
-            throw RuleRun.Failure(query: "\(error.reason) (at \(Period.text(step)))")
-        }
-        return timeline.series
+    /// Throws for the first past step whose failure nobody was told of.
+    private func check(_ timeline: Timeline?) throws(RuleRun.Failure) {
+        let unreported = timeline?.errors.filter { $0.value.since > reportedUntil ?? .min }
+        guard let (step, error) = unreported?.min(by: { $0.key < $1.key }) else { return }
+        throw RuleRun.Failure(query: "\(error.reason) (at \(Period.text(step)))")
     }
 
     /// Mutes the steps that read an import, unless an earlier review has seen all its lines.
@@ -261,8 +253,7 @@ struct AlertReview: Sendable {
         }
     }
 
-    /// The rule was edited, and may have another baseline.
-    mutating func forgetResults() { cache = Cache() }
+    mutating func forgetResults() { cache = Monitor(Results()) }
 
     mutating func succeed() { failures = 0 }
 
@@ -276,7 +267,7 @@ struct AlertReview: Sendable {
             return
         }
         reportedUntil = tick.time
-        if !failure.isOfPresent { cache = Cache() }
+        if !failure.isOfPresent { forgetResults() }
         // The steps up to here have no results, or the rule's substitute has announced them.
         let isAnnounced = failure.isOverLimit && !failure.isOfPresent
         if isAnnounced || state.since == nil { state.floor = tick.time + 1 }

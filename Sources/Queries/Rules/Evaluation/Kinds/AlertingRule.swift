@@ -126,9 +126,7 @@ struct AlertingRule: RuleKind {
         let unchanged = book.active.filter { alert in
             verdicts[alert.series].map { $0.point == nil } ?? false
         }
-        book.take(
-            found, at: step.time, pendingTime: .max,
-            kept: Set(unchanged.map(\.labels)))
+        book.take(found, at: step.time, pendingTime: .max, kept: Set(unchanged.map(\.labels)))
         for alert in unchanged + found {
             guard let verdict = verdicts[alert.series] else { continue }
             book.update(alert.labels) { $0.apply(verdict, tick) }

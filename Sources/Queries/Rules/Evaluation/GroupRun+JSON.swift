@@ -28,8 +28,8 @@ extension GroupRun {
         object.array("rules", shown.map(\.json))
         object.double("interval", Double(interval) / 1e9)
         object.int("limit", group.limit)
-        object.time("lastEvaluation", evaluatedAt)
-        object.double("evaluationTime", seconds)
+        object.time("lastEvaluation", outcome.startedAt)
+        object.double("evaluationTime", outcome.seconds)
         return object.closed
     }
 }

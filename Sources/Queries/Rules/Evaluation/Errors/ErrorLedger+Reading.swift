@@ -11,16 +11,11 @@ struct ErrorNews: Sendable {
 }
 
 /// Separates the lines that a rule without a ledger announces from those that it only learns.
-public struct ErrorRuleStart: Sendable {
+struct ErrorRuleStart: Sendable {
     /// Lines with timestamps from here to the present are announced.
     var time: Timestamp
     /// So are those that have arrived after this mark.
     var mark: UInt64?
-
-    public init(time: Timestamp, mark: UInt64?) {
-        self.time = time
-        self.mark = mark
-    }
 }
 
 /// Brings a ledger up to date with one snapshot of the store.

@@ -2,28 +2,6 @@ import LogEngine
 import LogModel
 import LogQL
 
-/// What a rule with `new_errors` needs to send events.
-public struct ErrorSource: Sendable {
-    /// Calls ``ErrorReading/completed(from:)`` with a snapshot of the tenant.
-    public typealias Reader = @Sendable (ErrorReading) async throws -> ErrorReading
-
-    let read: Reader
-    let start: ErrorRuleStart
-    let interval: Int64
-    /// Returns a test of whether anybody would be told of an event now.
-    let routing: @Sendable () -> (Alert) -> Bool
-
-    public init(
-        start: ErrorRuleStart, interval: Int64, read: @escaping Reader,
-        routing: @escaping @Sendable () -> (Alert) -> Bool
-    ) {
-        self.start = start
-        self.interval = interval
-        self.read = read
-        self.routing = routing
-    }
-}
-
 /// The part of an evaluation that runs as a query.
 public struct ErrorReading: Sendable {
     public let query: LogQuery
@@ -33,7 +11,7 @@ public struct ErrorReading: Sendable {
     var ledger: ErrorLedger?
     var news: [ErrorNews] = []
     /// The tenant's imports and restores.
-    public var imports: [ImportRange] = []
+    var imports: [ImportRange] = []
 
     public func completed(from store: any StoredErrors) async throws(QueryError) -> ErrorReading {
         let now = clock.now()

@@ -10,7 +10,8 @@ public struct RuleData: Sendable {
     public var history: @Sendable (RowDemand) async -> SnapshotHistory?
     public var range: Backtest.RangeQuery
     public var probe: LineProbe
-    public var errors: ErrorSource.Reader?
+    /// Calls ``ErrorReading/completed(from:)`` with a snapshot of the tenant.
+    public var errors: (@Sendable (ErrorReading) async throws -> ErrorReading)?
     /// Call it before the query, whose range plus offset is the lookback.
     public var sources: @Sendable (_ selectors: [[Matcher]], _ lookback: Int64) async -> SourceEvidence = { _, _ in SourceEvidence() }
     /// Returns the stored series and history that a selector matches, with their sources; nil if they cannot be read.
@@ -27,7 +28,7 @@ public struct RuleData: Sendable {
     }
 }
 
-/// What a group needs to evaluate past windows again.
+/// What a group needs to follow the arrival of its lines.
 public struct LateSource: Sendable {
     let data: RuleData
     let interval: Int64
@@ -35,6 +36,10 @@ public struct LateSource: Sendable {
     let startMark: UInt64
     /// Returns the tenant's imports, including those that another node has just begun.
     let imports: @Sendable () async -> [ImportRange]
+    /// When the group was set or loaded.
+    public var loadedAt = Timestamp.min
+    /// The entries of peers count as arrived when they are first fetched, however old they are.
+    public var hasPeers = false
     /// How long a window can stay undecided.
     public var limit = LateSource.defaultLimit
     /// Whether the steps since the group's last evaluation are evaluated too.

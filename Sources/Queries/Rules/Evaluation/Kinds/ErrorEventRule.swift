@@ -83,13 +83,20 @@ struct ErrorEventRule: RuleKind {
 
     /// Returns the events since the last evaluation.
     mutating func evaluate(_ step: RuleStep) async throws(RuleRun.Failure) -> RuleOutput {
-        guard let source = step.evaluation.errors else {
+        guard let source = step.evaluation.late, let reader = source.data.errors else {
             throw RuleRun.Failure("the stored errors cannot be read here")
         }
         let time = step.time
-        let reading = try await read(from: source, at: time, clock: step.evaluation.clock)
+        let since = upgradedAt ?? max(source.loadedAt, time.saturatingSubtract(range.range))
+        let start = ErrorRuleStart(time: since, mark: source.hasPeers ? nil : source.startMark)
+        // This also reads the resolutions and mutes that another node has just accepted.
+        let imports = await source.imports()
+        var reading = ErrorReading(
+            query: range.log, start: start, clock: step.evaluation.clock, ledger: ledger,
+            imports: imports)
+        do { reading = try await reader(reading) } catch { throw RuleRun.Failure(error) }
         guard var ledger = reading.ledger else { preconditionFailure("a reading has no ledger") }
-        let isRouted = source.routing()
+        let isRouted = step.evaluation.routing()
         var factory = AlertFactory(compiled, step, known: book)
         var alerts: [ErrorID: Alert] = [:]
         var routed: [ErrorNews] = []
@@ -116,22 +123,6 @@ struct ErrorEventRule: RuleKind {
         self.ledger = ledger
         substitutes = Substitutes()
         return output
-    }
-
-    private func read(from source: ErrorSource, at time: Timestamp, clock: WallClock)
-        async throws(RuleRun.Failure) -> ErrorReading
-    {
-        var start = source.start
-        start.time = upgradedAt ?? max(start.time, time.saturatingSubtract(range.range))
-        do {
-            return try await source.read(
-                ErrorReading(query: range.log, start: start, clock: clock, ledger: ledger))
-        } catch let error as APIError {
-            let isUnavailable = error.status >= 500 || error.status == 429
-            throw RuleRun.Failure(query: error.message, isUnavailable: isUnavailable)
-        } catch {
-            throw RuleRun.Failure(query: "\(error)")
-        }
     }
 
     private func describe(_ news: ErrorNews, in alert: inout Alert) {

@@ -1,5 +1,6 @@
 import LogEngine
 import LogModel
+import LokiAPI
 
 /// One rule with the state that all kinds share. The rest is in its ``RuleKind``.
 public struct RuleRun: Sendable {
@@ -8,10 +9,10 @@ public struct RuleRun: Sendable {
     }
 
     /// The outcome of the last evaluation.
-    struct Outcome: Sendable {
+    public struct Outcome: Sendable {
         /// When it began, by the clock.
         var startedAt: Timestamp?
-        var seconds = 0.0
+        public var seconds = 0.0
         var failure: Failure?
     }
 
@@ -37,6 +38,17 @@ public struct RuleRun: Sendable {
     var undecided: Undecided? { kind.status.undecided }
     var reviewsSteps: Bool { if case .reviewedSteps = kind.timing { true } else { false } }
 
+    /// All its alerts, with ``Alert/selectedService`` and ``Alert/source``, in no order.
+    var matchableAlerts: [Alert] {
+        let service = compiled.selectedService
+        return kind.book.alerts.values.map { alert in
+            var alert = alert
+            alert.selectedService = service
+            alert.source = compiled.source(of: alert)
+            return alert
+        }
+    }
+
     init(_ compiled: CompiledRule, isLive: Bool) {
         let kinds = RuleKinds.all.lazy.compactMap { $0.init(compiled, isLive: isLive) }
         guard let first = kinds.first else { preconditionFailure("no kind accepts a rule") }
@@ -61,6 +73,12 @@ public struct RuleRun: Sendable {
                 + reason
             self.isUnavailable = isUnavailable
             isOverLimit = reason.hasPrefix("maximum number of series")
+        }
+
+        init(_ error: any Error) {
+            let response = error as? APIError
+            let isUnavailable = response.map { $0.status >= 500 || $0.status == 429 } ?? false
+            self.init(query: response?.message ?? "\(error)", isUnavailable: isUnavailable)
         }
     }
 

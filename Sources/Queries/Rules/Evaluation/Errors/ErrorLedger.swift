@@ -102,7 +102,7 @@ struct ErrorLedger: Sendable {
 
     /// Moves the times that the ledger has taken from the clock, after that was set back.
     mutating func rewind(to now: Timestamp) {
-        let step = ClockStep(from: position.readAt, to: now)
+        guard let step = ClockStep(from: position.readAt, to: now + 1) else { return }
         position.readAt = now
         position.reviewedAt = step.corrected(position.reviewedAt)
         for (name, source) in sources {

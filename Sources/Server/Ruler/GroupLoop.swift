@@ -15,11 +15,8 @@ final class GroupLoop: Sendable {
         var follow: @Sendable () async -> Bool
         var metrics: RulerMetrics
         var clock: WallClock
+        /// Its metadata names the group.
         var log: Logger
-        var undecidedMax: Int64
-        var backfills: Bool
-        var loadedAt: Timestamp
-        var hasPeers: Bool
     }
 
     private static let evaluationTimeMax: Int64 = 180 * .nanosecondsPerSecond
@@ -35,30 +32,16 @@ final class GroupLoop: Sendable {
     private let evaluation: RuleEvaluation
     private let blindness: BlindnessWatch
     private let sources: SourceCheck
-    /// Its metadata names the group.
-    private let log: Logger
     /// The monotonic time of its last evaluation, or at which it began to wait for the first.
     private let progressAt = Mutex<Int64?>(nil)
     private let task = Mutex<Task<Void, Never>?>(nil)
 
-    /// - Parameter interval: of groups that have none.
     init(
-        _ state: GroupState, interval: Int64, _ dependencies: Dependencies, data: RuleData,
-        imports: ImportTable
+        _ state: GroupState, _ slots: EvaluationSlots, _ dependencies: Dependencies, data: RuleData
     ) {
-        let (key, own) = (state.key, state.run.group.interval)
-        slots = EvaluationSlots(
-            interval: own > 0 ? own : interval, tenant: key.tenant, namespace: key.namespace,
-            group: key.name)
-        (self.state, self.dependencies) = (state, dependencies)
+        (self.state, self.slots, self.dependencies) = (state, slots, dependencies)
+        let interval = slots.interval
         var evaluation = dependencies.evaluation
-        evaluation.late = LateSource(data, interval: slots.interval) {
-            _ = await dependencies.follow()
-            return imports.all(of: key.tenant)
-        }
-        evaluation.late?.limit = dependencies.undecidedMax
-        evaluation.late?.loadedAt = dependencies.loadedAt
-        evaluation.late?.hasPeers = dependencies.hasPeers
         evaluation.routing = { [state, clock = dependencies.clock] in
             let planner = state.planner(at: clock.now(), interval: interval)
             return { !planner.recipients(of: $0).isEmpty }
@@ -68,16 +51,9 @@ final class GroupLoop: Sendable {
             return planner.routes.testedLabels(silences: planner.silences, at: planner.now)
         }
         self.evaluation = evaluation
-        var log = dependencies.log
-        for (name, value) in [
-            ("tenant", key.tenant), ("namespace", key.namespace), ("group", key.name),
-        ] {
-            log[metadataKey: name] = "\(value)"
-        }
-        self.log = log
-        sources = SourceCheck(data, dependencies.evaluation, clock: dependencies.clock, log: log)
+        sources = SourceCheck(data, evaluation, clock: dependencies.clock, log: dependencies.log)
         blindness = BlindnessWatch(
-            data.probe, interval: slots.interval, clock: dependencies.clock, log: log)
+            data.probe, interval: interval, clock: dependencies.clock, log: dependencies.log)
     }
 
     /// - Parameter old: the loop whose place this one takes; it is stopped.
@@ -165,7 +141,7 @@ final class GroupLoop: Sendable {
 
     private func evaluate(at time: Timestamp, skipsMissed: Bool = false) async {
         var evaluation = evaluation
-        evaluation.late?.backfills = dependencies.backfills && !skipsMissed
+        if skipsMissed { evaluation.late?.backfills = false }
         if let draft = await draft(at: time, evaluation) { await finish(draft, at: time) }
     }
 
@@ -223,6 +199,7 @@ final class GroupLoop: Sendable {
     }
 
     private func logChanges(from before: GroupRun, to after: GroupRun) {
+        let log = dependencies.log
         for (old, new) in zip(before.rules, after.rules)
         where (old.health == .err) != (new.health == .err) {
             guard new.health == .err else {

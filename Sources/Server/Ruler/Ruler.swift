@@ -143,8 +143,8 @@ public final class Ruler: Service {
     /// False while the receivers file or a rule file cannot be reloaded.
     public var isCurrent: Bool { notifier.isCurrent && (fileMistakes ?? []).isEmpty }
 
-    private static func place(_ key: Key, _ reason: String) -> Logger.Metadata {
-        ["tenant": "\(key.tenant)", "namespace": "\(key.namespace)", "group": "\(key.name)", "reason": "\(reason)"]
+    private static func place(_ key: Key, _ reason: String? = nil) -> Logger.Metadata {
+        ["tenant": key.tenant, "namespace": key.namespace, "group": key.name, "reason": reason].compactMapValues { $0.map { .string($0) } }
     }
 
     public func stop() async {
@@ -229,18 +229,34 @@ public final class Ruler: Service {
                 refreshOwner: refreshWork, isOurs: { [work] in work()?.isOurs("\(key.tenant)/\(key.namespace)/\(key.name)") == true })
         if old != nil || run == nil { state.replace(with: run, endsSeries: endsSeries) }
         if old == nil, let memory { restore(memory, to: state) }
-        let dependencies = GroupLoop.Dependencies(
-            evaluation: RuleEvaluation(
-                clock: clock, externalLabels: config.ruler.externalLabelSet, externalURL: config.ruler.externalBase,
-                stateMemory: scheduler.pools.state
-            ) { [query] metric, time in await query(metric, time, key.tenant) },
-            work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
-            follow: { [documents] in await documents.follow() },
-            metrics: metrics, clock: clock, log: log, undecidedMax: undecidedMax, backfills: config.ruler.catchUpMax > 0,
-            loadedAt: setAt ?? clock.now(), hasPeers: documents.isShared)
-        let loop = GroupLoop(state, interval: config.ruler.evaluationInterval, dependencies, data: data(key.tenant), imports: imports)
+        let loop = makeLoop(state, loadedAt: setAt ?? clock.now())
         groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }
         loop.start(after: old)
+    }
+
+    private func makeLoop(_ state: GroupState, loadedAt: Timestamp) -> GroupLoop {
+        let (key, own, data) = (state.key, state.run.group.interval, data(state.key.tenant))
+        let interval = own > 0 ? own : config.ruler.evaluationInterval
+        let slots = EvaluationSlots(interval: interval, tenant: key.tenant, namespace: key.namespace, group: key.name)
+        var evaluation = RuleEvaluation(
+            clock: clock, externalLabels: config.ruler.externalLabelSet, externalURL: config.ruler.externalBase,
+            stateMemory: scheduler.pools.state
+        ) { [query] metric, time in await query(metric, time, key.tenant) }
+        evaluation.late = LateSource(data, interval: slots.interval) { [documents, imports] in
+            _ = await documents.follow()
+            return imports.all(of: key.tenant)
+        }
+        evaluation.late?.limit = undecidedMax
+        evaluation.late?.backfills = config.ruler.catchUpMax > 0
+        evaluation.late?.loadedAt = loadedAt
+        evaluation.late?.hasPeers = documents.isShared
+        var log = log
+        for (name, value) in Self.place(key) { log[metadataKey: name] = value }
+        let dependencies = GroupLoop.Dependencies(
+            evaluation: evaluation,
+            work: { [scheduler, tenants] in scheduler.work(.rule, tenant: key.tenant, limits: tenants.limits(of: [key.tenant])) },
+            follow: { [documents] in await documents.follow() }, metrics: metrics, clock: clock, log: log)
+        return GroupLoop(state, slots, dependencies, data: data)
     }
 
     /// Its alerts and series end. As in Loki, remote write gets no end markers for a tenant's last group.

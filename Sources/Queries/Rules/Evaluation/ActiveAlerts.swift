@@ -11,7 +11,7 @@ struct ActiveAlerts: Equatable, Sendable {
         for alert in alerts { self.alerts[alert.labels] = alert }
     }
 
-    /// Takes in what the query has answered now.
+    /// Takes the alerts of one evaluation. Those that are not among them resolve.
     ///
     /// - Parameter kept: the alerts that stay as they are although they were not found.
     /// - Parameter sooner: shorter pending times of single alerts.

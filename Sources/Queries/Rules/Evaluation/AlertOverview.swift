@@ -31,11 +31,10 @@ public struct AlertOverview {
         self.externalLabels = externalLabels
     }
 
-    private func item(_ alert: Alert, of rule: CompiledRule? = nil) -> Item {
+    private func item(_ alert: Alert) -> Item {
         if alert.state == .pending { return Item(alert: alert, state: .pending) }
-        let labels = AlertNotice(alert, externalLabels: externalLabels, validUntil: 0).labels
-        let source = rule?.source(of: alert) ?? alert.source
-        let end = silences.filter { $0.covers(rule?.matchedLabels(labels) ?? labels, source: source) }.map(\.endsAt).max()
+        let labels = AlertNotice(alert, externalLabels: externalLabels, validUntil: 0).matchedLabels
+        let end = silences.filter { $0.covers(labels, source: alert.source) }.map(\.endsAt).max()
         return Item(alert: alert, state: end == nil ? .firing : .silenced, silencedUntil: end)
     }
 
@@ -44,7 +43,7 @@ public struct AlertOverview {
         for (written, rule) in zip(run.group.rules.filter { !$0.isPaused }, run.rules) where !rule.alerts.isEmpty {
             let revision = run.group.revision(of: written)
             for alert in group.alerts(of: rule) {
-                var item = item(alert, of: rule.compiled)
+                var item = item(alert)
                 item.origin = (namespace, run.group.name, revision, rule.compiled)
                 items.append(item)
             }
@@ -89,7 +88,7 @@ public struct AlertOverview {
         case .unknown: return "unknown"
         case .err: return "failing"
         case .ok:
-            let states = Set(rule.alerts.map { item($0, of: rule.run.compiled).state })
+            let states = Set(rule.alerts.map { item($0).state })
             return State.allCases.first(where: states.contains)?.rawValue ?? rule.run.kind.status.idleState
         }
     }

@@ -103,12 +103,13 @@ public struct GroupRun: Sendable {
         var left = old.rules
         (abandoned, failures) = (old.abandoned, old.failures)
         unrecordedEnds = old.unrecordedEnds
-        for index in rules.indices {
-            guard let known = left.firstIndex(where: { rules[index].inherit($0, at: time) }) else { continue }
+        let added = rules.indices.filter { index in
+            guard let known = left.firstIndex(where: { rules[index].inherit($0, at: time) }) else { return true }
             left.remove(at: known)
             abandoned += exchange(&rules[index].kind.book.abandoned, with: [])
+            return false
         }
-        for removed in left { _ = rules.indices.first { rules[$0].kind.adopt(any: removed.kind) } }
+        for removed in left { _ = added.first { rules[$0].kind.adopt(any: removed.kind) } }
         abandon(left.flatMap(\.kind.book.all), at: time)
         orphans = left.reduce(into: old.orphans) { $0.formUnion($1.series) }
         // Series that were never stored must not end stored ones, which may be those of other streams.

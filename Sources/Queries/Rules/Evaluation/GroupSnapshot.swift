@@ -75,9 +75,10 @@ extension GroupRun {
             removed.append(stored)
         }
         for stored in removed {
-            for index in unclaimed {
+            for index in unclaimed where stored.type == run.rules[index].type {
                 var old = run.rules[index].kind
-                if try old.restore(stored), run.rules[index].kind.adopt(any: old) { break }
+                try old.restore(stored)
+                if run.rules[index].kind.adopt(any: old) { break }
             }
             run.abandon(stored.alerts, at: stored.time)
             run.orphans.formUnion(try stored.json.labelSets("series"))
@@ -94,11 +95,21 @@ struct StoredRule {
     let time: Timestamp
     /// Of the current group.
     let maxLateness: Int64
+
+    /// Releases up to 0.7.0 have stored none, so it is nil unless another member shows it.
+    var type: String? {
+        if let type = json["type"]?.string { return type }
+        if json["kind"]?.string == "record" { return "recording" }
+        return json["errors"] != nil ? "errors" : json["undecided"] != nil ? "alerting" : nil
+    }
 }
 
 extension RuleRun {
+    fileprivate var type: String { Swift.type(of: kind).type }
+
     fileprivate func write(to object: inout JSONObject) {
         object.string("kind", rule.kind.rawValue)
+        object.string("type", type)
         object.string("name", rule.name)
         object.pairs("labels", rule.labels)
         if health == .err { object.string("error", lastError) }
@@ -114,12 +125,11 @@ extension RuleRun {
     {
         let json = stored.json
         guard try json.required("name", \.string) == rule.name,
-            try json.required("kind", \.string) == rule.kind.rawValue,
+            try json.required("kind", \.string) == rule.kind.rawValue, stored.type ?? type == type,
             Labels(try json.pairs("labels")) == Labels(rule.labels)
         else { return false }
-        var restored = kind
-        guard try restored.restore(stored) else { return false }
-        kind = restored
+        kind.book = ActiveAlerts(stored.alerts)
+        try kind.restore(stored)
         series = try json.labelSets("series")
         blindness = try json.elements("blind").map(Blindness.init)
         outcome = timing.startedAt == nil ? nil : timing

@@ -44,7 +44,8 @@ public struct RuleRun: Sendable {
         return kind.book.alerts.values.map { alert in
             var alert = alert
             alert.selectedService = service
-            alert.source = compiled.source(of: alert)
+            // Releases up to 0.7.0 have stored none.
+            alert.source = alert.source ?? compiled.inputs.source(of: alert.series)
             return alert
         }
     }

@@ -56,14 +56,6 @@ extension CompiledRule {
         }
         return Set(services).count == 1 ? services[0] : nil
     }
-
-    /// Returns the labels of one of its alerts as routes and silences see them.
-    public func matchedLabels(_ labels: Labels) -> Labels {
-        labels.selecting(service: selectedService)
-    }
-
-    /// Returns the source of one of its alerts. Releases up to 0.7.0 have stored none.
-    func source(of alert: Alert) -> ResultSource { alert.source ?? inputs.source(of: alert.series) }
 }
 
 extension Alert {

@@ -60,8 +60,10 @@ public struct VisibleGroup: Sendable {
 
     /// Returns the pending and firing alerts of one of the group's rules.
     func alerts(of rule: RuleRun) -> [Alert] {
-        if grant == nil { return rule.alerts }
-        let visible = rule.alerts.filter { shows($0, of: rule.compiled) }
+        let active = rule.matchableAlerts.filter { $0.state != .resolved }
+        let visible = active.filter { shows($0, of: rule.compiled) }.sorted {
+            $0.labels < $1.labels
+        }
         guard isPartial(rule.compiled) else { return visible }
         return visible.map { alert in
             var alert = alert
@@ -89,7 +91,7 @@ public struct VisibleGroup: Sendable {
     }
 
     private func shows(_ alert: Alert, of rule: CompiledRule) -> Bool {
-        isWhole && rule.inputs.isEmpty || shows(rule.source(of: alert))
+        isWhole && rule.inputs.isEmpty || shows(alert.source)
     }
 
     private func shows(_ source: ResultSource?) -> Bool {

@@ -6,6 +6,7 @@ import LokiAPI
 /// While all lines are punctual, ``ActiveAlerts`` changes the alerts as Loki does. Otherwise an
 /// ``AlertReview`` evaluates the past steps again, and decides their states.
 struct AlertingRule: RuleKind {
+    static let type = "alerting"
     let compiled: CompiledRule
     var book = ActiveAlerts()
     private var baseline: Baseline?
@@ -150,11 +151,9 @@ struct AlertingRule: RuleKind {
         }
     }
 
-    mutating func restore(_ stored: StoredRule) throws(FormatError) -> Bool {
-        book = ActiveAlerts(stored.alerts)
+    mutating func restore(_ stored: StoredRule) throws(FormatError) {
         try wait.restore(stored.json["undecided"] ?? .null)
         review.state = try AlertReview.State(stored)
-        return stored.json["errors"] == nil
     }
 }
 

@@ -15,6 +15,7 @@ extension CompiledRule {
 
 /// A rule whose whole expression is `new_errors`: announces each new error once (decision 0079).
 struct ErrorEventRule: RuleKind {
+    static let type = "errors"
     private static let listedMax = 100
 
     let compiled: CompiledRule
@@ -66,13 +67,11 @@ struct ErrorEventRule: RuleKind {
         if let ledger { object.raw("errors", ledger.json) }
     }
 
-    mutating func restore(_ stored: StoredRule) throws(FormatError) -> Bool {
+    mutating func restore(_ stored: StoredRule) throws(FormatError) {
         upgradedAt = stored.time
         if let json = stored.json["errors"] { ledger = try ErrorLedger(json, readAt: stored.time) }
-        book = ActiveAlerts(stored.alerts)
         // Up to 0.7.0, events were stored as ordinary alerts.
         for labels in book.alerts.keys { book.update(labels) { $0.isEvent = true } }
-        return ledger != nil || stored.json["undecided"] == nil
     }
 
     // MARK: evaluation

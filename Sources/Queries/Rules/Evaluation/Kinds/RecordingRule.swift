@@ -3,6 +3,7 @@ import LokiAPI
 
 /// A rule with `record`: writes the result of its query as series.
 struct RecordingRule: RuleKind {
+    static let type = "recording"
     let compiled: CompiledRule
     private var wait = BacklogWait()
     private var backlog = RecordingBacklog()
@@ -88,13 +89,12 @@ struct RecordingRule: RuleKind {
         }
     }
 
-    mutating func restore(_ stored: StoredRule) throws(FormatError) -> Bool {
+    mutating func restore(_ stored: StoredRule) throws(FormatError) {
         let json = stored.json["undecided"] ?? .null
         try wait.restore(json)
         for member in try json.elements("unwritten") {
             backlog.cursors[Labels(try member.pairs("of"))] = try member.time("first")
         }
-        return true
     }
 
     func mayHaveSent(_ notice: AlertNotice) -> Bool { false }

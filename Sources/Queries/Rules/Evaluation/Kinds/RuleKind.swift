@@ -3,10 +3,13 @@ import LokiAPI
 
 /// One kind of rule, with the state that only this kind has.
 ///
-/// A new kind is a type in this folder and an entry in ``RuleKinds/all``. It needs the first four
-/// members; the others have defaults that suit a rule which raises alerts. ``RuleRun`` keeps what
-/// all kinds share, such as the health.
+/// A new kind is a type in this folder and an entry in ``RuleKinds/all``. It needs the first five
+/// members, and if it has state beside its alerts, also `inherit`, `write` and `restore`. The
+/// defaults do not wait for missing lines, enforce `limit` or raise substitutes: ``AlertingRule``
+/// shows how.
 protocol RuleKind: Sendable {
+    /// Names the kind in stored state.
+    static var type: String { get }
     /// Returns nil if the rule is of another kind.
     ///
     /// - Parameter isLive: false in backtests and rule tests, which notify nobody.
@@ -28,14 +31,16 @@ protocol RuleKind: Sendable {
 
     // MARK: edits and restarts
 
-    /// Continues the rule of the same name and labels that it replaces, and whose `book` it has.
+    /// Continues the rule of the same name and labels that it replaces, and whose `book` it has. The
+    /// query may have changed.
     mutating func inherit(_ old: Self, at time: Timestamp)
-    /// Returns whether it continues a removed rule that had another name or other labels.
+    /// Returns whether it continues a removed rule that had another name or other labels. The
+    /// alerts of that rule end, and after a restart only its stored state is known.
     mutating func adopt(_ old: Self) -> Bool
     /// Writes its members of the rule's stored state (docs/format/rules.md).
     func write(to object: inout JSONObject)
-    /// Reads its alerts and those members. Returns false if another kind has written them.
-    mutating func restore(_ stored: StoredRule) throws(FormatError) -> Bool
+    /// Reads those members, after its `book`.
+    mutating func restore(_ stored: StoredRule) throws(FormatError)
 
     // MARK: notifications
 
@@ -44,7 +49,7 @@ protocol RuleKind: Sendable {
 }
 
 enum RuleKinds {
-    /// A rule is of the first kind that accepts it.
+    /// A rule is of the first kind that accepts it. ``AlertingRule`` accepts all, so it is last.
     static let all: [any RuleKind.Type] = [
         RecordingRule.self, ErrorEventRule.self, AlertingRule.self,
     ]
@@ -54,7 +59,7 @@ enum RuleKinds {
 enum RuleTiming: Equatable {
     /// It reads whatever has arrived, so it can be evaluated at any time.
     case arrivals
-    /// It reads the window of each step, and is told which lines the server has delayed.
+    /// It reads the window of each step, and must itself wait for the lines that the tick lacks.
     case steps
     /// It also evaluates past steps again when late lines change them.
     case reviewedSteps(isInReview: Bool)
@@ -73,9 +78,9 @@ struct RuleStatus {
     var substitutes = Substitutes()
     /// The name of the series that Sigyn stores for it.
     var recordedName: String?
-    /// The memory of its state, apart from its alerts.
+    /// The memory of its state, apart from its alerts, including the copies as JSON.
     var byteCount = 0
-    /// The state is stored at once when this changes, as it is when an alert does.
+    /// Changes with any state that a crash must not lose, which is then stored at once.
     var checkpoint: Int64?
 }
 
@@ -89,10 +94,6 @@ extension RuleKind {
     func inherit(_ old: Self, at time: Timestamp) {}
     func adopt(_ old: Self) -> Bool { false }
     func write(to object: inout JSONObject) {}
+    func restore(_ stored: StoredRule) {}
     func mayHaveSent(_ notice: AlertNotice) -> Bool { notice.hasLabels(of: rule) }
-
-    mutating func restore(_ stored: StoredRule) -> Bool {
-        book = ActiveAlerts(stored.alerts)
-        return true
-    }
 }

@@ -37,8 +37,5 @@ extension GroupRun {
     }
 
     /// The distinct selectors of the rules that are evaluated again for late lines.
-    public var lateSelectors: [[Matcher]] {
-        var seen: Set<[Matcher]> = []
-        return rules.filter(\.reviewsSteps).flatMap(\.compiled.selectors).filter { seen.insert($0).inserted }
-    }
+    public var lateSelectors: Set<[Matcher]> { Set(rules.filter(\.reviewsSteps).flatMap(\.compiled.selectors)) }
 }

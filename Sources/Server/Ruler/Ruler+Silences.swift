@@ -19,6 +19,7 @@ extension Ruler {
             let matching = alerts.count { silence.covers($0.labels, source: $0.source) }
             object.int("matchingAlerts", state == .expired ? 0 : matching)
         }
+        if !view.showsAll { object.bool("restricted", true) }
         return object.closed
     }
 
@@ -38,9 +39,15 @@ extension Ruler {
         if view.grant.covers(matchers) || view.grant.covers(ofStreams) { return true }
         let alerts = activeAlerts(in: view)
         if alerts.contains(where: { silence.covers($0.labels, source: $0.source) }) { return true }
-        let names = states(of: view.tenant).flatMap { view.visible($0.run).alertNames }
+        let rules = states(of: view.tenant).flatMap { view.visible($0.run).alertLabels }
         return !view.grant.excludes(ofStreams)
-            && names.contains { matchers.contains(Matcher("alertname", .equal, $0)) }
+            && rules.contains { labels in
+                let tested = matchers.indices.filter { labels.has(matchers[$0].name) }
+                return !tested.isEmpty
+                    && tested.allSatisfy {
+                        silence.matching.holds($0, labels[matchers[$0].name] ?? "")
+                    }
+            }
     }
 
     private func activeAlerts(in view: RuleView) -> [(labels: Labels, source: ResultSource?)] {

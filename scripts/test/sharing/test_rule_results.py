@@ -70,6 +70,19 @@ class RuleResultTest(SharingTest):
         alerts = [alert for body in self.hook.bodies("a") for alert in body["alerts"]]
         return sorted({alert["labels"]["service_name"] for alert in alerts})
 
+    def test_a_sender_cannot_push_into_the_series_of_a_wider_rule(self) -> None:
+        self.load("series", {"record": "lines", "expr": BY_SERVICE}).checked("the group")
+        for name, status in ("lines", 403), ("other", 204):
+            push = self.user("developer").push_line("value=9", SECOND, __metric__=name, app="x")
+            self.assertEqual(push.status, status)
+
+    def test_a_team_silences_by_the_labels_of_a_rule_before_it_fires(self) -> None:
+        rule = {"alert": "Outage", "expr": BY_SERVICE, "labels": {"severity": "page"}}
+        self.load("pages", rule).checked("the group")
+        self.assertEqual(self.silence("shop", '{severity="page"}').status, 200)
+        self.assertEqual(self.silence("shop", '{severity="ticket"}').status, 403)
+        self.assertIs(self.user("shop").get(SIGYN + "silences")["restricted"], True)
+
     def test_an_editor_without_production_silences_only_other_environments(self) -> None:
         self.silence("developer", '{service_name=~"shop|mail", env!="prod"}').checked("the silence")
         self.server.stop()

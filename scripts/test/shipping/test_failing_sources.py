@@ -122,6 +122,23 @@ class FailingSourceTests(ProcessTest):
         self.until(lambda: self.chat.count("SigynSourceFailing"), equals=2)
         self.until(lambda: self.server.lines('{host="web-1"}'), equals=["line", "next"])
 
+    def test_a_source_is_not_resolved_while_a_later_failure_lasts(self):
+        first, second = self.create("a.txt", mode=0), self.directory / "b.txt"
+        self.ship({"files": {"type": "file", "paths": [str(first), str(second)]}})
+        self.until(lambda: self.chat.count(f"{first}: Permission"))
+        self.create(second, mode=0)
+        self.until(lambda: self.chat.count(f"{second}: Permission"))
+        first.chmod(0o644)
+
+        def summaries():
+            alerts = self.server.get("/prometheus/api/v1/alerts")["data"]["alerts"]
+            return [str(second) in alert["annotations"]["summary"] for alert in alerts]
+
+        self.until(summaries, equals=[True, True])
+        self.assertEqual(self.chat.count("is resolved"), 0)
+        second.chmod(0o644)
+        self.until(summaries, equals=[])
+
     def test_a_second_failure_notifies_although_the_first_lasts(self):
         first, second = self.create("a.txt", mode=0), self.directory / "b.txt"
         self.ship({"files": {"type": "file", "paths": [str(first), str(second)]}})

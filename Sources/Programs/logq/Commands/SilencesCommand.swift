@@ -59,6 +59,9 @@ struct SilencesCommand: ParsableCommand {
 
         func run() throws {
             let (client, output) = (try server.client(), try zone.output())
+            if try ServerStatus.optional("/sigyn/api/v1/silences", client)?["restricted"] == .boolean(true) {
+                server.warn(["the credential is restricted: silences that also apply to other streams are not listed"])
+            }
             let rows = try answered(client.silences).compactMap { silence -> [String]? in
                 func text(_ name: String) -> String { silence[name]?.string ?? "" }
                 func time(_ name: String) -> String {

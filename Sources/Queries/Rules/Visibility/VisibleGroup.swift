@@ -50,9 +50,12 @@ public struct VisibleGroup: Sendable {
         }
     }
 
-    /// The names of the listed alerting rules.
-    public var alertNames: [String] {
-        rules.filter { $0.run.recordedName == nil }.map(\.written.name)
+    /// For each listed alerting rule, the labels that all its alerts have.
+    public var alertLabels: [Labels] {
+        rules.map(\.run).filter { $0.recordedName == nil }.map { run in
+            let fixed = run.rule.labels.filter { !$0.value.contains("{{") }
+            return Labels(fixed + [Label("alertname", run.rule.name)])
+        }
     }
 
     /// The pending and firing alerts and self-alerts, as silences and routes see them.

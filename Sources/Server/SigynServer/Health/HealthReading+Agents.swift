@@ -25,10 +25,23 @@ extension HealthReading {
 
     var failingSources: [AgentFinding] {
         services.senders.agents.statuses.flatMap { agent in
-            agent.sourceFailures.map {
+            let findings = agent.sourceFailures.map {
                 AgentFinding(
                     agent: agent, source: $0.source, failure: $0.failure, status: $0.status)
             }
+            // The alert without `failure` names only its source, so it lasts while that fails.
+            let lasting = Dictionary(grouping: findings, by: \.source).values.filter { failures in
+                failures.allSatisfy { $0.failure != nil }
+            }
+            return findings
+                + lasting.map { failures in
+                    var first = AgentFinding(
+                        agent: agent, source: failures[0].source, status: .unknown)
+                    if case .failing(let summary, _) = failures[0].status {
+                        first.status = .pending(summary)
+                    }
+                    return first
+                }
         }
     }
 

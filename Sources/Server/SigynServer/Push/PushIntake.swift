@@ -184,7 +184,10 @@ final class PushIntake: Sendable {
     private func validate(_ push: inout DecodedPush, _ attempt: Attempt) throws(APIError) -> PushVerdict {
         let limits = attempt.origin.isInternal ? tenants.limits(of: InternalTenant.series.name(of: attempt.tenant)) : attempt.tenantLimits
         var verdict = limits.validator.validate(&push, now: clock.now())
-        let filter = StreamFilter(identity: attempt.identity, tenant: attempt.tenant, enforcedLabels: limits.limits.enforcedLabels)
+        var filter = StreamFilter(identity: attempt.identity, tenant: attempt.tenant, enforcedLabels: limits.limits.enforcedLabels)
+        if attempt.origin.isInternal && !attempt.identity.streams(of: attempt.tenant).allowsAll {
+            filter.rules = ruler.inputs(of: attempt.tenant)
+        }
         filter.apply(to: &push, &verdict)
         // A regular expression of the OTLP rules or the selectors may have been interrupted.
         do throws(BudgetError) { try Budget.check() } catch { throw APIError(push: error) }

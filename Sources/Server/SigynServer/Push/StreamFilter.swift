@@ -1,5 +1,6 @@
 import LogModel
 import LokiAPI
+import Rules
 import TenantData
 
 /// Rejects the streams of a push that its credential may not write, or that lack one of `limits.enforced_labels`.
@@ -7,6 +8,8 @@ struct StreamFilter {
     let identity: Identity
     let tenant: String
     let enforcedLabels: [String]
+    /// For pushed series and history, what the tenant's rules read.
+    var rules: [RuleInputs] = []
 
     /// Removes those streams from a validated push, whose labels are those that would be stored, and updates the verdict.
     func apply(to push: inout DecodedPush, _ verdict: inout PushVerdict) {
@@ -16,7 +19,7 @@ struct StreamFilter {
         var forbidden: APIError?
         var incomplete: APIError?
         push.removeStreams { stream in
-            if !policy.allows(stream.labels) {
+            if !policy.allowsWriting(stream.labels, beside: rules) {
                 let error = forbidden ?? APIError(403, "stream \(stream.labels) is outside the selectors of credential `\(identity.name)`")
                 forbidden = error
                 return (.forbidden, error)

@@ -75,6 +75,11 @@ public struct StreamPolicy: Sendable, Equatable {
     /// Whether every stream that the selector can ever match is visible. False also where that is merely not evident.
     public func covers(_ selector: [Matcher]) -> Bool { ReadGrant(clauses: clauses).covers(selector) }
 
+    /// Whether a stream is allowed, and so are the sources of all rules that may write it.
+    public func allowsWriting(_ stream: Labels, beside rules: [RuleInputs]) -> Bool {
+        allows(stream) && rules.compactMap { $0.presumedSource(of: stream) }.allSatisfy(ReadGrant(clauses: clauses).covers)
+    }
+
     /// Returns one selector for the visible streams of another; nil if there are none, or if one selector cannot express them.
     func narrowing(_ selector: [Matcher]) -> [Matcher]? {
         var narrowed = selector

@@ -17,6 +17,8 @@ enum SourceRecord {
     static let pushed = "push"
     /// The line of every record is its format version.
     static let line = "v=1"
+    /// It divides a day.
+    private static let seriesPeriod: Int64 = 900 * .nanosecondsPerSecond
 
     static func tenant(of owner: String) -> String {
         RetentionPolicy.internalPrefix + "sources/" + owner
@@ -42,10 +44,11 @@ enum SourceRecord {
     }
 
     /// Returns the times of the entries that a record is about. One of a series applies for the
-    /// rest of its UTC day, so that few are needed.
+    /// rest of its quarter of an hour, so that few are needed, and a changed source soon counts.
     static func period(at time: Timestamp, kind: InternalStream) -> TimeRange {
-        let end = kind == .series ? UTCDay.end(UTCDay.number(time)) : time.saturatingAdd(1)
-        return TimeRange(start: time, end: end)
+        let length = kind == .series ? seriesPeriod : 1
+        let elapsed = (time % length + length) % length
+        return TimeRange(start: time, end: time.saturatingAdd(length - elapsed))
     }
 
     static func hash(_ bytes: [UInt8]) -> String {

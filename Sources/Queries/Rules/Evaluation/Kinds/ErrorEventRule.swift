@@ -17,6 +17,7 @@ extension CompiledRule {
 struct ErrorEventRule: RuleKind {
     static let type = "errors"
     private static let listedMax = 100
+    private static let listedPerServiceMin = 3
 
     let compiled: CompiledRule
     /// The recent events, which the API lists as alerts for the query's range.
@@ -149,7 +150,12 @@ struct ErrorEventRule: RuleKind {
 
     private mutating func list(_ alerts: [Alert], since start: Timestamp) {
         let recent = alerts.filter { $0.activeAt > start }.sorted { $0.activeAt < $1.activeAt }
-        var listed = Array(recent.suffix(Self.listedMax))
+        // One service's flood must not displace the events of another, whose team sees no others.
+        let byService = Dictionary(grouping: recent) { $0.series[ErrorLabel.service] }.values
+        let share = max(
+            byService.map(\.count).fairShare(of: Self.listedMax), Self.listedPerServiceMin)
+        let kept = byService.flatMap { $0.suffix(share) }.sorted { $0.activeAt < $1.activeAt }
+        var listed = Array(kept.suffix(10 * Self.listedMax))
         for index in listed.indices {
             listed[index].isEvent = true
             listed[index].lastSentAt = [:]

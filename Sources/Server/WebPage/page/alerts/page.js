@@ -145,7 +145,7 @@ export async function showPage({box, signal, session, state, update, show, refre
         section("Rules", ["To add one, ", el("a", {href: linkTo("search", {text: "is:error"})}, "run a search"), " and choose Create alert."], ruleList(rules, page),
             lacksRecommended && button("Add recommended rules", () => offerRecommended(refresh), !page.mayChange)),
         section("History", "error" in past ? `Cannot read the history: ${past.error.message}` : period, episodeTable(episodes.slice(-rowsShown), zone, page.openEnd)),
-        section("Silences", current.length ? "" : "None. Choose New silence to pause notifications, such as during maintenance.", list(current, (/** @type {any} */ silence) => silenceRow(silence, page))),
+        section("Silences", restricted ? "Silences that also apply to other streams are not listed." : current.length ? "" : "None. Choose New silence to pause notifications, such as during maintenance.", list(current, (/** @type {any} */ silence) => silenceRow(silence, page))),
         section("Receivers", receivers.length ? pageLink("Manage receivers", "admin", "receivers")
             : ["No receiver is configured, so alerts are not sent. ", pageLink("Add a receiver", "admin", "receivers")],
             list(receivers, (/** @type {Receiver} */ receiver) => receiverRow(receiver, page)))));

@@ -239,6 +239,15 @@ import Testing
         #expect(states(events) == [] && notices.map(\.isResolved) == [true])
     }
 
+    @Test func `an alert of 0.6.0 about a new error is neither repeated nor resolved`() throws {
+        let alert = #"{"labels":{"alertname":"A","shop":"north"},"state":"firing","active":1,"fired":1,"chat:x":1}"#
+        let text = #"{"v":1,"time":1,"rules":[{"kind":"alert","name":"A","labels":{},"alerts":[\#(alert)]}]}"#
+        let rules = try run("name: g\nrules:\n- {alert: A, expr: 'new_errors({a=\"b\"} [1h])'}")
+        var events = try GroupSnapshot(restoring: text, into: rules).run
+        #expect(states(events) == ["north=firing"] && events.allAlerts.map(\.isEvent) == [true])
+        #expect(events.notices(for: .direct("x"), at: Self.second, resendDelay: 0, interval: Self.second).isEmpty)
+    }
+
     @Test func `what a group knows survives as text`() async throws {
         let world = World()
         let yaml =

@@ -203,8 +203,7 @@ class ContinuityTests(EventTest):
         self.chat.down = set()
         self.expect(COLD, FULL)
 
-    def test_an_alert_that_fires_at_the_upgrade_is_neither_repeated_nor_resolved(self) -> None:
-        # A composed rule stores the state that 0.6.0 did.
+    def test_a_rule_that_changes_to_events_resolves_its_alerts_and_repeats_none(self) -> None:
         self.use_file({"groups": [group(EXPRESSION + " > 0")]})
         self.start()
         self.push("ancient", age=DAY)
@@ -213,8 +212,12 @@ class ContinuityTests(EventTest):
         self.client.server.stop()
         self.use_file(RULES)
         self.start()
+        self.until(lambda: [alert["status"] for alert in self.chat.alerts()][-1] == "resolved")
         self.push("ancient", COLD, FULL)
-        self.expect(FULL)
+        self.until(lambda: len(self.chat.alerts()) > 2)
+        self.await_evaluations()
+        told = [(alert["status"], alert["labels"]["error_title"]) for alert in self.chat.alerts()]
+        self.assertEqual(told, [("firing", COLD), ("resolved", COLD), ("firing", FULL)])
 
     def test_the_rule_moves_to_another_node(self) -> None:
         # A stall of this length would move the rule too early.

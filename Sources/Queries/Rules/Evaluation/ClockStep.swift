@@ -48,7 +48,8 @@ extension Alert {
         activeAt = corrected(activeAt)
         firedAt = firedAt.map(corrected)
         resolvedAt = resolvedAt.map(corrected)
-        missingSince = missingSince.map(corrected)
+        // The condition may only have been missing because its lines seemed to be late.
+        missingSince = state == .firing ? nil : missingSince.map(corrected)
         valueAt = valueAt.map(corrected)
         leftIncidentsAt = leftIncidentsAt.map(corrected)
         lastSentAt = lastSentAt.mapValues(corrected)

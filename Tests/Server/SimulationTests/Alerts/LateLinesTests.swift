@@ -181,6 +181,21 @@ private final class LateWorld: @unchecked Sendable {
         #expect(world.notified.count == 4 && world.run.firingLabels.isEmpty)
     }
 
+    @Test func `past periods share one alert, and delay no later one`() async throws {
+        let count = #"- {alert: A, expr: 'sum by (lb) (count_over_time({job="alb"} |= "502" [2m])) > 0'}"#
+        let world = try LateWorld(lateness: "4h", rules: count)
+        await world.tick()
+        // A stream with only failures never shows that a period has ended.
+        for first in [-120, -90, -60] { world.push(world.file("a", first..<first + 2) { _ in true }) }
+        await world.tick()
+        world.push(world.file("a", -180 ..< -178) { _ in true })
+        await world.tick()
+        world.push(world.file("a", 2..<5) { _ in true })
+        await world.tick(2)
+        let told = world.notified.map { [($0.start - world.start + second) / minute, ($0.at - world.start) / minute] }
+        #expect(told.map { $0[1] } == [2, 2, 2, 3, 3, 5], "\(told)")
+    }
+
     @Test func `a condition that holds for less than for does not fire`() async throws {
         let world = try LateWorld(lateness: "1h", rules: #"- {alert: A, expr: 'count_over_time({job="alb"} |= "502" [1m]) > 0', for: 3m}"#)
         world.push(world.file("short", -30 ..< -10) { (-25 ..< -22).contains($0) })

@@ -9,6 +9,8 @@ import Testing
         /// Time passes until this minute.
         case until(Int, UndecidedWorld.Server = .up)
         case restart
+        /// The next evaluations are so many minutes ahead of the senders' clocks.
+        case clockAhead(Int)
         case edit(String)
         /// Queries for these minutes fail.
         case broken(Range<Int>)
@@ -93,14 +95,14 @@ import Testing
         Row(
             "two periods in one file", count, service(),
             [.until(40), .deliver(10..<13), .deliver(30..<33)], expected: "", "41-42* 43-44*",
-            "41-42* 43-44*"),
+            "41-42*"),
         Row(
             "four periods in one file", count, service(),
             [.until(40)] + [5, 13, 21, 29].map { .deliver($0..<$0 + 2) }, expected: "", "41-42*",
             "41-42*"),
         Row(
             "an old period during an alert", count, service(failing: [30..<50]),
-            [.until(40), .deliver(10..<15)], expected: "32-52", "32-52 53-54*", "32-53* 54-55*"),
+            [.until(40), .deliver(10..<15)], expected: "32-52", "32-52 53-54*", "32-* 41-53*"),
     ]
 
     private static let missing = [
@@ -147,6 +149,14 @@ import Testing
             expected: "12-33", "12-33", "12-33*"),
     ]
 
+    private static let clocks = [
+        Row(
+            "a clock that is ahead for a while", count + ", for: 1m, keep_firing_for: 30m",
+            service(failing: [10..<30]),
+            [.until(15), .clockAhead(10), .until(17), .clockAhead(0)], expected: "13-62", "13-62",
+            "13-63*")
+    ]
+
     private static let edits = [
         Row(
             "a new annotation", count, outage,
@@ -184,7 +194,7 @@ import Testing
             "20-30*", "20-31*"),
     ]
 
-    @Test(arguments: punctual + late + missing + restarts + edits + failures)
+    @Test(arguments: punctual + late + missing + restarts + clocks + edits + failures)
     func `the steps give the expected notifications`(row: Row) async throws {
         var found: [String] = []
         for lateness in ["0s", "auto", "40m"] {
@@ -201,6 +211,7 @@ import Testing
         for step in row.steps + [.until(90)] {
             switch step {
             case .until(let minute, let server): try await world.pass(until: minute, server)
+            case .clockAhead(let minutes): world.clockError = minutes
             case .restart: try world.restart()
             case .edit(let rule): try world.edit(group(rule))
             case .broken(let minutes):

@@ -47,6 +47,8 @@ final class UndecidedWorld: @unchecked Sendable {
     var imports: [ImportRange] = []
     /// Queries for these minutes fail.
     var broken = 0..<0
+    /// The minutes by which the server's clock is ahead.
+    var clockError = 0
     var expectsRuleErrors = false
     private(set) var run: GroupRun
     private(set) var now = 0
@@ -146,7 +148,7 @@ final class UndecidedWorld: @unchecked Sendable {
     }
 
     private func evaluate() async {
-        let time = Self.time(now)
+        let time = Self.time(now + clockError)
         for sample in await run.evaluate(at: time, evaluation).samples
         where !sample.labels.has("alertname") {
             recorded[sample.labels, default: []].append(sample)

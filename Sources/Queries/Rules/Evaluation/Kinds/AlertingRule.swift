@@ -163,7 +163,7 @@ extension Alert {
         if state == .pending { activeAt = verdict.periods[0].first }
         guard verdict.isFiring, let last = verdict.periods.last?.last else { return }
         state = .firing
-        firedAt = firedAt ?? tick.time
+        firedAt = verdict.periods.count > 1 ? tick.time : firedAt ?? tick.time
         missingSince = last < tick.time ? last + tick.interval : nil
     }
 }

@@ -49,7 +49,7 @@ struct ReviewedSeries: Equatable, Sendable {
     /// The series' alert after a review.
     struct Verdict {
         var isFiring: Bool
-        /// The last one is the alert's own.
+        /// The last one is the alert's own. With several, receivers are told even if it was firing.
         var periods: [Period]
         /// Nil: the alert keeps its value and annotations.
         var point: Timeline.Point?
@@ -57,7 +57,7 @@ struct ReviewedSeries: Equatable, Sendable {
         var reason: String?
     }
 
-    /// If more periods wait, one alert announces all of them.
+    /// If more periods wait, or with a fixed `max_lateness`, one alert announces all of them.
     private static let queueMax = 3
     /// An alert about the past fires for five evaluations or this long, so that an Alertmanager
     /// passes it on before it resolves.
@@ -90,7 +90,8 @@ struct ReviewedSeries: Equatable, Sendable {
         open = nil
         let (due, streak) = findUnknown(pendingSince: alert?.activeAt, after: own, evidence)
         waitingSince = due.first?.first
-        if !due.isEmpty { return fire(due.count > Self.queueMax ? due : [due[0]], evidence) }
+        let isQueued = due.count <= Self.queueMax && !evidence.tick.hasFixedLateness
+        if !due.isEmpty { return fire(isQueued ? [due[0]] : due, evidence) }
         guard let streak else { return nil }
         let point = evidence.points.last { $0.time == streak.last }
         return Verdict(
@@ -143,9 +144,11 @@ struct ReviewedSeries: Equatable, Sendable {
         waitingSince = (due.first ?? streak)?.first
         let verdict = Verdict(
             isFiring: true, periods: [own], point: newest, reason: Self.reason(own, evidence))
-        // Missing files must not let one period hide the next.
-        let isReplaced = evidence.windows != nil && due.contains { $0.first > own.last }
-        guard isReplaced || evidence.isOver(own) else { return verdict }
+        // Missing files may keep a period open for long, which must not hide the others.
+        let others = tick.hasFixedLateness ? due : []
+        guard evidence.isOver(own) || others.contains(where: { $0.first > own.last }) else {
+            return others.isEmpty ? verdict : fire(others + [own], evidence)
+        }
 
         let end = evidence.end(of: own)
         let firingTime = tick.time.saturatingSubtract(alert.firedAt ?? .min)

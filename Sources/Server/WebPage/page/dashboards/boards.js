@@ -57,7 +57,7 @@ async function showDashboard(context, progress) {
     const isChosen = (/** @type {{id: string}} */ { id }) => id === states.dashboards.dashboard;
     const board = states.dashboards.dashboard ? dashboards.find(isChosen) : dashboards[0];
     const notes = [...warnings];
-    if (isOwn && !board) notes.push("The dashboard of this link has been renamed or deleted, or is not visible to you.");
+    if (isOwn && !board) notes.push("This dashboard was renamed or deleted, or is hidden.");
     notice(notes.join("\n"));
     update("dashboards", { dashboard: (board ?? shipped.find(isChosen) ?? shipped[0]).id });
     byId("boards").replaceChildren(...[...dashboards, ...shipped].map(boardLink));

@@ -248,6 +248,16 @@ import Testing
         #expect(events.notices(for: .direct("x"), at: Self.second, resendDelay: 0, interval: Self.second).isEmpty)
     }
 
+    @Test func `a corrected clock keeps the start of an alert that began before it was wrong`() throws {
+        var alert = Alert(labels: Labels(), annotations: [], value: 1, activeAt: 100)
+        alert.state = .firing
+        alert.firedAt = 110
+        alert.missingSince = 220
+        alert.valueAt = 210
+        alert.rewind(by: try #require(ClockStep(from: 500, to: 201)))
+        #expect([alert.activeAt, alert.firedAt, alert.missingSince, alert.valueAt] == [100, 110, nil, 200])
+    }
+
     @Test func `what a group knows survives as text`() async throws {
         let world = World()
         let yaml =

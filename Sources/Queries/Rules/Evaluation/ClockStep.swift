@@ -42,15 +42,15 @@ struct ClockStep {
 
 extension Alert {
     mutating func rewind(by step: ClockStep) {
-        let changes = [activeAt, firedAt, resolvedAt, missingSince, valueAt, leftIncidentsAt]
+        // These follow the lines' timestamps, so they must not pull the others back.
+        missingSince = state == .firing ? nil : missingSince.map { min($0, step.present) }
+        valueAt = valueAt.map { min($0, step.present) }
+        let changes = [activeAt, firedAt, resolvedAt, leftIncidentsAt]
         let corrections = step.corrections(of: changes.compactMap(\.self) + lastSentAt.values)
         let corrected = { (time: Timestamp) in corrections[time] ?? time }
         activeAt = corrected(activeAt)
         firedAt = firedAt.map(corrected)
         resolvedAt = resolvedAt.map(corrected)
-        // The condition may only have been missing because its lines seemed to be late.
-        missingSince = state == .firing ? nil : missingSince.map(corrected)
-        valueAt = valueAt.map(corrected)
         leftIncidentsAt = leftIncidentsAt.map(corrected)
         lastSentAt = lastSentAt.mapValues(corrected)
         incidentOpenedAt = incidentOpenedAt.mapValues(step.corrected)

@@ -185,10 +185,13 @@ class RulePropertyTest(SharingTest):
 
     def check_silence(self, client: User, admin: User, context: str) -> None:
         seen = alerts(client)
+        # A rule that the reader sees can be silenced before it has an alert.
+        rules = client.get(SIGYN + "alerts")["rules"]
+        is_allowed = bool(seen) or any(rule["type"] == "alert" for rule in rules)
         silence = {"matchers": '{alertname=~".+"}', "duration": "1h", "comment": "all"}
         response = client.send("POST", SIGYN + "silences", silence)
-        self.assertEqual(response.status, 200 if seen else 403, context)
+        self.assertEqual(response.status, 200 if is_allowed else 403, context)
         self.assertEqual(alerts(admin, "silenced"), seen, context)
-        if seen:
+        if is_allowed:
             identifier = json.loads(response.body)["silenceID"]
             client.send("DELETE", SIGYN + "silences/" + identifier).checked("the expiry")

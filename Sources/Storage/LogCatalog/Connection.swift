@@ -1,4 +1,5 @@
 import CSQLite
+import Glibc
 import LogModel
 
 /// One SQLite connection: text in, typed rows out, errors with the file and SQLite's words.
@@ -25,8 +26,10 @@ final class Connection: @unchecked Sendable {
 
     init(path: String, isReadOnly: Bool = false) throws(CatalogError) {
         var opened: OpaquePointer?
-        let access = isReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
-        let code = sqlite3_open_v2(path, &opened, access | SQLITE_OPEN_NOMUTEX, nil)
+        // A crash before a new file is in WAL mode leaves a journal, which only a writer can roll back.
+        let reading = access(path + "-journal", F_OK) == 0 ? SQLITE_OPEN_READWRITE : SQLITE_OPEN_READONLY
+        let mode = isReadOnly ? reading : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
+        let code = sqlite3_open_v2(path, &opened, mode | SQLITE_OPEN_NOMUTEX, nil)
         guard code == SQLITE_OK, let opened else {
             sqlite3_close(opened)
             throw CatalogError(.unavailable, "catalog \(path): \(String(cString: sqlite3_errstr(code)))")

@@ -3,16 +3,17 @@
 import bisect
 import json
 import shutil
+import signal
 import time
 from collections import defaultdict
 from collections.abc import Iterable
 from contextlib import ExitStack, closing
 from pathlib import Path
 
-from client import LOKI, SECOND
+from client import LOKI, SECOND, SIGYN
 from drill.recipient import Recipient
 from node import Node
-from server_process import Connection, ServerError
+from server_process import Connection, ServerError, until
 from weeks.clock import SteppedClock, wait_until_idle
 from weeks.company import DAY, HOUR, LOAD_BALANCER, MINUTE, SHOP, WEEK
 from weeks.week import Line, Week
@@ -85,7 +86,7 @@ class Player:
             self._push(lines[first : min(first + HISTORY_PUSH_LINES, sent)], is_import=True)
         self.node.flush()
         self._clock.run_timers(self.node.process.pid)
-        shutil.copytree(rules, self._rules, dirs_exist_ok=True)
+        self._load(rules)
         flushed = 0
         for at in times:
             # These go ahead, or they would seem as late as the step is long.
@@ -105,6 +106,12 @@ class Player:
             log = self.node.log.read_text(errors="replace").splitlines()
             causes = [line for line in log if "cannot evaluate a rule" in line]
             raise ServerError("\n".join([f"a rule has failed (see {self.node.log})", *causes]))
+
+    def _load(self, rules: Path) -> None:
+        shutil.copytree(rules, self._rules, dirs_exist_ok=True)
+        # The server polls the folder by the clock that does not step.
+        self.node.process.send_signal(signal.SIGHUP)
+        until(lambda: self.node.get(SIGYN + "alerts")["rules"], "the rules are loaded")
 
     def _push(self, lines: list[Line], *, is_import: bool = False) -> None:
         values = defaultdict(list)

@@ -94,7 +94,6 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "AWS", "CMaxMind", "CShims", "Delivery", "GoTemplate", "HTTPTransport", "LineReading", "LineRules", "LineStages",
                 "LogModel", "LogParsing", "LogQL", "LokiAPI", "ObjectStores", "Settings", "YAMLInput", "Yams",
             ]),
-        module("LogParsing", .warm, uses: ["CShims", "LineReading", "LogModel"]),
         .target(name: "CMaxMind", cSettings: [.define("_GNU_SOURCE")], linkerSettings: [.linkedLibrary("maxminddb")]),
     ],
     "Sources/Server": [
@@ -103,7 +102,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             uses: [
                 "APIParameters", "BuildInfo", "CJOSE", "CShims", "Delivery", "Documents", "ErrorResponses", "HTTPServer",
                 "HTTPTransport", "HTTPTypes",
-                "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogQL", "LogRetention",
+                "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogRetention",
                 "LogScan", "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient",
                 "PlainSearch", "Ruler", "Rules", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData",
                 "WebPage", "WorkScheduling",
@@ -213,6 +212,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         module("APIClient", .warm, uses: ["APIParameters", "CShims", "Delivery", "HTTPTransport", "LogModel", "LokiAPI"]),
         module("APIParameters", .warm, uses: ["LogModel", "LokiAPI"]),
         module("LokiAPI", .hot, uses: ["CShims", "LineReading", "LogModel"]),
+        module("LogParsing", .warm, uses: ["CShims", "LineReading", "LogModel"]),
         module("LineReading", .hot, uses: ["CShims", "LogModel"]),
         module("AWS", .warm, uses: ["CShims", "Delivery", "HTTPTransport", "LogModel"]),
         module("Delivery", .warm, uses: ["LogModel"]),
@@ -239,7 +239,6 @@ let folders: KeyValuePairs<String, [Target]> = [
             exclude: ["Fixtures"])
     ],
     "Tests/Agent": [
-        tests("LogParsingTests", uses: ["LogModel", "LogParsing", "TestSupport"]),
         tests(
             "LogShippingTests",
             uses: [
@@ -298,6 +297,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             "LokiAPITests",
             uses: ["APIClient", "APIParameters", "CShims", "Delivery", "LineReading", "LogModel", "LokiAPI", "TestSupport"],
             exclude: ["Fixtures"]),
+        tests("LogParsingTests", uses: ["LogModel", "LogParsing", "TestSupport"]),
         tests("SettingsTests", uses: ["LogModel", "Settings", "TestSupport", "YAMLInput"]),
         tests("YAMLInputTests", uses: ["LogModel", "YAMLInput", "Yams"]),
     ],

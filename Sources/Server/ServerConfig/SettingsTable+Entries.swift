@@ -12,6 +12,9 @@ extension SettingsTable {
             key: "limits.keep_duplicate_entries", kind: .flag(\.limits.push.keepDuplicateEntries),
             meaning: "Stores equal entries of one push a nanosecond apart, instead of once. A retried push is still deduplicated."),
         Setting(
+            key: "limits.join_lines", kind: .flag(\.limits.push.joinLines),
+            meaning: "Joins the lines of a stack trace, and the parts of a long line, within each push. New installations set it."),
+        Setting(
             key: "limits.bulk_message_fields", kind: .list(\.limits.push.documentFields.message, of: fieldName),
             meaning: "Fields of a `_bulk` document, of which the first one present is the line. Without one, the document is the line."),
         Setting(

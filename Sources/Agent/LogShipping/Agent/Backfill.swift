@@ -39,6 +39,8 @@ public final class Backfill {
     ) {
         var flow = SourceFlow(source, delivery: delivery, limits: config.batch, lineBytesMax: config.lineBytesMax, isStopping: isStopping)
         flow.show = show
+        // A file may be loaded again after it has grown.
+        flow.batcher.mayBeJoined = false
         do throws(DiskError) {
             if source.kind.followsFiles,
                 try config.serviceNaming.namesPrograms(stateFolder: config.stateFolder, on: delivery.world.disk, records: false)

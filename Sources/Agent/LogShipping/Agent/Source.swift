@@ -32,6 +32,8 @@ package protocol SourceType: Sendable {
     var isReadOnly: Bool { get }
     /// Whether it reads again, after a restart, what was not stored.
     var comesAgain: Bool { get }
+    /// Whether lines that come again are batched as before.
+    var repeatsBatches: Bool { get }
     /// Whether it knows when each line was written, rather than when it was read.
     var hasOwnTimes: Bool { get }
     /// Whether its lines come from local files, and have the label `filename`.
@@ -45,6 +47,7 @@ extension SourceType {
     package mutating func check(_ section: Section) throws(ConfigError) {}
     package var isReadOnly: Bool { true }
     package var comesAgain: Bool { true }
+    package var repeatsBatches: Bool { !comesAgain }
     package var hasOwnTimes: Bool { false }
     package var followsFiles: Bool { false }
     package func backfillLabeler(_ flow: SourceFlow) -> BackfillLabeler { { [labels = flow.baseLabels] _ in BackfillLabels(labels) } }

@@ -26,6 +26,8 @@ package struct FirehoseOptions: SourceType {
             },
         ] + FormatOptions.settings.map { $0.at(\.format) }
 
+    package var repeatsBatches: Bool { true }
+
     package var summary: String { "Firehose requests on \(listen)" }
 
     package func open(_ place: SourcePlace) throws -> any Source { try FirehoseSource(self, place) }

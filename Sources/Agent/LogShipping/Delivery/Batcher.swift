@@ -23,6 +23,8 @@ struct Batcher {
     var beforeSend: (() -> Bool)?
     /// Receives the responses to the batches that are sealed from now on.
     var tally: DeliveryTally?
+    /// Whether the server may join the lines of its batches.
+    var mayBeJoined = false
 
     /// - Parameters:
     ///   - lane: the source's name.
@@ -91,6 +93,7 @@ struct Batcher {
             // A tenant that has met a limit holds back no other.
             batch.lane = batch.tenant.isEmpty ? lane : "\(lane) for \(batch.tenant)"
             batch.comesAgain = comesAgain
+            batch.mayBeJoined = mayBeJoined
             batch.tally = tally
             if !delivery.offer(batch, stored: { left.step() }) { isClosed = true }
         }

@@ -1,6 +1,7 @@
 import Delivery
 import HTTPTransport
 import LogModel
+import LokiAPI
 import Synchronization
 
 /// Sends batches to one server, one after another, each until the server has stored or rejected it. Its thread is ``run()``.
@@ -144,7 +145,8 @@ final class Target: Sendable {
     }
 
     private func push(_ batch: Batch) -> PushOutcome {
-        let request = request(.post, options.url.revealed, type: "application/x-protobuf", body: batch.body, tenant: batch.tenant)
+        var request = request(.post, options.url.revealed, type: "application/x-protobuf", body: batch.body, tenant: batch.tenant)
+        if batch.mayBeJoined { request.headers.append(HTTPHeader(JoinHeader.name, "true")) }
         do throws(HTTPFailure) {
             let response = try http.send(request, bodyMax: 1 << 20)
             if [401, 403].contains(response.status) { reloadCredential() }

@@ -20,17 +20,20 @@ struct DetectStage: Stage {
         var idleSince: Timestamp?
 
         /// - Parameter text: the line without color codes.
-        mutating func accept(_ line: EntryLine, _ text: [UInt8], _ marks: LineMarks, of next: borrowing Record, bytesMax: Int) -> Bool {
+        mutating func accept(
+            _ line: EntryLine, _ text: UnsafeRawBufferPointer, _ marks: LineMarks, of next: borrowing Record, bytesMax: Int
+        ) -> Bool {
             guard record.line.count + 1 + next.line.count <= bytesMax else { return false }
             // A joined line would lose its own priority.
             if let severity = next.labels.valueBytes(of: "severity"), record.labels.valueBytes(of: "severity") != severity { return false }
-            return text.withUnsafeBytes { shape.accept(line, $0, marks, after: record.line) }
+            shape.isFramed = next.isFromSyslog || next.beginsStreamRecord
+            return shape.accept(line, text, marks, after: record.line)
         }
 
         /// Begins the writer's next entry. The records trade places, with their buffers.
         mutating func trade(for next: inout Record, line: EntryLine, sourceTime: Timestamp) {
             swap(&record, &next)
-            shape = EntryShape(line, isFramed: record.isFromSyslog)
+            shape = EntryShape(line)
             self.sourceTime = sourceTime
             lines = 1
             idleSince = nil
@@ -50,8 +53,7 @@ struct DetectStage: Stage {
     private var waitNanoseconds = Timestamp.nanosecondsPerSecond
     private var linesMax = 10_000
     private var held = SlotTable<[Entry]>()
-    private var plain: [UInt8] = []
-    private var recent = RecentLines<EntryLine>()
+    private var reader = EntryLineReader()
     private var futureCount = 0
     private var hasLoggedFuture = false
 
@@ -98,11 +100,6 @@ struct DetectStage: Stage {
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
         if record.isOfAWS { return .keep }
         record.readSyslogFileHeader()
-        var marks = record.line.withUnsafeBytes(LineMarks.init)
-        let hasColors = marks.mayHaveColors && removeColors(of: record.line)
-        if hasColors { marks = plain.withUnsafeBytes(LineMarks.init) }
-        let line = (hasColors ? plain : record.line).withUnsafeBytes { text in recent.value(of: text) { EntryLine(text) } }
-        Self.addFields(of: hasColors ? plain : record.line, marks, traceID: line.header.traceID, to: &record.metadata)
         let writer = Writer(sender: record.sender, isStandardError: record.labels.valueBytes(of: "stream")?.last == UInt8(ascii: "r"))
         // Taken out of the table, so that appending to a line does not copy it.
         var entries = held[record.slot].take() ?? []
@@ -110,9 +107,16 @@ struct DetectStage: Stage {
         // Whichever entry is sent last must advance the position past all lines so far.
         for index in entries.indices { entries[index].record.end = record.end }
         let index = entries.indices.first { entries[$0].writer == writer }
-        if let index, entries[index].lines < linesMax,
-            entries[index].accept(line, hasColors ? plain : record.line, marks, of: record, bytesMax: context.entryBytesMax)
-        {
+        var metadata = exchange(&record.metadata, with: Fields())
+        let (line, isAccepted) = record.line.withUnsafeBytes { bytes in
+            reader.read(bytes) { [linesMax] line, text, marks in
+                Self.addFields(of: text, marks, traceID: line.header.traceID, to: &metadata)
+                guard let index, entries[index].lines < linesMax else { return (line, false) }
+                return (line, entries[index].accept(line, text, marks, of: record, bytesMax: context.entryBytesMax))
+            }
+        }
+        record.metadata = exchange(&metadata, with: Fields())
+        if isAccepted, let index {
             append(record, to: &entries[index])
             applyStatementTime(to: &entries[index], context)
             return .held
@@ -124,7 +128,7 @@ struct DetectStage: Stage {
             entries[index].trade(for: &record, line: line, sourceTime: sourceTime)
             return .keep
         }
-        let shape = EntryShape(line, isFramed: record.isFromSyslog)
+        let shape = EntryShape(line)
         guard joinsLines, !shape.isComplete, entries.count < Self.writersMax else {
             finish(&record, level: shape.level)
             return .keep
@@ -158,21 +162,13 @@ struct DetectStage: Stage {
         return nil
     }
 
-    /// Fills `plain`. Returns false if the line has no color codes.
-    private mutating func removeColors(of line: [UInt8]) -> Bool {
-        plain.removeAll(keepingCapacity: true)
-        return line.withUnsafeBytes { Decolorizer.strip($0, into: &plain) }
-    }
-
     /// Sets the trace ID of a line without color codes, and the fields of Lambda's lines.
     @inline(__always)
-    private static func addFields(of text: [UInt8], _ marks: LineMarks, traceID stated: Range<Int>?, to metadata: inout Fields) {
-        text.withUnsafeBytes { line in
-            if let range = stated ?? (marks.mayHaveTraceID ? TraceIDs.find(in: line) : nil), metadata.index(of: "trace_id") == nil {
-                metadata.append("trace_id", line[range].buffer)
-            }
-            LambdaFields.add(of: line, to: &metadata)
+    private static func addFields(of line: UnsafeRawBufferPointer, _ marks: LineMarks, traceID stated: Range<Int>?, to metadata: inout Fields) {
+        if let range = stated ?? (marks.mayHaveTraceID ? TraceIDs.find(in: line) : nil), metadata.index(of: "trace_id") == nil {
+            metadata.append("trace_id", line[range].buffer)
         }
+        LambdaFields.add(of: line, to: &metadata)
     }
 
     private mutating func append(_ record: Record, to entry: inout Entry) {

@@ -7,9 +7,11 @@ struct Pipeline: Sendable {
 
     /// Whether it has other stages than a source's detection.
     let hasConfiguredStages: Bool
+    let joinsLines: Bool
 
     init(_ stages: [any Stage]) {
         self.stages = stages
+        joinsLines = stages.contains { $0 is DetectStage || $0 is MultilineStage }
         hasConfiguredStages = stages.contains { !($0 is DetectStage) }
     }
 

@@ -52,6 +52,7 @@ package struct SourceFlow {
         senderHosts = options.agentHost.map(SenderHosts.init)
         zones = options.stages.lazy.compactMap { $0 as? DetectStage }.first?.times.zones
         batcher = Batcher(limits, delivery: delivery, lane: options.name, comesAgain: options.kind.comesAgain)
+        batcher.mayBeJoined = options.kind.repeatsBatches && !pipeline.joinsLines
         self.delivery = delivery
         self.lineBytesMax = lineBytesMax
         sentBytesMax = lineBytesMax

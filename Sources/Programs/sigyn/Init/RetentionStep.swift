@@ -17,9 +17,8 @@ struct RetentionStep {
     /// A running server has just flushed its WAL.
     let isFlushed: Bool
 
-    func plan(_ draft: inout ConfigDraft, fittingBytes: Int) throws {
+    func plan(_ draft: inout ConfigDraft, fittingBytes: Int, isNew: Bool) throws {
         let old = draft.config.retention
-        let isNew = try setup.user.acting { try isNewStore(draft, fittingBytes: fittingBytes) }
         var period = setup.options.retention
         var size = setup.options.sizeMax
         if isNew && period == nil && !draft.isSet("retention.period") {
@@ -64,7 +63,7 @@ struct RetentionStep {
     }
 
     /// Whether the store does not exist, or has only what the package has collected since yesterday.
-    private func isNewStore(_ draft: ConfigDraft, fittingBytes: Int) throws -> Bool {
+    func isNewStore(_ draft: ConfigDraft, fittingBytes: Int) throws -> Bool {
         let config = draft.config
         guard config.storage.store.isEmpty else { return false }
         let file = { (name: String) in HostFile(config.storage.directory + "/" + name) }

@@ -57,9 +57,10 @@ struct ErrorGroup {
 
     /// The header on each line of a trace names a host and a process, which must not split the group.
     private func withoutRepeatedHeader(_ text: LineText) -> LineText {
-        guard trace.hasFrames, let first = LinePrefix(text.buffer),
-            let (_, rest) = text.cut(at: "\n")
-        else { return text }
+        guard trace.hasFrames, let (_, rest) = text.cut(at: "\n") else { return text }
+        guard let first = LinePrefix(text.buffer) else {
+            return text.dropFirst(RepeatedPrefix(ofEntry: text)?.end ?? 0)
+        }
         return LinePrefix(rest.buffer)?.writer == first.writer ? text.dropFirst(first.end) : text
     }
 

@@ -29,7 +29,7 @@ public struct Overrides: Sendable {
 
     public var redactsPushes: Bool { ([others] + tenants.values).contains { $0.ingestRules.redacts } }
 
-    func limits(of tenant: String) -> TenantLimits {
+    public func limits(of tenant: String) -> TenantLimits {
         if InternalTenant.isInternal(tenant) { return internalStreams }
         return tenant == Config.Audit.tenant ? audit : tenants[tenant] ?? others
     }

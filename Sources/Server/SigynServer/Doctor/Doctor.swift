@@ -47,7 +47,9 @@ public struct Doctor {
         findings += store.findings
         descriptors()
         memory()
-        if let state = store.state { findings += ProductionDiagnosis(config: config, state: state, clock: clock).findings }
+        guard let state = store.state else { return }
+        findings += SenderDiagnosis(loaded: loaded, state: state, now: clock.now()).findings
+        findings += ProductionDiagnosis(config: config, state: state, clock: clock).findings
     }
 
     private mutating func add(_ grade: Finding.Grade, _ text: String) { findings.append(Finding(grade: grade, text: text)) }

@@ -23,6 +23,7 @@ enum PushFormat: Sendable {
         _ body: UnsafeRawBufferPointer, of request: RouteRequest, limits: TenantLimits, options: PushDecodeOptions, now: Timestamp
     ) throws(APIError) -> DecodedPush {
         var push = try read(body, of: request, limits: limits, options: options, now: now)
+        try LineJoining(request, limits: limits).apply(to: &push, limits: limits)
         Self.arrivalOffsets.apply(to: &push, now: now)
         return push
     }

@@ -226,7 +226,11 @@ final class PushIntake: Sendable {
         let (entries, bytes) = (push.entries.count, push.entries.byteCount)
         unstoredBytes -= bytes
         if entries > 0 { attempts.stored(push.entries, tenant: tenant) }
-        if !isImport && !attempt.origin.isInternal { activity.noteStored(push.entries, from: attempt.origin.client, tenant: tenant) }
+        if !isImport && !attempt.origin.isInternal {
+            activity.noteStored(push.entries, from: attempt.origin.client, tenant: tenant)
+            let joining = LineJoining(attempt.origin.request, limits: attempt.tenantLimits)
+            activity.noteSplitTraces(in: push.entries, joining: joining, tenant: tenant)
+        }
         metrics.pushed(entries: entries, bytes: bytes, bodyBytes: bodyBytes)
         tenantMetrics.pushed(tenant, entries: entries, bytes: bytes)
         return refusal

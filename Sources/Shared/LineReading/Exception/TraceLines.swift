@@ -4,6 +4,7 @@ import LogModel
 struct TraceLines {
     private var rest: LineText
     private let hasPrefixes: Bool
+    private let repeated: (prefix: RepeatedPrefix, first: UnsafeRawBufferPointer)?
     private let lineBreak: UInt8
     private var isFirst = true
     /// The latest line with its indentation, and without a repeated header.
@@ -16,6 +17,8 @@ struct TraceLines {
         // Lambda replaces line feeds with carriage returns, so that CloudWatch keeps one event.
         lineBreak = hasLineFeeds ? 0x0A : 0x0D
         hasPrefixes = hasLineFeeds && LinePrefix(text.buffer) != nil
+        let prefix = hasLineFeeds ? RepeatedPrefix(ofEntry: text) : nil
+        repeated = prefix.map { ($0, text.buffer) }
     }
 
     /// The line is trimmed.
@@ -24,9 +27,7 @@ struct TraceLines {
         let end = rest.base.position(of: lineBreak, in: rest.startIndex..<rest.endIndex)
         var line = rest[..<(end ?? rest.endIndex)]
         rest = rest[line.endIndex...].dropFirst()
-        if hasPrefixes, !isFirst, let prefix = LinePrefix(line.buffer) {
-            line = line.dropFirst(prefix.end)
-        }
+        if !isFirst { line = line.dropFirst(prefixEnd(of: line.buffer)) }
         isFirst = false
         printed = line.ends("\r") ? line.dropLast() : line
         // Python draws a margin beside the members of an exception group.
@@ -37,5 +38,14 @@ struct TraceLines {
             text = text.dropFirst(2).trimmed
         }
         return (text, text.startIndex > line.startIndex)
+    }
+
+    private func prefixEnd(of line: UnsafeRawBufferPointer) -> Int {
+        let known = hasPrefixes ? LinePrefix(line)?.end ?? 0 : 0
+        guard let repeated, let body = repeated.prefix.body(of: line, first: repeated.first)
+        else { return known }
+        // Spaces beyond a known prefix are indentation, also if the first line has them.
+        let extra = line[min(known, body.startIndex)..<body.startIndex]
+        return extra.allSatisfy(Bytes.isSpace) ? known : body.startIndex
     }
 }

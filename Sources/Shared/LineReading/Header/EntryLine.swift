@@ -39,6 +39,11 @@ public struct EntryLine: Sendable {
         return body.kind
     }
 
+    /// The application's text in the line that this was read from.
+    public func text(in line: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
+        line[...].dropFirst(body?.prefix.end ?? 0).buffer
+    }
+
     /// The level of an entry that begins with this line.
     public var level: LogLevel? { header.level ?? role.level }
 

@@ -1,6 +1,7 @@
 import LogModel
 
-/// The header that a collector or a logger repeats on each line, also within a stack trace.
+/// The columns by which a single line shows that they stand before the application's text, and that
+/// name its writer. Any other prefix is found by comparison, as a ``RepeatedPrefix``.
 ///
 ///     Aug 20 10:00:00 ip-10-0-1-5 web[311]: …     web-1  | …     F, [2026-08-20T10:00:00 #7] FATAL -- : [REQUEST-ID] …
 public struct LinePrefix: Sendable {

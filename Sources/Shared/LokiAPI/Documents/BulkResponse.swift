@@ -25,6 +25,7 @@ public enum BulkResponse {
         for (index, group) in rejections.groups.enumerated() {
             for item in group.items { results[item] = index + 1 }
         }
+        for (item, leader) in items.leaders { results[item] = results[leader] }
         var list = [UInt8(ascii: "[")]
         var isListed = [Bool](repeating: false, count: statuses.count)
         for (item, result) in results.enumerated() {

@@ -20,6 +20,8 @@ public struct PushItems: Sendable, Equatable {
     var byRow: [Int] = []
     /// The items of each stream, after validation.
     private(set) var byStream: [Labels: [Int]] = [:]
+    /// For each item whose line was joined to another, the item whose status it shares.
+    private(set) var leaders: [Int: Int] = [:]
 
     public init() {}
 
@@ -29,6 +31,17 @@ public struct PushItems: Sendable, Equatable {
         actions.append(action)
         targets.append(Target(index: names.count..<indexEnd, identifier: indexEnd..<names.count + own.count))
         names += own
+    }
+
+    /// Follows the joining of lines.
+    ///
+    /// - Parameter rows: for each row, the row that now has its text.
+    public mutating func joinRows(_ rows: [Int]) {
+        var firsts: [Int] = []
+        for (item, row) in zip(byRow, rows) {
+            if row == firsts.count { firsts.append(item) } else { leaders[item] = firsts[row] }
+        }
+        byRow = firsts
     }
 
     /// Follows the ingest rules, whose dropped entries count as accepted.

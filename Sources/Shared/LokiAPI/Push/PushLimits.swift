@@ -34,6 +34,8 @@ public struct PushLimits: Sendable, Equatable {
     public var logLevelFields = LevelFields.standard
     /// Whether equal entries of one push are stored a nanosecond apart, instead of once.
     public var keepDuplicateEntries = false
+    /// Whether the lines of a stack trace, and the parts of a long line, become one entry.
+    public var joinLines = false
     /// How the documents of `_bulk` become entries.
     public var documentFields = DocumentFields.elasticCommonSchema
 

@@ -22,6 +22,10 @@ public struct Record: Sendable {
     public var isIdentifiedEvent = false
     /// Whether it was parsed as a syslog message.
     public var isFromSyslog = false
+    /// Whether it is the first line of a record of Firehose, which may continue the record before.
+    public var beginsStreamRecord = false
+    /// Whether ``time`` is that of an export's envelope, which was written just after the line.
+    public var isUnwrapped = false
     /// Whether ``time`` is from a syslog header without a zone, read as UTC.
     public var hasZonelessTime = false
     /// Whether its `severity` is one that senders give to all lines by default.
@@ -59,7 +63,7 @@ public struct Record: Sendable {
         self.time = time
         givenTime = time
         assumedTime = nil
-        isIdentifiedEvent = false
+        (isIdentifiedEvent, beginsStreamRecord, isUnwrapped) = (false, false, false)
         if window != WriteWindow() { window = WriteWindow() }
         (isFromSyslog, hasZonelessTime, hasDefaultPriority) = (false, false, false)
         (senderHost, program) = (nil, nil)

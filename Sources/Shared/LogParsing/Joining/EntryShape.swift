@@ -5,7 +5,7 @@ import LogModel
 ///
 /// It knows nothing of earlier entries. An agent resumes a file at the start of an entry, and must
 /// then cut it as before, or the server could not deduplicate it (decision 0056).
-struct EntryShape: Sendable {
+public struct EntryShape: Sendable {
     /// A line that may continue the entry, without a prefix that it repeats.
     private struct Candidate {
         let header: LineHeader
@@ -21,29 +21,41 @@ struct EntryShape: Sendable {
     /// Lines that all begin with this many spaces are aligned, rather than indented.
     private static let paddingMax = 2
 
-    private(set) var level: LogLevel?
+    public private(set) var level: LogLevel?
     /// Set by the line that states the time of a slow query, if the first line does not.
-    private(set) var statementTime: Timestamp?
+    public private(set) var statementTime: Timestamp?
     private var state = TraceState.message
     private let first: FirstHeader
-    /// Each line was sent as a message of its own.
-    private let isFramed: Bool
+    /// The next line was sent as a message of its own.
+    public var isFramed = false
+    /// What the latest line shows about the entry.
+    private(set) var evidence = TraceEvidence.absent
     private var firstLine: FirstLine?
+    /// Set once a line of a trace has repeated the beginning of the first.
+    private var repeated: RepeatedPrefix?
     private var lineCount = 1
-    private var hasFrames = false
+    private(set) var hasFrames = false
     /// The last line was a frame of Python without indentation, so the next one is its source code.
     private var expectsSource = false
 
     /// Whether no line can continue it.
-    var isComplete: Bool { first.syntax == .json }
+    public var isComplete: Bool { first.syntax == .json }
+
+    var isError: Bool { Self.isAtLeast(.error, level) }
 
     @inline(__always)
-    init(_ line: EntryLine, isFramed: Bool = false) {
-        self.isFramed = isFramed
+    public init(_ line: EntryLine) {
         first = FirstHeader(line)
         level = line.level
         if line.role != .cause { advance(line.role) }
         if line.header.isJavaLogging { state = .expectingLevel }
+    }
+
+    /// Begins in the middle of a stack trace, whose head was part of another entry.
+    init(fragment line: EntryLine, isOfPython: Bool) {
+        self.init(line)
+        level = .error
+        state = line.role == .cause ? .cause : isOfPython ? .traceback : .trace
     }
 
     /// Returns false if the line begins another entry.
@@ -51,14 +63,20 @@ struct EntryShape: Sendable {
     /// - Parameters:
     ///   - text: the line without color codes.
     ///   - entry: the entry so far.
-    mutating func accept(
+    public mutating func accept(
         _ line: EntryLine, _ text: UnsafeRawBufferPointer, _ marks: LineMarks, after entry: [UInt8]
     ) -> Bool {
         defer { lineCount += 1 }
+        evidence = .absent
         if isComplete || !line.header.hasTime && SlowQueryLine.isBanner(text) { return false }
         if first.slowQuery != nil { return acceptSlowQuery(line.header, text) }
         if line.header.slowQuery != nil { return false }
         if marks.mayBePostgres && Self.isPostgresDetail(text, of: entry) { return true }
+        if repeated != nil || mayRepeatPrefix(line, text),
+            let isAccepted = acceptBehindRepeatedPrefix(line, text, after: entry)
+        {
+            return isAccepted
+        }
         if line.header.hasTime && line.body == nil { return false }
         if lineCount == 1, line.role != .frame, Self.hasSeveralLines(entry) { return false }
         // Rails repeats only its tags on the further lines of a message.
@@ -67,12 +85,14 @@ struct EntryShape: Sendable {
         {
             guard body.prefix.writer == writer, !body.header.hasTime else { return false }
             let text = text[body.prefix.end...].buffer
-            return accept(body, text, isSimultaneous: isSimultaneous(line.header), after: entry)
+            let candidate = Candidate(header: body.header, kind: body.kind, text: text, isLogged: false)
+            return accept(prefixed: candidate, isSimultaneous: isSimultaneous(line.header), after: entry)
         }
         if line.header.hasTime { return false }
         if state == .expectingLevel, line.header.syntax == .text, line.header.level != nil {
             level = line.header.level
             state = .message
+            evidence = .indentation
             return true
         }
         // Most lines of a log without timestamps end here, and need no look at the first line.
@@ -142,8 +162,7 @@ struct EntryShape: Sendable {
     /// A line that repeats the prefix of the first may be a message of its own, so it is joined
     /// only if it is part of a stack trace or of the same write.
     private mutating func accept(
-        _ body: EntryLine.Body, _ text: UnsafeRawBufferPointer, isSimultaneous: Bool,
-        after entry: [UInt8]
+        prefixed body: Candidate, isSimultaneous: Bool, after entry: [UInt8]
     ) -> Bool {
         if isSimultaneous { findException(in: entry, before: body.kind) }
         switch (state, body.kind) {
@@ -159,8 +178,44 @@ struct EntryShape: Sendable {
         case (_, .other), (_, .possibleHeader): return false
         default: break
         }
-        let line = Candidate(header: body.header, kind: body.kind, text: text, isLogged: false)
-        return accept(line, after: entry)
+        return accept(body, after: entry)
+    }
+
+    /// Whether a line without a role of its own may have one behind a prefix.
+    @inline(__always)
+    private func mayRepeatPrefix(_ line: EntryLine, _ text: UnsafeRawBufferPointer) -> Bool {
+        guard line.header.hasTime else { return line.role == .other || line.role == .possibleHeader }
+        return lineCount == 1 && first.hasTime && line.header.syntax == .text
+            && TraceCue.isIn(text) && (line.role == .other || line.role == .possibleHeader)
+    }
+
+    /// Returns nil if the line is not to be read behind a repeated prefix.
+    private mutating func acceptBehindRepeatedPrefix(
+        _ line: EntryLine, _ text: UnsafeRawBufferPointer, after entry: [UInt8]
+    ) -> Bool? {
+        let known = repeated
+        let found = FirstLine.withText(of: entry) { first -> (RepeatedPrefix, TraceLine)? in
+            guard let prefix = known ?? RepeatedPrefix(text, repeating: first),
+                prefix.end > line.body?.prefix.end ?? 0, prefix.body(of: text, first: first) != nil
+            else { return nil }
+            return (prefix, known == nil ? TraceLine(first[...].dropFirst(prefix.end).buffer) : .other)
+        }
+        guard let (prefix, firstKind) = found else { return nil }
+        let bodyText = text[...].dropFirst(prefix.end).buffer
+        let body = EntryLine(bodyText)
+        if known == nil {
+            // Two logged messages may name exceptions, but only a trace has frames.
+            let isTrace =
+                line.header.hasTime
+                ? TraceEvidence.isFrame(bodyText, kind: body.kind)
+                : TraceEvidence(body.kind, text: bodyText, in: .message) == .trace
+            guard isTrace else { return nil }
+            repeated = prefix
+            if lineCount == 1 && firstKind != .cause { advance(firstKind) }
+        }
+        if body.header.hasTime { return false }
+        let candidate = Candidate(header: body.header, kind: body.kind, text: bodyText, isLogged: false)
+        return accept(prefixed: candidate, isSimultaneous: false, after: entry)
     }
 
     /// Notes an exception whose message begins in the first line, as `console.error` prints it.
@@ -185,6 +240,7 @@ struct EntryShape: Sendable {
         // An ordinary message must not hide the crash that has followed it.
         let isFirstFrame = state == .traceback && line.kind == .frame && !hasFrames
         if isFirstFrame && !isProblem && LineCues.isOutermostFrame(line.text) { level = .error }
+        evidence = TraceEvidence(line.kind, text: line.text, in: state)
         advance(line.kind)
         expectsSource = state == .traceback && line.kind == .frame && !line.header.isIndented
         return true
@@ -225,7 +281,6 @@ struct EntryShape: Sendable {
     /// Whether a line with a level or fields is part of a message whose header also has a time.
     private func isQuoted(_ line: Candidate, in entry: [UInt8]) -> Bool {
         if line.header.isBareMessage { return false }
-        let isError = Self.isAtLeast(.error, level)
         // An error inside an ordinary entry would be missed by every alert.
         if Self.isAtLeast(.error, line.header.level) && !isError { return false }
         if line.kind == .frame || LineCues.isOpen(entry) { return true }

@@ -37,7 +37,7 @@ struct FirstLine: Sendable {
             || line.role == .possibleHeader && LevelDetector.headerLevel(of: text) != nil
     }
 
-    private static func withText<Value>(
+    static func withText<Value>(
         of entry: [UInt8], _ body: (UnsafeRawBufferPointer) -> Value
     ) -> Value {
         entry.withUnsafeBytes { entry in

@@ -1,0 +1,110 @@
+import LineReading
+import LogModel
+
+/// Finds the parts into which Docker or a Kubernetes runtime has cut a long line, by the metadata
+/// that agents pass on.
+struct LineParts {
+    private struct Part {
+        /// Empty unless Docker's ID is passed on.
+        var identifier = UnsafeRawBufferPointer(start: nil, count: 0)
+        /// From 1.
+        var ordinal: Int?
+        var isLast: Bool?
+        /// Only `part` numbers it, a name that applications use too.
+        var isDoubtful = false
+    }
+
+    let bytesMax: Int
+
+    /// Docker cuts at 16 KiB, and Fluent Bit drops the bytes of a character that this divides.
+    private static let partBytesMin = (16 << 10) - 4
+    private static let ordinalDigitsMax = 6
+    /// The encoded metadata of any part has one of these.
+    private static let cues = ["part", "logtag", "\u{2}_p"].map { Array($0.utf8) }
+
+    static func isMark(_ name: LineText) -> Bool {
+        name.equals("part") || name.equals("logtag") || name.equals("_p")
+            || name.begins("partial_")
+                && (name.equals("partial_id") || name.equals("partial_ordinal")
+                    || name.equals("partial_last") || name.equals("partial_message"))
+    }
+
+    func links(in entries: PushedEntries) -> RowLinks {
+        var links = RowLinks(rowCount: entries.count, joinsParts: true)
+        let columns = entries.columns
+        columns.metadata.withUnsafeBytes { metadata in
+            guard Self.cues.contains(where: { Bytes.find($0, in: metadata) != nil }) else { return }
+            var writers = RowWriters()
+            for stream in entries.streams {
+                writers.forEach(in: stream.rows, of: columns) {
+                    join($0, of: columns, metadata: metadata, &links)
+                }
+            }
+        }
+        return links
+    }
+
+    private func join(
+        _ rows: [Int], of columns: EntryColumns, metadata: UnsafeRawBufferPointer,
+        _ links: inout RowLinks
+    ) {
+        func part(_ index: Int) -> Part? { Self.part(metadata[columns.metadataRange(rows[index])].buffer) }
+        func size(_ index: Int) -> Int { columns.lineRange(rows[index]).count }
+        var start = 0
+        var continuesEntry = false
+        while start < rows.count {
+            guard let first = part(start) else {
+                start += 1
+                continue
+            }
+            let isFragment = continuesEntry || !first.isDoubtful && first.ordinal ?? 1 > 1
+            var last = first
+            var end = start + 1
+            var bytes = size(start)
+            continuesEntry = false
+            while end < rows.count, let next = part(end),
+                Self.continues(last, ofSize: size(end - 1), with: next)
+            {
+                continuesEntry = bytes + size(end) > bytesMax
+                if continuesEntry { break }
+                bytes += size(end)
+                last = next
+                end += 1
+            }
+            links.join(rows[start..<end])
+            let isLater = first.ordinal ?? 1 > 1
+            let isDockers = end - start > 1 || size(start) >= Self.partBytesMin
+            if isFragment || isLater && isDockers {
+                links.markFragment(rows[start])
+            } else if end - start > 1 && !continuesEntry && last.isLast != false {
+                links.markWholeLine(rows[start])
+            }
+            start = end
+        }
+    }
+
+    private static func continues(_ part: Part, ofSize size: Int, with next: Part) -> Bool {
+        guard part.isLast != true, Bytes.equal(part.identifier, next.identifier) else { return false }
+        if part.isDoubtful && size < partBytesMin { return false }
+        guard let ordinal = part.ordinal else { return part.isLast == false && next.ordinal == nil }
+        return next.ordinal == ordinal + 1
+    }
+
+    private static func part(_ metadata: UnsafeRawBufferPointer) -> Part? {
+        var part = Part()
+        MetadataPairs.forEach(in: metadata) { name, value in
+            if name.equals("partial_id") {
+                part.identifier = value.buffer
+            } else if name.equals("part") || name.equals("partial_ordinal") {
+                guard value.count <= ordinalDigitsMax, value.allSatisfy(Bytes.isDigit) else { return }
+                part.ordinal = value.reduce(0) { $0 * 10 + Int($1 - 0x30) }
+                part.isDoubtful = name.equals("part")
+            } else if name.equals("partial_last") {
+                part.isLast = value.equals("true")
+            } else if name.equals("logtag") || name.equals("_p") {
+                if value.equals("P") || value.equals("F") { part.isLast = value.equals("F") }
+            }
+        }
+        return part.ordinal == nil && part.isLast == nil ? nil : part
+    }
+}

@@ -1,0 +1,42 @@
+import LogModel
+
+/// Joins the parts of long lines, and then the lines of stack traces, within one push.
+///
+/// The result depends on nothing but the push, so a retry gives the same entries (decision 0101).
+public struct PushJoiner: Sendable {
+    public struct Joined: Sendable {
+        public var entries: PushedEntries
+        /// For each row of the push, the row that now has its text.
+        public var rows: [Int]
+    }
+
+    /// Beyond this size, a new entry begins.
+    public let bytesMax: Int
+    /// Reads every line, for comparison with the result of skipping those without a cue.
+    public var isPlain = false
+    /// False for a tenant whose entries may have no metadata.
+    public var marksFragments = true
+
+    public init(bytesMax: Int) { self.bytesMax = bytesMax }
+
+    /// Returns nil if the push stays as it is.
+    public func join(_ entries: PushedEntries) -> Joined? {
+        let lines = LineParts(bytesMax: bytesMax).links(in: entries).apply(to: entries, marksFragments: marksFragments)
+        let whole = lines?.entries ?? entries
+        guard var traces = traceLinks(in: whole).apply(to: whole, marksFragments: marksFragments) else { return lines }
+        if let lines { traces.rows = lines.rows.map { traces.rows[$0] } }
+        return traces
+    }
+
+    private func traceLinks(in entries: PushedEntries) -> RowLinks {
+        var links = RowLinks(rowCount: entries.count, joinsParts: false)
+        var writers = RowWriters()
+        entries.columns.lines.withUnsafeBytes { lines in
+            var joiner = TraceJoiner(entries.columns, lines: lines, bytesMax: bytesMax, isPlain: isPlain)
+            for stream in entries.streams where joiner.mayHaveTrace(in: stream.rows) {
+                writers.forEach(in: stream.rows, of: entries.columns) { joiner.join($0, &links) }
+            }
+        }
+        return links
+    }
+}

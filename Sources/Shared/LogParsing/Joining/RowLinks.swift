@@ -1,0 +1,105 @@
+import LineReading
+import LogModel
+
+/// Which rows of a push continue which, and the entries that this makes.
+struct RowLinks {
+    private struct Link {
+        var next: Int?
+        var isContinuation = false
+        var isFragment = false
+        var isWholeLine = false
+    }
+
+    private let rowCount: Int
+    /// Parts are joined without a line break.
+    private let joinsParts: Bool
+    /// By row; empty as long as nothing changes.
+    private var links: [Link] = []
+
+    /// The level keeps a fragment out of the errors, whatever words it has.
+    private static let fragmentLabels = [Label("detected_level", "info"), Label("fragment", "true")]
+
+    init(rowCount: Int, joinsParts: Bool) {
+        self.rowCount = rowCount
+        self.joinsParts = joinsParts
+    }
+
+    /// - Parameter rows: ascending, and of one stream.
+    mutating func join(_ rows: ArraySlice<Int>) {
+        for (row, next) in zip(rows, rows.dropFirst()) {
+            self[row].next = next
+            self[next].isContinuation = true
+        }
+    }
+
+    /// Marks the first row of an entry whose beginning is in another entry.
+    mutating func markFragment(_ row: Int) { self[row].isFragment = true }
+
+    /// Marks the first row of a line that has all of its parts, and no longer needs their numbers.
+    mutating func markWholeLine(_ row: Int) { self[row].isWholeLine = true }
+
+    private subscript(row: Int) -> Link {
+        get { links.isEmpty ? Link() : links[row] }
+        set {
+            if links.isEmpty { links = Array(repeating: Link(), count: rowCount) }
+            links[row] = newValue
+        }
+    }
+
+    /// An entry has the time and metadata of its first row. Returns nil if nothing changes.
+    func apply(to entries: PushedEntries, marksFragments: Bool) -> PushJoiner.Joined? {
+        if links.isEmpty { return nil }
+        let old = entries.columns
+        var columns = EntryColumns()
+        columns.reserve(rows: rowCount, bytes: old.lines.count + rowCount)
+        var streams = entries.streams
+        var newRows = [Int](repeating: 0, count: rowCount)
+        var text: [UInt8] = []
+        old.lines.withUnsafeBytes { lines in
+            old.metadata.withUnsafeBytes { allMetadata in
+                for index in streams.indices {
+                    let start = columns.count
+                    for row in streams[index].rows where !links[row].isContinuation {
+                        var link = links[row]
+                        link.isFragment = link.isFragment && marksFragments
+                        let time = old.timestamps[row]
+                        let metadata = allMetadata[old.metadataRange(row)].buffer
+                        newRows[row] = columns.count
+                        if link.next == nil && !link.isFragment && !link.isWholeLine {
+                            let line = lines[old.lineRange(row)].buffer
+                            columns.append(time: time, line: line, metadata: metadata)
+                            continue
+                        }
+                        text.removeAll(keepingCapacity: true)
+                        text.append(contentsOf: lines[old.lineRange(row)].buffer)
+                        var last = row
+                        while let next = links[last].next {
+                            let isTerminated = lines[old.lineRange(last)].last == 0x0A
+                            if !joinsParts && !isTerminated { text.append(0x0A) }
+                            text.append(contentsOf: lines[old.lineRange(next)].buffer)
+                            newRows[next] = columns.count
+                            last = next
+                        }
+                        Self.metadata(metadata, of: link).withUnsafeBytes { metadata in
+                            text.withUnsafeBytes { columns.append(time: time, line: $0, metadata: metadata) }
+                        }
+                    }
+                    streams[index].rows = start..<columns.count
+                }
+            }
+        }
+        columns.trim()
+        return PushJoiner.Joined(entries: PushedEntries(streams: streams, columns: columns), rows: newRows)
+    }
+
+    private static func metadata(_ encoded: UnsafeRawBufferPointer, of link: Link) -> [UInt8] {
+        guard link.isFragment || link.isWholeLine else { return Array(encoded) }
+        var pairs: [Label] = []
+        MetadataPairs.forEach(in: encoded) { name, value in
+            if link.isWholeLine && LineParts.isMark(name) { return }
+            if link.isFragment && (name.equals("detected_level") || name.equals("fragment")) { return }
+            pairs.append(Label(String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self)))
+        }
+        return MetadataCodec.encode(link.isFragment ? pairs + fragmentLabels : pairs)
+    }
+}

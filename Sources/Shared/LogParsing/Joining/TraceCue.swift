@@ -1,0 +1,70 @@
+import LineReading
+import LogModel
+
+/// Tests that spare most lines of a push any further reading. No entry is joined without a cue.
+public enum TraceCue {
+    private typealias Lanes = SIMD16<UInt8>
+
+    /// Frames behind a prefix begin within this many bytes.
+    private static let searchedBytesMax = 256
+    /// The first frames of a stream tell whether its traces are split.
+    private static let examinedLinesMax = 32
+
+    /// Whether the line is indented, begins with an exception's name, or may have a frame behind a
+    /// prefix.
+    static func isIn(_ line: UnsafeRawBufferPointer) -> Bool {
+        guard let first = line.first, first != UInt8(ascii: "{") else { return false }
+        if first == 0x20 || first == 0x09 || line.has("** (") { return true }
+        if first.isUppercase || first.isLowercase, beginsWithException(line) { return true }
+        return mayHaveFrame(line.prefix(searchedBytesMax).buffer)
+    }
+
+    /// Counts, up to a small limit, the rows that consist of a single frame.
+    public static func loneFrameCount(in rows: Range<Int>, of columns: EntryColumns) -> Int {
+        columns.lines.withUnsafeBytes { lines in
+            var examinedCount = 0
+            var frameCount = 0
+            for row in rows where examinedCount < examinedLinesMax {
+                let line = lines[columns.lineRange(row)]
+                guard line.first?.isOne(of: " \t#") == true else { continue }
+                examinedCount += 1
+                if line.trimmed.contains(0x0A) { continue }
+                let text = line.buffer
+                if TraceEvidence.isFrame(text, kind: TraceLine(text)) { frameCount += 1 }
+            }
+            return frameCount
+        }
+    }
+
+    private static func beginsWithException(_ line: UnsafeRawBufferPointer) -> Bool {
+        let word = line[...].prefix(searchedBytesMax).prefix { $0 > 0x20 }
+        return (word.ends(":") ? word.dropLast() : word).hasExceptionSuffix
+    }
+
+    /// Searches for a tab, ` at`, `e "`, `#0`, `:in` and `+0x` in one pass.
+    private static func mayHaveFrame(_ line: UnsafeRawBufferPointer) -> Bool {
+        let last = line.count - Lanes.scalarCount - 2
+        guard last >= 0 else { return line.has("#0") || line.has("at ") }
+        var found = SIMDMask<SIMD16<Int8>>(repeating: false)
+        var at = 0
+        while true {
+            let first = line.loadUnaligned(fromByteOffset: at, as: Lanes.self)
+            let second = line.loadUnaligned(fromByteOffset: at &+ 1, as: Lanes.self)
+            let third = line.loadUnaligned(fromByteOffset: at &+ 2, as: Lanes.self)
+            found .|= equal(first, "\t") .| (equal(first, "#") .& equal(second, "0"))
+            found .|= equal(first, " ") .& equal(second, "a") .& equal(third, "t")
+            found .|= equal(first, "e") .& equal(second, " ") .& equal(third, "\"")
+            found .|= equal(first, ":") .& equal(second, "i") .& equal(third, "n")
+            found .|= equal(first, "+") .& equal(second, "0") .& equal(third, "x")
+            if at == last { break }
+            at = min(at &+ Lanes.scalarCount, last)
+        }
+        let halves = unsafeBitCast(found, to: SIMD2<UInt64>.self)
+        return halves[0] | halves[1] != 0 || line.has("at ")
+    }
+
+    @inline(__always)
+    private static func equal(_ lanes: Lanes, _ byte: Unicode.Scalar) -> SIMDMask<SIMD16<Int8>> {
+        lanes .== Lanes(repeating: UInt8(ascii: byte))
+    }
+}

@@ -1,0 +1,37 @@
+import LineReading
+import LogModel
+
+/// How strongly a line that continues an entry shows that the entry is a stack trace.
+enum TraceEvidence: Comparable {
+    /// The line could be any other output.
+    case absent
+    /// The line cannot stand alone: it is indented, blank, or a detail of a trace.
+    case indentation
+    /// The line is a frame, an exception or the heading of a trace.
+    case trace
+
+    /// - Parameter state: that of the entry before the line.
+    init(_ kind: TraceLine, text: UnsafeRawBufferPointer, in state: TraceState) {
+        switch kind {
+        case .traceback, .syntaxError, .rubyError, .exception, .qualifiedException: self = .trace
+        case .frame, .detail: self = Self.isFrame(text, kind: kind) ? .trace : .indentation
+        case .indented, .blank, .cause, .marker: self = .indentation
+        default: self = state == .traceback || state == .expectingLine ? .trace : .absent
+        }
+    }
+
+    /// Rules out prose and SQL, whose indented lines may also begin with `at` or `from`.
+    static func isFrame(_ line: UnsafeRawBufferPointer, kind: TraceLine) -> Bool {
+        let text = line[...].trimmed
+        if kind == .detail {
+            let rest = text.dropFirst().drop(while: Bytes.isDigit)
+            return text.begins("#") && (rest.begins(" /") || rest.begins(" [internal"))
+        }
+        guard kind == .frame else { return false }
+        if text.begins("from ") { return text.cut(at: ":in ") != nil }
+        if text.begins("File ") { return text.begins("File \"") }
+        guard text.begins("at ") else { return true }
+        return text.contains(UInt8(ascii: "(")) || text.contains(UInt8(ascii: "/"))
+            || !text.dropFirst(3).contains(0x20) && text.dropFirst(3).contains { !Bytes.isDigit($0) && $0 != 0x3A }
+    }
+}

@@ -56,6 +56,7 @@ public final class Backfill {
         labeler = source.kind.backfillLabeler(flow)
         var format = source.kind.format
         format.format = source.backfillFormat ?? format.format
+        format.unwrapsExports = flow.pipeline.detects
         reader = ObjectReader(format, flow: flow, lineBytesMax: flow.readBytesMax)
         if let syslog = source.kind as? SyslogOptions, source.backfillFormat ?? .syslog == .syslog {
             reader.lines.syslog = SyslogMessages(syslog, flow: flow)

@@ -13,11 +13,14 @@ package final class LocalReader {
     package static let rawLineBytesMax = 64 << 20
     /// A longer line is cut. No server limits these lines, and a search must see their ends.
     package static let lineBytesMax = 16 << 20
+    private static let requestMarks = ["START RequestId: ", #""platform.start""#].map { Array($0.utf8) }
     private static let slowQueryMark = Array("\n# ".utf8)
 
     private let reader: ObjectReader
     private let detects: Bool
     private var mayHaveSlowQueries = false
+    /// Lambda's lines get the ID of their request from an earlier line, which must not be skipped.
+    private var hasLambdaRequests = false
 
     /// - Parameters:
     ///   - path: nil for a pipe.
@@ -48,8 +51,9 @@ package final class LocalReader {
         // As metadata, the name would make `error` match all lines of error.log.
         if let path { flow.baseLabels.set("filename", Nearby.realpath(path)) }
         self.detects = detects
-        reader = ObjectReader(
-            detects ? .automatic : FormatOptions(), flow: flow, lineBytesMax: flow.sentBytesMax)
+        var format = detects ? .automatic : FormatOptions()
+        format.unwrapsExports = detects
+        reader = ObjectReader(format, flow: flow, lineBytesMax: flow.sentBytesMax)
         reader.begin(key: path ?? "-", time: time)
         reader.text.isLiteral = !detects
     }
@@ -72,7 +76,7 @@ package final class LocalReader {
     package func endEntry() { reader.lines.flow.flush(all: true) }
 
     /// Whether entries consist of the bytes of their lines. False until the format is known.
-    package var isVerbatim: Bool { reader.isVerbatim }
+    package var isVerbatim: Bool { reader.isVerbatim && !hasLambdaRequests }
 
     package var untimed: UntimedCounts { reader.lines.flow.untimed }
 
@@ -81,8 +85,9 @@ package final class LocalReader {
 
     /// Must see all text before boundaries are sought in it.
     package func preview(_ text: UnsafeRawBufferPointer) {
-        guard detects, !mayHaveSlowQueries else { return }
-        mayHaveSlowQueries = Bytes.find(Self.slowQueryMark, in: text) != nil
+        guard detects else { return }
+        mayHaveSlowQueries = mayHaveSlowQueries || Bytes.find(Self.slowQueryMark, in: text) != nil
+        hasLambdaRequests = hasLambdaRequests || Self.requestMarks.contains { Bytes.find($0, in: text) != nil }
     }
 
     /// Whether reading can stop before this line, and resume at it.

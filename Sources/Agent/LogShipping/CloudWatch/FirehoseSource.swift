@@ -134,6 +134,8 @@ final class FirehoseSource: Source {
     /// Stores every readable record. If there are others the request fails, so that Firehose keeps it in its backup bucket in the end.
     private func read(_ records: [JSONValue], of request: Request, _ identifier: String, _ time: Timestamp) -> Response {
         var failures: [String] = []
+        reader.lines.beginRecords()
+        defer { reader.lines.endRecords() }
         for (index, record) in records.enumerated() {
             guard let data = record["data"]?.string.flatMap({ Base64.decoded($0.utf8) }) else {
                 reader.lines.flow.reject()

@@ -40,6 +40,18 @@ struct LogEvents: Equatable, Sendable {
 }
 
 extension LogEvents.Event {
+    /// Whether the message has the ID of its request.
+    var statesRequest: Bool {
+        var (message, fields) = (message, Fields())
+        message.withUTF8 { LambdaFields.add(of: UnsafeRawBufferPointer($0), to: &fields) }
+        return !fields.isEmpty
+    }
+
+    var lambdaBoundary: LambdaBoundary? {
+        var message = message
+        return message.withUTF8 { LambdaBoundary(UnsafeRawBufferPointer($0)) }
+    }
+
     init?(_ value: JSONValue) {
         guard let message = value["message"]?.string, let time = value["timestamp"]?.integer else { return nil }
         self.init(identifier: value["id"]?.string ?? value["eventId"]?.string ?? "", milliseconds: time, message: message)

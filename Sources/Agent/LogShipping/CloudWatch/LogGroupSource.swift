@@ -1,5 +1,6 @@
 import AWS
 import LogModel
+import LogParsing
 import ObjectStores
 
 /// Asks log groups again and again for what is new. What was read is remembered on disk once it is stored.
@@ -20,6 +21,8 @@ final class LogGroupSource: Source {
     private var problems: [String: SourceProblem] = [:]
     /// By pattern, the groups of its last listing. They are polled while a listing fails.
     private var listed: [String: [LogsClient.Group]] = [:]
+    /// The groups in which Lambda has marked a request.
+    private var functions: Set<String> = []
     /// How far this machine's clock is ahead of AWS', in milliseconds.
     private var clockAhead: Int64 = 0
 
@@ -157,12 +160,19 @@ final class LogGroupSource: Source {
             if let date = next.date { clockAhead = max(0, (world.clock.now().saturatingSubtract(date)) / 1_000_000 - 5000) }
             page = next.next
             found += next.events.count
-            for event in next.events {
+            let lines = next.events.map { LogEvents.Event(identifier: $0.identifier, milliseconds: $0.milliseconds, message: $0.message) }
+            let requests = requests(of: lines, in: next.events.map(\.stream), group: group)
+            for (event, (line, request)) in zip(next.events, zip(lines, requests)) {
                 newest = max(newest ?? .min, event.milliseconds)
+                // A later pass sees more of the request. Sent now, the line could come again with its ID, and be stored twice.
+                let isOfFunction = request == .unknown && functions.contains(group) && event.stream.contains("]")
+                if pass == .first && isOfFunction && !line.statesRequest {
+                    paces[group] = nil
+                    continue
+                }
                 guard let hash = progress.take(event) else { continue }
                 new.append(hash)
-                let line = LogEvents.Event(identifier: event.identifier, milliseconds: event.milliseconds, message: event.message)
-                reader.lines.take(line, of: event.stream)
+                reader.lines.take(line, of: event.stream, in: request)
             }
             reader.lines.flow.tick()
         } while page != nil && !isOver
@@ -182,6 +192,15 @@ final class LogGroupSource: Source {
             state.save(force: false)
         }
         if let failure { throw failure }
+    }
+
+    /// Returns Lambda's request for each event of a page.
+    private func requests(of events: [LogEvents.Event], in streams: [String], group: String) -> [LambdaRequests.Request] {
+        // A filter may leave out the end of one request and the start of the next.
+        guard options.pattern?.isEmpty != false else { return events.map { _ in .outside } }
+        let boundaries = events.map(\.lambdaBoundary)
+        if boundaries.contains(where: { $0 != nil }) { functions.insert(group) }
+        return LambdaRequests.requests(of: Array(zip(streams, boundaries)))
     }
 }
 

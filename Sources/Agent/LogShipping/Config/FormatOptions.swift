@@ -12,6 +12,8 @@ public struct FormatOptions: Sendable {
 
     /// Of events of CloudWatch Logs: else it is metadata.
     var labelsLogStream = false
+    /// Whether `auto` also recognizes what tools print and consoles export.
+    var unwrapsExports = false
     var hasAWSLabels = false
     var hasLegacyCloudWatchLabels = false
 

@@ -57,7 +57,7 @@ struct DetectStage: Stage {
     private var futureCount = 0
     private var hasLoggedFuture = false
 
-    /// Lines of further writers in one slot are not joined.
+    /// A further writer in one slot ends the entry that has waited longest.
     private static let writersMax = 64
 
     static let settings: [Setting<DetectStage>] = [
@@ -123,13 +123,15 @@ struct DetectStage: Stage {
         }
         let sourceTime = record.time
         begin(&record, line.header, context)
-        if let index {
+        let oldest = entries.count < Self.writersMax ? nil : entries.indices.min { entries[$0].record.start < entries[$1].record.start }
+        if let index = index ?? oldest {
             finish(&entries[index])
+            entries[index].writer = writer
             entries[index].trade(for: &record, line: line, sourceTime: sourceTime)
             return .keep
         }
         let shape = EntryShape(line)
-        guard joinsLines, !shape.isComplete, entries.count < Self.writersMax else {
+        guard joinsLines, !shape.isComplete else {
             finish(&record, level: shape.level)
             return .keep
         }

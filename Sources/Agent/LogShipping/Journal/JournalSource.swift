@@ -28,7 +28,6 @@ final class JournalSource: Source {
     private var lastTime: Timestamp = 0
 
     private static let promtailSeverities = ["emerg", "alert", "crit", "error", "warning", "notice", "info", "debug"]
-    private static let severities = ["emerg", "alert", "crit", "err", "warning", "notice", "info", "debug"]
 
     init(_ options: JournalOptions, _ place: SourcePlace) throws {
         self.options = options
@@ -149,7 +148,7 @@ final class JournalSource: Source {
         var fields: [(name: String, value: JSONValue)] = []
         var data: UnsafeRawPointer?
         var length = 0
-        var origin = JournalOrigin()
+        var known = JournalFields()
         library.restartData(journal)
         while library.enumerateData(journal, &data, &length) > 0, let data {
             let bytes = UnsafeRawBufferPointer(start: data, count: length)
@@ -157,7 +156,7 @@ final class JournalSource: Source {
             let field = String(decoding: bytes[..<equals], as: UTF8.self)
             let value = UnsafeRawBufferPointer(rebasing: bytes[(equals + 1)...])
             take(field, value, &fields)
-            origin.take(field, value)
+            known.take(field, value, into: &record)
         }
         var text: UnsafeMutablePointer<CChar>?
         let cursor = library.cursor(journal, &text) >= 0 ? text.map { String(cString: $0) } : nil
@@ -167,14 +166,9 @@ final class JournalSource: Source {
             return false
         }
         last = cursor ?? last
-        if origin.isPriorityUnstated { record.labels.remove("severity") }
-        record.hasDefaultPriority = origin.hasDefaultPriority
-        record.program = origin.program
+        known.finish(&record)
         // This machine's own journal may have its former names.
         if options.path != nil { record.senderHost = record.metadata["host"] }
-        var hasher = Hasher()
-        for name in ["host", "proc"] { hasher.combine(record.metadata.valueBytes(of: name)) }
-        record.sender = hasher.finalize()
         if !options.relabeling.hasBuiltinLabels {
             record.labels = flow.baseLabels
             record.metadata.removeAll()
@@ -195,23 +189,9 @@ final class JournalSource: Source {
         // Promtail's names, for stages.
         let extracts = flow.hasStages || !options.relabeling.rules.isEmpty
         if extracts { record.extracted.set("__journal_" + field.lowercased(), value) }
-        switch field {
-        case "MESSAGE": if !options.isJSON { record.line.append(contentsOf: value) }
-        case "_SYSTEMD_UNIT" where value.starts(with: "session-".utf8) && value.suffix(6).elementsEqual(".scope".utf8):
-            // Each login has a unit of its own.
-            record.labels.set("unit", "session.scope")
-            record.metadata.set("session", value)
-        case "_SYSTEMD_UNIT": record.labels.set("unit", value)
-        case "PRIORITY":
-            if let number = value.first.map({ Int($0) - 0x30 }), Self.severities.indices.contains(number) {
-                record.labels.set("severity", Self.severities[number])
-                if extracts { record.extracted.set("__journal_priority_keyword", Self.promtailSeverities[number]) }
-            }
-        case "_BOOT_ID": record.metadata.set("boot", value)
-        case "_HOSTNAME": record.metadata.set("host", value)
-        case "_PID": record.metadata.set("proc", value)
-        case "SYSLOG_IDENTIFIER": record.metadata.set("identifier", value)
-        default: break
+        if field == "MESSAGE" && !options.isJSON { record.line.append(contentsOf: value) }
+        if field == "PRIORITY", extracts, let number = JournalFields.priority(value) {
+            record.extracted.set("__journal_priority_keyword", Self.promtailSeverities[number])
         }
     }
 

@@ -52,6 +52,14 @@ struct ObjectLines {
     /// Whether the lines are labelled as those of a followed file are: by their source alone.
     private var isFollowedFile = false
     private var window = WriteWindow()
+    /// Set if the object was recognized as a container's log or an export.
+    private var exportNames: ServiceNames?
+    private var requests = LambdaRequests()
+    /// Whether the plain records of a stream share a slot, so that a trace can span them.
+    private var joinsRecords = false
+    /// The size of the earlier records in that slot; nil if the next record begins a slot.
+    private var slotOffset: Int64?
+    private var hasDeliveries = false
 
     /// The usual time for which Firehose and the producers of Kinesis buffer a record.
     private static let streamDelayNanoseconds = 5 * 60 * Timestamp.nanosecondsPerSecond
@@ -68,7 +76,7 @@ struct ObjectLines {
     mutating func begin(key: String, time: Timestamp, origin: (name: String, value: String)?) {
         self.origin = origin.map { Fields([($0.name, $0.value)]) } ?? Fields()
         let about = ObjectKey(key)
-        slot += 1
+        if slotOffset == nil { slot += 1 }
         labels = flow.baseLabels
         for label in about.labels { labels.set(label.name, label.value) }
         for (name, value) in common { labels.set(name, value) }
@@ -82,6 +90,26 @@ struct ObjectLines {
         counts = Counts()
         earlierRuns = []
         isFollowedFile = false
+        exportNames = nil
+        hasDeliveries = false
+        requests = LambdaRequests()
+    }
+
+    /// The object is the log of one container.
+    mutating func begin(container format: LineFormat) {
+        parser = LineParser(format, lineBytesMax: lineBytesMax)
+        exportNames = ServiceNames()
+        for label in PodPath.labels(key) where labels.index(of: label.name) == nil { labels.append(label.name, label.value) }
+        let isNamed = LogGroupService.namingLabels.contains { labels.index(of: $0) != nil }
+        if !isNamed, let name = DockerDirectory.service(ofLog: Nearby.realpath(key)) { labels.append("service_name", name) }
+    }
+
+    /// The records of one request follow, until ``endRecords()``.
+    mutating func beginRecords() { joinsRecords = flow.pipeline.detects }
+
+    mutating func endRecords() {
+        joinsRecords = false
+        if slotOffset.take() != nil { flow.end(slot: slot) }
     }
 
     /// Replaces the labels that the key has given.
@@ -124,7 +152,8 @@ struct ObjectLines {
     mutating func give(_ line: UnsafeRawBufferPointer, _ start: Int64, _ end: Int64) -> Bool {
         counts.lines += 1
         begin(at: start)
-        record.end = end
+        record.end = end + (slotOffset ?? 0)
+        record.beginsStreamRecord = joinsRecords && counts.lines == 1
         let before = record.time
         let outcome = syslog?.parse(line, from: "", into: &record) ?? parser.parse(line, into: &record)
         if outcome == .record && record.time != before {
@@ -132,10 +161,26 @@ struct ObjectLines {
             isFallbackOfLine = true
             earlierRuns = []
         }
+        if outcome == .record && !key.isEmpty && !record.isOfAWS && flow.pipeline.detects {
+            record.isUnwrapped = exportNames != nil
+            requests.add(to: &record)
+        }
         hand(outcome)
         if parser.hasMore { takeHeld(at: start, all: false) }
         // Not `flow.isOver`, for which all of the flow would be copied.
         return !flow.isStopping() && !flow.batcher.isClosed
+    }
+
+    mutating func give(_ line: ExportedLine, isOfJournal: Bool) {
+        counts.lines += 1
+        // A position only keeps equal lines apart, and that of a download's row is not known.
+        begin(at: Int64(counts.lines))
+        record.take(line, isOfJournal: isOfJournal)
+        if record.isUnwrapped { (fallback, isFallbackOfLine, earlierRuns) = (record.time, true, []) }
+        requests.add(to: &record)
+        if exportNames == nil { exportNames = ServiceNames() }
+        if record.program != nil || record.labels.index(of: "container") != nil { exportNames?.addName(to: &record) }
+        hand(.record)
     }
 
     /// One of concatenated JSON documents: a delivery of CloudWatch Logs, or a record whose position is its number.
@@ -154,9 +199,16 @@ struct ObjectLines {
             hand(.dropped(reason: DropReason.controlMessage.rawValue))
             return true
         }
+        // A request may have the deliveries of many streams, which share no entries.
+        if slotOffset.take() != nil {
+            flow.end(slot: slot)
+            slot += 1
+        }
+        hasDeliveries = true
         let objectParser = parser
         begin(group: delivery.group, account: delivery.owner)
-        for event in delivery.events { take(event, of: delivery.stream) }
+        let requests = LambdaRequests.requests(of: delivery.events.map { (delivery.stream, $0.lambdaBoundary) })
+        for (event, request) in zip(delivery.events, requests) { take(event, of: delivery.stream, in: request) }
         takeHeld(at: 0, all: true)
         parser = objectParser
         labelObject()
@@ -164,7 +216,7 @@ struct ObjectLines {
     }
 
     /// Takes an event of CloudWatch Logs: one record, whatever it holds.
-    mutating func take(_ event: LogEvents.Event, of stream: String) {
+    mutating func take(_ event: LogEvents.Event, of stream: String, in request: LambdaRequests.Request) {
         counts.lines += 1
         begin(at: Int64(counts.lines))
         record.time = Timestamp(unixMilliseconds: event.milliseconds) ?? flow.world.clock.now()
@@ -175,6 +227,7 @@ struct ObjectLines {
         let replacesJob = !options.hasLegacyCloudWatchLabels && objectLabels.index(of: "job") == nil
         let outcome = message.withUnsafeBytes { parser.parse(event: $0, into: &record, replacesJob: replacesJob) }
         record.sender = stream.hashValue
+        if case .known(let identifier) = request, !record.isOfAWS { LambdaRequests.add(identifier, to: &record) }
         // By this the event is different from every other.
         if !event.identifier.isEmpty {
             record.metadata.set("event_id", event.identifier)
@@ -194,7 +247,8 @@ struct ObjectLines {
     /// Nothing more comes; `position` is behind the last line.
     mutating func end(at position: Int64) {
         takeHeld(at: position, all: true)
-        flow.end(slot: slot)
+        guard joinsRecords && !hasDeliveries else { return flow.end(slot: slot) }
+        slotOffset = (slotOffset ?? 0) + max(position, Int64(counts.lines)) + 1
     }
 
     private mutating func begin(at start: Int64) {
@@ -207,8 +261,8 @@ struct ObjectLines {
         if window.isLive { record.window = window }
         record.slot = slot
         record.lineNumber = counts.lines
-        record.start = start
-        record.end = start
+        record.start = start + (slotOffset ?? 0)
+        record.end = record.start
     }
 
     private mutating func takeHeld(at start: Int64, all: Bool) {

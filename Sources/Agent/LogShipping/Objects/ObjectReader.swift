@@ -2,7 +2,7 @@ import LogModel
 import LogParsing
 
 /// Reads objects, files and stream records in parts, with constant memory. It removes their envelopes: compression, CloudWatch Logs
-/// deliveries and CloudTrail's lists.
+/// deliveries and CloudTrail's lists, and for local input those of ``ExportReader``, which holds a download whole.
 final class ObjectReader {
     /// The input is corrupt or binary. It has been counted as one rejected record.
     struct Unreadable: Error, CustomStringConvertible {
@@ -10,7 +10,7 @@ final class ObjectReader {
     }
 
     private enum Framing {
-        case undecided, lines, documents
+        case undecided, lines, documents, export
         case binary(BinaryInput)
     }
 
@@ -23,6 +23,7 @@ final class ObjectReader {
     private var head: [UInt8] = []
     var text: TextLines
     private var documents = JSONDocuments()
+    private var export: ExportReader?
     private var isStreamRecord = false
     private static let headBytes = 16 << 10
 
@@ -39,6 +40,7 @@ final class ObjectReader {
         lines.begin(key: key, time: time, origin: origin)
         text = TextLines(encoding: format.encoding, lineBytesMax: lineBytesMax + 1)
         (decompression, framing, head, documents) = (Decompression(), .undecided, [], JSONDocuments())
+        export = nil
         isStreamRecord = key.isEmpty
     }
 
@@ -55,9 +57,23 @@ final class ObjectReader {
         do throws(Unpacker.Damage) { try decompression.end(output: frame) } catch { throw fail(error) }
         if case .undecided = framing { _ = start() }
         if case .binary(let input) = framing { throw fail(input) }
+        if case .export = framing { return try endExport() }
         text.flush { line, start, end in lines.give(line, start, end) }
         documents.flush { lines.give(document: $0) }
         lines.end(at: text.position)
+    }
+
+    private func endExport() throws(Unreadable) {
+        text.flush { line, _, _ in unwrap(line) }
+        let isOfJournal = export?.isOfJournal == true
+        do throws(ExportReader.Failure) { try export?.end { lines.give($0, isOfJournal: isOfJournal) } } catch { throw fail(error) }
+        lines.end(at: text.position)
+    }
+
+    private func unwrap(_ line: UnsafeRawBufferPointer) -> Bool {
+        let isOfJournal = export?.isOfJournal == true
+        export?.take(line) { lines.give($0, isOfJournal: isOfJournal) }
+        return !lines.flow.isStopping() && !lines.flow.batcher.isClosed
     }
 
     /// Decides the framing as soon as there is a line, for input that pauses.
@@ -66,7 +82,7 @@ final class ObjectReader {
     }
 
     /// Whether the input is known to be lines that no parser or decoder changes.
-    var isVerbatim: Bool { text.isUTF8 && lines.format == .raw }
+    var isVerbatim: Bool { text.isUTF8 && lines.format == .raw && export == nil }
 
     var binary: BinaryInput? { if case .binary(let input) = framing { input } else { nil } }
 
@@ -83,6 +99,9 @@ final class ObjectReader {
     /// Complete lines before the damage are still delivered.
     private func fail(_ cause: some CustomStringConvertible) -> Unreadable {
         if case .undecided = framing { _ = start() }
+        let isOfJournal = export?.isOfJournal == true
+        // The cause explains why the export is incomplete.
+        do { try export?.end { lines.give($0, isOfJournal: isOfJournal) } } catch {}
         lines.end(at: text.position)
         lines.flow.reject()
         return Unreadable(description: cause.description)
@@ -92,6 +111,7 @@ final class ObjectReader {
         switch framing {
         case .lines: return Self.cut(part, &text, &lines)
         case .documents: return documents.take(part) { lines.give(document: $0) }
+        case .export: return text.take(part) { line, _, _ in unwrap(line) }
         case .binary: return false
         case .undecided:
             head.append(contentsOf: part)
@@ -112,12 +132,39 @@ final class ObjectReader {
             framing = .binary(binary)
             return false
         }
+        if format.unwrapsExports && lines.format == .auto && recognizeExport(head) { return all.withUnsafeBytes(frame) }
         let hasDocuments = head.withUnsafeBytes(isConcatenatedJSON)
         // Otherwise the first document decides the format.
         lines.prepare(head: hasDocuments ? [] : head)
         framing = hasDocuments ? .documents : .lines
         return all.withUnsafeBytes(frame)
     }
+
+    /// Sets the framing if the input is a container's log or an export.
+    private func recognizeExport(_ head: [UInt8]) -> Bool {
+        var first: [[UInt8]] = []
+        var probe = TextLines(encoding: format.encoding, lineBytesMax: Self.headBytes)
+        func add(_ line: UnsafeRawBufferPointer, _: Int64, _: Int64) -> Bool {
+            first.append(Array(line))
+            return true
+        }
+        _ = head.withUnsafeBytes { probe.take($0, line: add) }
+        probe.flush(line: add)
+        if let container = first.first(where: { !$0.isEmpty })?.withUnsafeBytes(ContainerLines.format) {
+            lines.begin(container: container)
+            framing = .lines
+            return true
+        }
+        export = ExportReader(head: first)
+        guard let export else { return false }
+        let bytesMax = export.isDownload ? ExportReader.downloadBytesMax : Self.envelopedBytesMax(lineBytesMax)
+        text = TextLines(encoding: format.encoding, lineBytesMax: bytesMax)
+        framing = .export
+        return true
+    }
+
+    /// journalctl may print each byte of a message as a number.
+    private static func envelopedBytesMax(_ lineBytesMax: Int) -> Int { min(4 * lineBytesMax, 64 << 20) + headBytes }
 
     private func isConcatenatedJSON(_ head: UnsafeRawBufferPointer) -> Bool {
         guard head.first(where: { $0 > 0x20 }) == UInt8(ascii: "{"), format.format != .raw || isStreamRecord else { return false }

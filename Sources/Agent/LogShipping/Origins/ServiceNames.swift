@@ -6,8 +6,12 @@ import LogParsing
 /// which is the same for all programs of a source.
 struct ServiceNames {
     private var names = BoundedNames()
+    /// By path. Naming a container reads a file.
+    private var containers: [String: String] = [:]
     /// Consecutive records nearly always have the same origin.
     private var last: (labels: Fields, origin: Fields, program: String?, result: Fields)?
+
+    private static let containersMax = 1000
 
     /// Leaves labels unchanged that name a service already.
     mutating func addName(to record: inout Record) {
@@ -19,7 +23,7 @@ struct ServiceNames {
             return
         }
         let labels = record.labels
-        if let name = Self.name(of: record), names.admits(name) {
+        if let name = name(of: record), names.admits(name) {
             record.labels.append("service_name", name)
         }
         last = (labels, record.origin, record.program, record.labels)
@@ -34,14 +38,22 @@ struct ServiceNames {
         return (tag.hasPrefix("/") ? parts.last : parts.first)?.lowercased()
     }
 
-    private static func name(of record: Record) -> String? {
+    private mutating func program(ofFile path: String) -> String? {
+        if let known = containers[path] { return known }
+        guard let name = DockerDirectory.service(ofLog: path) else { return FileProgram.name(ofPath: path) }
+        if containers.count >= Self.containersMax { containers.removeAll() }
+        containers[path] = name
+        return name
+    }
+
+    private mutating func name(of record: Record) -> String? {
         switch LogGroupService.namingLabels.first(where: { record.labels.index(of: $0) != nil }) {
         case nil:
             let path = record.labels["filename"] ?? record.origin["filename"]
-            return record.program ?? path.flatMap(FileProgram.name)
+            return record.program ?? path.flatMap { program(ofFile: $0) }
         // Each replica has a container name of its own.
         case "container": return record.labels["compose_service"]
-        case "app" where record.isFromSyslog: return record.labels["app"].flatMap(program(ofTag:))
+        case "app" where record.isFromSyslog: return record.labels["app"].flatMap(Self.program(ofTag:))
         default: return nil
         }
     }

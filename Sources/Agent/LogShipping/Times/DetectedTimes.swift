@@ -81,10 +81,12 @@ struct DetectedTimes: Sendable {
     private mutating func rank(_ claim: ClaimedTime, againstTransportOf record: Record)
         -> Timestamp?
     {
-        guard zones.isStated(claim.time), let time = zones.instant(claim.time, readAt: record.time)
+        let isStated = zones.isStated(claim.time)
+        guard isStated || record.isUnwrapped, let time = zones.instant(claim.time, readAt: record.time)
         else { return nil }
         let distance = record.time.saturatingSubtract(time).magnitude
         if distance <= Self.agreementNanoseconds { return time }
+        if !isStated { return nil }
         // A syslog sender may have queued the message for any time.
         let isReceipt = record.time == record.givenTime && record.isFromSyslog
         switch claim.kind {

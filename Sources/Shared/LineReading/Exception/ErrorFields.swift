@@ -87,7 +87,12 @@ public struct ErrorFields: Sendable {
         var tokens = JSONTokens(bytes, from: 0)
         var depth = 0
         var errorDepth: Int?
+        var frame = GoLambdaFrame()
         while let token = tokens.next() {
+            if depth > 1 {
+                if token.kind == .objectEnd { frame.end(appendingTo: &traces) }
+                if token.kind == .string || token.kind == .literal { frame.add(bytes[token.value], key: bytes[token.key]) }
+            }
             switch token.kind {
             case .string, .openString:
                 add(

@@ -1,7 +1,7 @@
 import LineReading
 import LogModel
 
-/// Reads the request ID, the measurements and the status in the lines that AWS Lambda itself writes, as text or JSON.
+/// Reads the request ID, the measurements and the status in the lines of AWS Lambda and its runtimes, as text or JSON.
 public enum LambdaFields {
     /// A field's metadata name, its label in text, and its key in JSON.
     private static let fields: [(name: String, label: [UInt8], key: [UInt8])] = [
@@ -20,13 +20,41 @@ public enum LambdaFields {
     public static func add(of line: UnsafeRawBufferPointer, to metadata: inout Fields) {
         if line.first == UInt8(ascii: "{") {
             if Bytes.find(typePrefix, in: line) != nil { addJSON(line, to: &metadata) }
+            if line.has(#"{"timestamp":"#) { addRuntimeJSON(line, to: &metadata) }
         } else if line.has("REPORT RequestId: ") || line.has("START RequestId: ") || line.has("END RequestId: ")
             || line.has("INIT_REPORT ") || line.has("RESTORE_REPORT ")
         {
             addText(line, to: &metadata)
-        } else if let start = failedRequestStart(line) {
+        } else if let start = failedRequestStart(line) ?? requestColumnStart(line) {
             add("request_id", line[start..<start + requestIDBytes], to: &metadata)
         }
+    }
+
+    /// Whether the line has a field `request_id`, which metadata of that name would hide.
+    static func hasOwnField(_ line: UnsafeRawBufferPointer) -> Bool {
+        line.end(of: #""request_id""#) != nil || line.end(of: " request_id=") != nil || line.has("request_id=")
+    }
+
+    /// Node.js and .NET write `TIME⇥ID⇥`, and Python puts its level before that.
+    private static func requestColumnStart(_ line: UnsafeRawBufferPointer) -> Int? {
+        let timeBytes = "2026-08-20T10:00:00.123Z\t".utf8.count
+        let levelEnd = line.has("[") ? line.end(of: "]\t", before: "[CRITICAL]".utf8.count) ?? 0 : 0
+        let start = levelEnd + timeBytes
+        guard line.has("Z\t", at: start - 2), line.has("\t", at: start + requestIDBytes), isRequestID(line, at: start) else { return nil }
+        return hasOwnField(line) ? nil : start
+    }
+
+    private static func isRequestID(_ line: UnsafeRawBufferPointer, at start: Int) -> Bool {
+        start + requestIDBytes <= line.count && line.has("-", at: start + 8) && line.has("-", at: start + 23)
+    }
+
+    /// The runtimes' JSON begins with its timestamp.
+    private static func addRuntimeJSON(_ line: UnsafeRawBufferPointer, to metadata: inout Fields) {
+        guard line.end(of: #"equestId""#) != nil, !hasOwnField(line),
+            let value = member("requestId", ofObjectAt: 0, line) ?? member("AWSRequestId", ofObjectAt: 0, line),
+            value.range.count == requestIDBytes, isRequestID(line, at: value.range.lowerBound)
+        else { return }
+        add("request_id", line[value.range], to: &metadata)
     }
 
     /// The position of the request ID in the two lines that report a failure.

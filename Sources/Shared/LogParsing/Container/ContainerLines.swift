@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// Puts the parts of container log lines together: one value per file. Parts are joined per stream, stdout and stderr apart, and within one
@@ -31,6 +32,21 @@ public struct ContainerLines: Sendable {
 
     /// - Parameter isStage: extracts Promtail's values, and does not mark a line in another format with `parse_error`.
     public init(lineBytesMax: Int, isStage: Bool = false) { (self.lineBytesMax, self.isStage) = (lineBytesMax, isStage) }
+
+    /// Returns the format of a runtime's line, which may be cut off.
+    public static func format(of line: UnsafeRawBufferPointer) -> LineFormat? {
+        var (lines, record) = (ContainerLines(lineBytesMax: line.count), Record())
+        if !line.has("{") {
+            if case .unparsed = lines.cri(line, into: &record) { return nil }
+            return .cri
+        }
+        // Fluent Bit's records begin alike, and have further fields.
+        var (members, names) = (JSONFields(line), Set<String>())
+        while let member = members.next() { names.insert(member.key) }
+        guard members.isComplete else { return line.has(#"{"log":""#) && line.count > 8 << 10 ? .docker : nil }
+        if case .unparsed = lines.docker(line, into: &record) { return nil }
+        return names.subtracting(["attrs"]) == ["log", "stream", "time"] ? .docker : nil
+    }
 
     public var heldCount: Int { parts.count + ready.count }
 

@@ -1,0 +1,102 @@
+import LineReading
+import LogModel
+
+/// A file of CloudWatch's events: a download from the console or from Logs Insights, or what the
+/// AWS CLI prints.
+enum Download: Sendable {
+    case table(separator: UInt8)
+    case json
+
+    typealias Row = [(name: String, value: [UInt8])]
+
+    private static let messageNames = ["message", "@message"]
+    private static let timeNames = ["timestamp", "@timestamp"]
+    /// These identify the row within AWS, and say nothing about the line.
+    private static let internalNames = ["@ptr", "eventId", "ingestionTime", "@ingestionTime"]
+    /// Further columns would exceed a server's limit of metadata.
+    private static let columnsMax = 64
+
+    /// - Parameter head: without blank lines.
+    init?(head: [[UInt8]]) {
+        for separator in ",;\t".utf8 {
+            let names = head[0].split(separator: separator).map { name in
+                String(decoding: name.filter { $0 != UInt8(ascii: "\"") }, as: UTF8.self)
+            }
+            if names.count <= Self.columnsMax, names.contains(where: Self.messageNames.contains),
+                names.contains(where: Self.timeNames.contains)
+            {
+                self = .table(separator: separator)
+                return
+            }
+        }
+        let text = Array(head.joined().filter { !Bytes.isSpace($0) })
+        guard text.withUnsafeBytes(Self.isJSON) else { return nil }
+        self = .json
+    }
+
+    /// - Parameter text: without white space.
+    private static func isJSON(_ text: UnsafeRawBufferPointer) -> Bool {
+        if text.has("[{") { return text.end(of: #""@message":"#) != nil }
+        if text.has(#"{"events":[{"#) {
+            let hasID = text.end(of: #""ingestionTime":"#) != nil || text.end(of: #""logStreamName":"#) != nil
+            return hasID && text.end(of: #""message":"#) != nil
+        }
+        return text.has("{") && text.end(of: #""results":[[{"field":"#, before: 200) != nil
+            && text.end(of: #""@message""#) != nil
+    }
+
+    /// Gives out the rows oldest first, and returns what has kept it from reading all of them.
+    func read(_ text: [UInt8], _ give: (ExportedLine) -> Void) -> String? {
+        var lines: [ExportedLine] = []
+        func add(_ row: Row, lineNumber: Int) {
+            var line = Self.line(of: row)
+            line.lineNumber = lineNumber
+            lines.append(line)
+        }
+        let problem: String?
+        switch self {
+        case .table(let separator): problem = text.withUnsafeBytes { CSVRows.read($0, separator: separator, add) }
+        case .json: problem = JSONRows.read(text, add)
+        }
+        let times = lines.compactMap(\.time)
+        let isNewestFirst = times.first != times.last && zip(times, times.dropFirst()).allSatisfy(>=)
+        if isNewestFirst { lines.reverse() }
+        lines.forEach(give)
+        return problem
+    }
+
+    private static func line(of row: Row) -> ExportedLine {
+        var line = ExportedLine([])
+        // Insights names its own fields with `@`, and others may have the same names without it.
+        let message = messageNames.last { name in row.contains { $0.name == name } }
+        let time = timeNames.last { name in row.contains { $0.name == name } }
+        for (name, value) in row where !internalNames.contains(name) {
+            var text: String { String(decoding: value, as: UTF8.self) }
+            if name == message {
+                line.text = value.last == 0x0A ? value.dropLast() : value
+            } else if name == time, let time = Self.time(value) {
+                line.time = time
+            } else if value.isEmpty {
+                continue
+            } else if name == "logStreamName" || name == "@logStream" {
+                line.name(logStream: text)
+            } else if name == "@log" {
+                // `ACCOUNT:GROUP`
+                line.labels.set("log_group", String(text.split(separator: ":").last ?? ""))
+            } else if name == "@requestId" {
+                line.metadata.set("request_id", value)
+            } else if line.metadata.count < columnsMax {
+                line.metadata.set(LabelName.sanitized(name.hasPrefix("@") ? String(name.dropFirst()) : name), value)
+            }
+        }
+        return line
+    }
+
+    /// Unix milliseconds, or a time in UTC.
+    private static func time(_ text: [UInt8]) -> Timestamp? {
+        guard let milliseconds = Int64(String(decoding: text, as: UTF8.self)) else {
+            return text.withUnsafeBytes(TimeText.iso)
+        }
+        return Timestamp(unixMilliseconds: milliseconds)
+    }
+}

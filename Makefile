@@ -50,7 +50,7 @@ TOGETHER = --jobs=3 --keep-going --output-sync=target BUILD=$(BUILD)
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all run test build quick lint format server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
-.PHONY: drill weeks test-recipes test-fluent-bit conformance cluster-conformance samples crash cluster-crash accidents accidents-safeguards upgrade-test
+.PHONY: drill weeks entries test-recipes test-fluent-bit conformance cluster-conformance samples crash cluster-crash accidents accidents-safeguards upgrade-test
 .PHONY: soak cluster-soak streams tenants test-assertions sanitize fuzz bench latency steady install package package-test logship lambda references man dashboards clean
 
 help help-all:
@@ -192,6 +192,9 @@ test-recipes: build web-tools ### run the logging recipes of each language; need
 test-fluent-bit: build web-tools ### run the Fluent Bit recipes; needs fluent-bit on the PATH
 	@$(PYTEST) scripts/test/recipes/fluent_bit.py
 	@$(PYTEST) scripts/test/web -m toolchain -k Fluent
+
+entries: build    ### compare entries and error groups by file, pipe, push and export [FILES=directory ONLY=door RATE=lines/s SEED=n]
+	@$(if $(FILES),env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m entries --only '$(ONLY)' $(if $(RATE),--rate $(RATE)) $(FILES),$(PYTEST) -n $(JOBS) scripts/test/entries)
 
 test-assertions:  ### run the tests of parsers and columns with assertions and bounds checks, in a small unoptimized build
 	@scripts/setup/system-packages build tests

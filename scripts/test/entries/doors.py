@@ -12,7 +12,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from client import MINUTE, SECOND, timestamp
+from client import CATEGORIZED, LOKI, MINUTE, SECOND, timestamp
 from entries import clock
 from entries.layouts import COMPOSE_GREETING, LAYOUTS, Line
 from entries.logs import Entry, Group, Log, Reading, lines_of
@@ -84,6 +84,8 @@ class Doors:
         if door in PROTOCOLS:
             phase = random.Random(f"{seed} {door}").randrange(SECOND)
             return self.push_logs(door, logs, phase, rate)
+        if door == "logq-file":
+            return [log.reference for log in logs]
         if door in EXPORTS:
             return [self.read_export(*door.split("/"), log=log) for log in logs]
         return [self.read_file(door, log.path) for log in logs]
@@ -139,8 +141,15 @@ class Doors:
         """Returns what the server has of a service, from a minute before to one after the times."""
         selector = f'{{service_name="{service}"}}'
         start, end = max(first - MINUTE, 1), last + MINUTE
-        found = self.server.entries(selector, start=start, end=end, limit=10**7)
-        entries = [Entry(time, line, labels["detected_level"]) for time, labels, line in found]
+        query = {"query": selector, "direction": "forward", "limit": 10**7}
+        response = self.server.get(LOKI + "query_range", CATEGORIZED, start=start, end=end, **query)
+        entries = [
+            Entry(int(time), line, labels["structuredMetadata"]["detected_level"])
+            for stream in response["data"]["result"]
+            for time, line, labels in stream["values"]
+        ]
+        # Entries with equal times stay in the server's order.
+        entries.sort(key=lambda entry: entry.time)
         time_range = ["--from", timestamp(start), "--to", timestamp(end)]
         groups = groups_of(self.run("logq", "errors", selector, *time_range, *ALL_GROUPS))
         return Reading(entries, groups)

@@ -45,5 +45,5 @@ class OutageTest(ProcessTest):
     def test_the_frames_of_a_young_service_do_not_hide_its_error_rate(self):
         self.play(healthy=19 * MINUTE, failing=6 * MINUTE, interval=4 * SECOND)
         search = "service=shop | stats count(is:error) / count()"
-        self.assertEqual(float(self.logq("query", search, "--since", "5m").split()[-1]), 1)
+        self.assertEqual(self.logq("query", search, "--since", "5m").split()[-1], "100%")
         self.assertIn("ServiceOutage", self.logq("rules", "backtest", RULES, "--since", "10m"))

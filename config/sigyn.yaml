@@ -43,6 +43,8 @@ server:
   # hosts_allowed: []
   # Enables the web UI at `/`. [true or false]
   # page: true
+  # Base URL in the snippets of Send logs, if the web UI is opened on localhost. The default is `ruler.external_url`. [URL, or empty]
+  # push_url: ""
   # Maximum size of one socket read. A larger buffer saves system calls for large pushes. [size, e.g. 256KiB]
   # read_buffer: 256KiB
   # Timeout for idle keep-alive connections; 0 disables it. It is longer than Loki's 2m so that a load balancer, whose idle timeout must exceed the longest query, closes them first. [duration, e.g. 1h]

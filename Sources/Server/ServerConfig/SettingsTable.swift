@@ -90,6 +90,9 @@ public enum SettingsTable {
             key: "server.page", kind: .flag(\.server.page),
             meaning: "Enables the web UI at `/`."),
         Setting(
+            key: "server.push_url", kind: .optionalText(\.server.pushURL, type: "URL"),
+            meaning: "Base URL in the snippets of Send logs, if the web UI is opened on localhost. The default is `ruler.external_url`."),
+        Setting(
             key: "server.read_buffer", kind: .size(\.server.readBuffer, in: 4096...(16 << 20)),
             meaning: "Maximum size of one socket read. A larger buffer saves system calls for large pushes."),
         Setting(

@@ -91,6 +91,7 @@ def default_settings() -> dict[str, str]:
         "ruler.sns_topic_arn": STACK["TOPIC"],
         # A closed stack is reached through the tunnel.
         "ruler.external_url": STACK["URL"] if STACK["DOMAIN"] else "http://localhost:3100",
+        "server.push_url": STACK["URL"],
     }
 
 

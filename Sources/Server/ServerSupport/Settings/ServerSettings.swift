@@ -24,6 +24,7 @@ public struct ServerSettings: Sendable, Equatable {
     public var originsAllowed: [String] = []
     public var hostsAllowed: [String] = []
     public var page = true
+    public var pushURL = ""
     public var idleTimeout: Int64 = 300 * .nanosecondsPerSecond
     public var stopTimeout: Int64 = 5 * .nanosecondsPerSecond
     public var reloadInterval: Int64 = 5 * .nanosecondsPerSecond

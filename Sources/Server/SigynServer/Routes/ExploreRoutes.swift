@@ -98,6 +98,10 @@ enum ExploreRoutes {
         object.bool("manages", call.server.access.isOn && call.scope.mayReadAuditLog)
         object.bool("changesPassword", call.server.access.isManagedUser(identity))
         object.bool("audit", call.server.audit.isOn && call.scope.mayReadAuditLog)
+        let config = call.server.loaded.config
+        if let url = config.server.pushURL.isEmpty ? HostAccess(config).publicURL : config.server.pushURL {
+            object.string("pushURL", url)
+        }
         if call.services?.isPassive == true { object.bool("passive", true) }
         return .json(object.closed)
     }

@@ -6,7 +6,8 @@ import { lasting, nowNanoseconds, second, spoken } from "../common/time.js";
 
 /**
  * @typedef {{name?: string, permissions?: string[], audit?: boolean, multiTenant?: boolean,
- *     tenants?: string[] | null, manages?: boolean, changesPassword?: boolean}} Session
+ *     tenants?: string[] | null, manages?: boolean, changesPassword?: boolean,
+ *     pushURL?: string}} Session
  * @typedef {import("../app.js").Context} Page
  * @typedef {Page & {zone: string, isAdmin: boolean}} Context
  */

@@ -8,7 +8,7 @@ import { send } from "../common/api.js";
  *     lastVersion: string, environments: string[], newIn: string[], headline: string,
  *     exception: string, place: string, function: string}} Group
  * @typedef {{groups: Group[], total: number, counts: Record<string, number>,
- *     warnings: string[]}} Listing
+ *     warnings: string[], notes?: {kind: string, text: string}[]}} Listing
  * @typedef {{field: string, lines: number, isSample: boolean, distinct: number,
  *     values: {value: string, count: number}[]}} Affected
  * @typedef {{group: Group, start: string, end: string, variants: Group[],

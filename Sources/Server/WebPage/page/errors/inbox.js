@@ -37,6 +37,15 @@ const sorts = new Map([
     ["first", "First seen"],
 ]);
 
+const manualOfNotes = new Map([["split_traces", "reference/entries:joining-in-the-server"]]);
+
+/** @type {(note: {kind: string, text: string}) => HTMLElement} advice about a complete list */
+function note({ kind, text }) {
+    const path = manualOfNotes.get(kind);
+    const link = path && manualLink("More in the manual", path);
+    return el("p", { class: "advice", role: "note" }, `${text} `, link);
+}
+
 /** @type {Inbox | undefined} the one that was shown last, whose place Back restores */
 let previous;
 
@@ -50,6 +59,7 @@ class Inbox {
     #shownLoad = 0;
     #filters = el("div", { class: "filters", role: "group", "aria-label": "State" });
     #problems = el("div", {});
+    #notes = el("div", {});
     #bulk = el("div", { class: "bulk" });
     #foot = el("div", { class: "foot" });
     #all = el("input", {
@@ -93,6 +103,7 @@ class Inbox {
         this.#listing = listing;
         this.table.show(listing.groups);
         this.#problems.replaceChildren(...listing.warnings.map((text) => problem(text)));
+        this.#notes.replaceChildren(...(listing.notes ?? []).map(note));
         this.#showFilters();
         // The search's tools take all its errors, so they are absent while the list omits some.
         this.#filters.toggleAttribute("data-omits", listing.total < listing.counts.all);
@@ -298,6 +309,7 @@ class Inbox {
             el("div", { class: "top" }, this.#filters, notifications),
             this.#problems,
             staleNotes,
+            this.#notes,
             el("div", { class: "list" }, table),
             this.#foot,
             this.triage.box,

@@ -392,6 +392,18 @@
 {"send/arrival.js", (const unsigned char[]){
 #embed "page/send/arrival.js" suffix(, 0)
 }},
+{"send/aws.js", (const unsigned char[]){
+#embed "page/send/aws.js" suffix(, 0)
+}},
+{"send/beanstalk.js", (const unsigned char[]){
+#embed "page/send/beanstalk.js" suffix(, 0)
+}},
+{"send/fargate.js", (const unsigned char[]){
+#embed "page/send/fargate.js" suffix(, 0)
+}},
+{"send/fields.js", (const unsigned char[]){
+#embed "page/send/fields.js" suffix(, 0)
+}},
 {"send/hosts.js", (const unsigned char[]){
 #embed "page/send/hosts.js" suffix(, 0)
 }},
@@ -400,6 +412,9 @@
 }},
 {"send/page.js", (const unsigned char[]){
 #embed "page/send/page.js" suffix(, 0)
+}},
+{"send/readers.js", (const unsigned char[]){
+#embed "page/send/readers.js" suffix(, 0)
 }},
 {"send/send.css", (const unsigned char[]){
 #embed "page/send/send.css" suffix(, 0)

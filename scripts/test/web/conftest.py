@@ -14,7 +14,7 @@ collect_ignore = ["provider.py"]
 
 CORE_MODULES = {"access", "accounts", "errors", "inbox", "plain", "reading", "routes", "strangers"}
 # They need WebKit or nginx.
-MODULES_WITH_PACKAGES = {"proxies", "sending", "signing_on", "webkit"}
+MODULES_WITH_PACKAGES = {"proxies", "sending", "sending_aws", "signing_on", "webkit"}
 WEB = pytest.StashKey()
 
 

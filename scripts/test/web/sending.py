@@ -8,11 +8,14 @@ import subprocess
 from pathlib import Path
 
 import pytest
+import yaml
 from accounts import STATUSES, administrator, press, setup_link
 from browser import push, shared, test
+from playwright.sync_api import expect
 from proxies import nginx
 
 from harness import installed, make_certificate
+from manual.pages import block
 from server_process import LOOPBACK, ROOT, isolated_environment, until
 
 TENANT = "ann's(*)!"
@@ -24,13 +27,15 @@ PROGRAMS = [
     "Python",
     *(pytest.param(title, marks=pytest.mark.toolchain) for title in [*LANGUAGES, "Fluent Bit"]),
 ]
+# An exporter that is left on logs its failures as errors, at the latest when it is flushed.
 OPENTELEMETRY_APPLICATION = f"""
-from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
-from opentelemetry.sdk._logs import LoggerProvider
-from opentelemetry.sdk._logs.export import SimpleLogRecordProcessor
-provider = LoggerProvider()
-provider.add_log_record_processor(SimpleLogRecordProcessor(OTLPLogExporter()))
-provider.get_logger("shop").emit(body="{LINE}")
+import logging
+from opentelemetry import metrics, trace
+with trace.get_tracer("shop").start_as_current_span("order"):
+    metrics.get_meter("shop").create_counter("orders").add(1)
+trace.get_tracer_provider().force_flush()
+metrics.get_meter_provider().force_flush()
+logging.warning("{LINE}")
 """
 
 
@@ -60,12 +65,17 @@ class Sender:
             address, allow=STATUSES, permissions=CLIPBOARD, storage_state=state
         ).page
 
-    def copy(self, title):
+    def open(self, title):
         page = self.page
         # The page opens with curl. A click would replace that form while it is being filled.
         if title != "curl":
             page.get_by_role("link", name=title, exact=True).click()
         page.get_by_role("heading", name=f"Copy the snippet: {title}").wait_for()
+
+    def copy(self, title):
+        """Returns the last block of the snippet."""
+        page = self.page
+        self.open(title)
         logs = self.directory / "ann's logs: #1"
         logs.mkdir()
         (logs / "shop.log").write_text(LINE + "\n")
@@ -73,15 +83,15 @@ class Sender:
             for control in page.locator(f".steps [name={name}]").all():
                 control.fill(value)
         press(page, "Create token")
-        page.get_by_role("button", name="Copy").click()
+        page.get_by_role("button", name="Copy").last.click()
         until(lambda: page.evaluate("window.lastToast"), equals="Copied")
         page.get_by_text("Waiting for a line").wait_for()
         return page.evaluate("navigator.clipboard.readText()")
 
-    def run(self, script):
+    def run(self, script, line=LINE):
         options = {"cwd": self.directory, "env": self.environment, "start_new_session": True}
         self.processes.append(subprocess.Popen(["sh", "-c", script], **options))
-        self.page.locator(".arrival pre", has_text=LINE).wait_for()
+        self.page.locator(".arrival pre", has_text=line).wait_for()
 
     def close(self):
         for process in self.processes:
@@ -121,9 +131,12 @@ def program(sender, title):
 
 @test
 def opentelemetry(sender):
-    """the variables configure OpenTelemetry's own SDK"""
-    python = installed("setup/venv", ".venv-recipes", "requirements-recipes.txt") / "python3"
-    sender.run(f"{sender.copy('OpenTelemetry')}\n{python} -c '{OPENTELEMETRY_APPLICATION}'")
+    """with the variables, OpenTelemetry's own agent exports logs, and nothing else"""
+    programs = installed("setup/venv", ".venv-recipes", "requirements-recipes.txt")
+    command = f"{programs}/opentelemetry-instrument {programs}/python3 2> errors"
+    sender.run(f"{sender.copy('OpenTelemetry')}\n{command} -c '{OPENTELEMETRY_APPLICATION}'")
+    assert sender.processes[0].wait() == 0
+    assert (sender.directory / "errors").read_text() == ""
 
 
 @test
@@ -139,6 +152,44 @@ def linux_host(sender):
     stand_ins = 'sudo() { "$@"; }; systemctl() { HOSTNAME=new-host logship run; }'
     sender.run(f"{stand_ins}\n{script}")
     assert (sender.directory / "target.yaml").stat().st_mode & 0o777 == 0o640
+
+
+@test
+def packages(sender):
+    """each operating system gets its own way to install logship"""
+    sender.open("Linux host")
+    first_block = sender.page.locator(".copyable pre").first
+    expect(first_block).to_have_text("sudo apt install ./logship_*.deb")
+    sender.page.get_by_label("Operating system").select_option("Amazon Linux 2023")
+    expect(first_block).to_contain_text("sudo ./install logship")
+    expect(sender.page.get_by_label("Operating system")).to_be_focused()
+
+
+@test
+def collector(sender):
+    """the Collector's configuration is that of the manual"""
+    offered = yaml.safe_load(sender.copy("OTel Collector"))
+    documented = yaml.safe_load(block("how-to/agents.md", "yaml", "otelcol"))
+    del offered["exporters"]["otlp_http"]["headers"]
+    for config in offered, documented:
+        del config["exporters"]["otlp_http"]["endpoint"]
+        del config["receivers"]["file_log"]["include"]
+        del config["receivers"]["file_log"]["resource"]
+    assert offered == documented
+
+
+@test
+@pytest.mark.parametrize("section, key", [("server", "push_url"), ("ruler", "external_url")])
+def through_a_tunnel(web, section, key):
+    """on localhost, the snippets have the server's address in its network, and AWS comes first"""
+    server = web.server(f"sending-{key}", **{section: {key: "http://10.0.0.5:3100"}})
+    page = web.view(server.url + "/#/send").page
+    page.get_by_role("heading", name="Copy the snippet: Fargate").wait_for()
+    expect(page.locator(".copyable pre").last).to_contain_text('"host": "10.0.0.5"')
+    page.get_by_role("link", name="curl", exact=True).click()
+    expect(page.locator(".copyable pre").last).to_contain_text("'http://10.0.0.5:3100/sigyn/")
+    press(page, "Send from here")
+    page.locator(".arrival pre", has_text=LINE).wait_for()
 
 
 @test

@@ -1,27 +1,31 @@
-// Configurations for agents other than logship.
-import { headerMap, lines, quoted } from "./target.js";
+// Configurations for agents other than logship. So that the server can join stack traces, each
+// names the file of a line, keeps its indentation, and adds nothing that differs from line to line.
+import { headerMap, lines, lokiAddress, quoted } from "./target.js";
 
-/** @typedef {import("./target.js").Snippet} Snippet */
+/**
+ * @typedef {import("./target.js").Snippet} Snippet
+ * @typedef {(target: import("./target.js").Target) => string} Text
+ */
 
-/** @type {(title: string, label: string, anchor: string, text: Snippet["text"]) => Snippet} */
+/** @type {(title: string, label: string, anchor: string, text: Text) => Snippet} */
 const agent = (title, label, anchor, text) => ({
     title,
-    label,
-    text,
-    asks: ["service", "files"],
+    blocks: (target) => [{ label, text: text(target) }],
+    asks: () => ["service", "files", "url", "token"],
     manual: `how-to/agents:${anchor}`,
-    note: "A complete configuration. If the agent already runs, add only the output to its own.",
+    note: "A complete configuration. If the agent already runs, add these parts to its own.",
 });
 
-/** @type {Snippet["text"]} */
-function fluentBit({ url, token, tenant, service, files }) {
-    const { protocol, hostname, port, pathname } = new URL(`${url}/loki/api/v1/push`);
-    const hasTLS = protocol === "https:";
+/** @type {Text} */
+function fluentBit(target) {
+    const { token, tenant, service, files } = target;
+    const { host, port, path, hasTLS } = lokiAddress(target);
     return lines(
         `pipeline:
   inputs:
     - name: tail
       path: ${quoted(files)}
+      path_key: filename
       db: fluent-bit-${service}.db
       read_from_head: true
       buffer_max_size: 256k
@@ -29,10 +33,11 @@ function fluentBit({ url, token, tenant, service, files }) {
   outputs:
     - name: loki
       match: "*"
-      host: ${quoted(hostname.replace(/[[\]]/g, ""))}
-      port: ${port || (hasTLS ? 443 : 80)}
-      uri: ${quoted(pathname)}
-      labels: service=${service}
+      host: ${quoted(host)}
+      port: ${port}
+      uri: ${quoted(path)}
+      labels: service=${service}, filename=$filename
+      remove_keys: filename
       drop_single_key: raw
       retry_limit: no_limits`,
         hasTLS && ["      tls: on", "      tls.verify_hostname: on"],
@@ -41,7 +46,7 @@ function fluentBit({ url, token, tenant, service, files }) {
     );
 }
 
-/** @type {Snippet["text"]} */
+/** @type {Text} Vector 0.57 rejects a template without a literal prefix. */
 const vector = ({ url, token, tenant, service, files }) =>
     lines(
         `data_dir: .
@@ -49,18 +54,20 @@ sources:
   files:
     type: file
     include: [${quoted(files)}]
+    max_line_bytes: 262144
 sinks:
   sigyn:
     type: loki
     inputs: [files]
     endpoint: ${quoted(url)}
     encoding: {codec: text}
-    labels: {service: ${quoted(service)}}`,
+    acknowledgements: {enabled: true}
+    labels: {service: ${quoted(service)}, source: "file:{{ file }}"}`,
         token && `    auth: {strategy: bearer, token: ${quoted(token)}}`,
         tenant && `    tenant_id: ${quoted(tenant)}`,
     );
 
-/** @type {Snippet["text"]} */
+/** @type {Text} */
 const alloy = ({ url, token, tenant, service, files }) =>
     lines(
         `local.file_match "files" {
@@ -80,18 +87,27 @@ loki.write "sigyn" {
         "  }\n}",
     );
 
-/** @type {Snippet["text"]} */
-const collector = (target) => `receivers:
-  filelog:
+/** @type {Text} */
+const collector = (target) => `extensions:
+  file_storage: {directory: collector-state, create_directory: true}
+receivers:
+  file_log:
     include: [${quoted(target.files)}]
+    start_at: beginning
+    storage: file_storage
+    include_file_path: true
+    preserve_leading_whitespaces: true
     resource: {service.name: ${quoted(target.service)}}
 exporters:
-  otlphttp:
+  otlp_http:
     endpoint: ${quoted(`${target.url}/otlp`)}
     headers: ${headerMap(target)}
+    retry_on_failure: {max_elapsed_time: 0}
+    sending_queue: {storage: file_storage, block_on_overflow: true, batch: {}}
 service:
+  extensions: [file_storage]
   pipelines:
-    logs: {receivers: [filelog], exporters: [otlphttp]}`;
+    logs: {receivers: [file_log], exporters: [otlp_http]}`;
 
 /** @type {Record<string, Snippet>} */
 export const agents = {

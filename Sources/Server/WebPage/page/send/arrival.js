@@ -27,9 +27,8 @@ async function latestLine({ label, value }) {
     return entry;
 }
 
-/** @type {(service: string) => Promise<Observation>} */
-async function observeService(service) {
-    const sender = { label: "service_name", value: service };
+/** @type {(sender: Sender) => Promise<Observation>} */
+async function observeOne(sender) {
     const entry = await latestLine(sender);
     return new Map(entry ? [[cursorOf(entry), { ...sender, entry }]] : []);
 }
@@ -71,9 +70,9 @@ export class Arrival {
     /** @type {string | undefined} the time of the latest rejection before the wait */
     #rejectedBefore;
 
-    /** @param {string} service empty: any new host or service */
-    constructor(service) {
-        this.service = service;
+    /** @param {Sender} [expected] by default any new host or service */
+    constructor(expected) {
+        this.expected = expected;
     }
 
     /** Resolves after the first check, and continues while the box is shown. */
@@ -102,24 +101,21 @@ export class Arrival {
     }
 
     async #check() {
-        const now = await (this.service ? observeService(this.service) : observeAll());
+        const name = this.expected?.value;
+        const now = await (this.expected ? observeOne(this.expected) : observeAll());
         this.#before ??= now;
         const [, sender] = [...now].find(([key]) => !this.#before?.has(key)) ?? [];
-        const isShared = Boolean(this.service) && this.#before.size > 0;
+        const isShared = Boolean(name) && this.#before.size > 0;
         const caveat =
             isShared &&
-            el(
-                "p",
-                {},
-                `${this.service} already had logs, so a line of its other senders counts too.`,
-            );
+            el("p", {}, `${name} already had logs, so a line of its other senders counts too.`);
         if (sender) {
             this.#show(await success(sender), caveat);
             this.box.classList.add("done");
             if (!isShared) this.box.scrollIntoView({ block: "nearest" });
             return true;
         }
-        const title = `Waiting for a line from ${this.service || "a new host or service"}…`;
+        const title = `Waiting for a line from ${name ?? "a new host or service"}…`;
         this.#show(el("b", {}, title), caveat, await this.#newRejection());
         return false;
     }

@@ -1,25 +1,29 @@
 // Snippets for applications. Except for OpenTelemetry, they need only the standard library.
 import { headerMap, headers, lines, pushURL, quoted, shellWord } from "./target.js";
 
-/** @typedef {import("./target.js").Snippet} Snippet */
+/**
+ * @typedef {import("./target.js").Snippet} Snippet
+ * @typedef {(target: import("./target.js").Target) => string} Text
+ */
 
-/** @type {(title: string, label: string, anchor: string, text: Snippet["text"]) => Snippet} */
+/** @type {(title: string, label: string, anchor: string, text: Text) => Snippet} */
 const program = (title, label, anchor, text) => ({
     title,
-    label,
-    text,
-    asks: ["service"],
+    blocks: (target) => [{ label, text: text(target) }],
+    asks: () => ["service", "url", "token"],
     manual: `how-to/send-logs:${anchor}`,
     note:
         "For scripts and jobs: this waits for the server, and does not retry. A long-running " +
         "application should log to its console or a file, and leave the sending to logship.",
 });
 
-/** @type {Snippet["text"]} */
+/** @type {Text} */
 function openTelemetry(target) {
     const pairs = headers(target).map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
     return lines(
         `export OTEL_SERVICE_NAME=${shellWord(target.service)}`,
+        "export OTEL_TRACES_EXPORTER=none",
+        "export OTEL_METRICS_EXPORTER=none",
         "export OTEL_LOGS_EXPORTER=otlp",
         "export OTEL_EXPORTER_OTLP_LOGS_PROTOCOL=http/protobuf",
         `export OTEL_EXPORTER_OTLP_LOGS_ENDPOINT=${shellWord(`${target.url}/otlp/v1/logs`)}`,
@@ -27,7 +31,7 @@ function openTelemetry(target) {
     );
 }
 
-/** @type {Snippet["text"]} */
+/** @type {Text} */
 const python = (target) => `import json
 import logging
 from urllib.request import Request, urlopen
@@ -46,7 +50,7 @@ class SigynHandler(logging.Handler):
 logging.basicConfig(level=logging.INFO, format="%(message)s", handlers=[SigynHandler()])
 logging.info("hello, Sigyn")`;
 
-/** @type {Snippet["text"]} */
+/** @type {Text} */
 const node = (target) => `async function log(level, message) {
   const response = await fetch(${quoted(pushURL(target))}, {
     method: "POST",
@@ -64,7 +68,7 @@ const headerCalls = (target, method) =>
         .map((pair) => `\n${method}(${pair.map(quoted).join(", ")})`)
         .join("");
 
-/** @type {Snippet["text"]} */
+/** @type {Text} */
 const go = (target) => `package main
 
 import (
@@ -86,7 +90,7 @@ func main() {
 	}
 }`;
 
-/** @type {Snippet["text"]} */
+/** @type {Text} */
 const java = (target) => `import java.net.URI;
 import java.net.http.*;
 
@@ -101,7 +105,7 @@ public class Hello {
   }
 }`;
 
-/** @type {Snippet["text"]} */
+/** @type {Text} */
 const ruby = (target) => `require "json"
 require "net/http"
 
@@ -114,7 +118,7 @@ end
 
 log("info", "hello, Sigyn")`;
 
-/** @type {Snippet["text"]} */
+/** @type {Text} */
 function php(target) {
     const all = [["Content-Type", "text/plain"], ...headers(target)];
     return `<?php
@@ -134,11 +138,14 @@ send_log("info", "hello, Sigyn");`;
 export const languages = {
     opentelemetry: {
         title: "OpenTelemetry",
-        note: "For an application, in any language, whose OpenTelemetry SDK or agent exports logs.",
+        note:
+            "For an application, in any language, whose OpenTelemetry SDK or agent exports logs. " +
+            "Sigyn takes only logs: if you send traces or metrics elsewhere, omit their lines.",
         manual: "how-to/send-logs:without-an-agent",
-        label: "Set before starting the application",
-        asks: ["service"],
-        text: openTelemetry,
+        asks: () => ["service", "url", "token"],
+        blocks: (target) => [
+            { label: "Set before starting the application", text: openTelemetry(target) },
+        ],
     },
     python: program("Python", "python3 hello.py", "python-and-django", python),
     node: program("Node.js", "node hello.js", "nodejs", node),

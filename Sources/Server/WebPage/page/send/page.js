@@ -1,6 +1,6 @@
 // The page "Send logs": a token, a snippet that contains it, and the first line.
 import { checklist } from "../admin/checklist.js";
-import { field, form, input } from "../admin/forms.js";
+import { field, form, input, select } from "../admin/forms.js";
 import { action, api, copyable, section, showSheet, styles } from "../admin/parts.js";
 import { request } from "../common/api.js";
 import { el } from "../common/dom.js";
@@ -10,31 +10,38 @@ import { loadStyles } from "../common/styles.js";
 import { askTenant } from "../shell/states.js";
 import { agents } from "./agents.js";
 import { Arrival } from "./arrival.js";
+import { beanstalk } from "./beanstalk.js";
+import { fargate } from "./fargate.js";
+import { fields, tenantPattern } from "./fields.js";
 import { hosts } from "./hosts.js";
 import { languages } from "./languages.js";
-import { headers, patterns, pushURL } from "./target.js";
+import { balancer, lambda } from "./readers.js";
+import { headers, isLoopback, pushURL } from "./target.js";
 
-/** @typedef {import("../admin/parts.js").Page} Page */
+/**
+ * @typedef {import("../admin/parts.js").Page} Page
+ * @typedef {import("./target.js").FieldName} FieldName
+ * @typedef {import("./fields.js").Field} Field
+ */
 
 const ownStyles = loadStyles("send/send.css");
-const snippets = { ...hosts, ...languages, ...agents };
-const groups = { Hosts: hosts, Applications: languages, "Other agents": agents };
+const aws = { fargate, lambda, beanstalk, alb: balancer };
+/** @type {Record<string, import("./target.js").Snippet>} */
+const snippets = { ...aws, ...hosts, ...languages, ...agents };
+const groups = { AWS: aws, Hosts: hosts, Applications: languages, "Other agents": agents };
 const guides = {
     Kubernetes: "how-to/kubernetes",
-    AWS: "how-to/aws",
+    "More of AWS": "how-to/aws",
     Syslog: "reference/sources:syslog",
     Elasticsearch: "how-to/elasticsearch",
 };
 const here = new URL(".", location.href).href.replace(/\/$/, "");
 
 /** What was entered. It outlasts a change of snippet, but is never stored: it has the token. */
-const entered = {
-    url: here,
-    token: "",
+const entered = /** @type {import("./target.js").Target} */ ({
+    ...Object.fromEntries(Object.entries(fields).map(([name, { initial }]) => [name, initial])),
     tenant: "",
-    service: "my-app",
-    files: "/var/log/my-app/*.log",
-};
+});
 
 /** @param {string} current */
 function navigation(current) {
@@ -68,9 +75,15 @@ function sendTestLine() {
     return request(pushURL({ ...entered, url: here }), options);
 }
 
+/** @param {string} text in which backticks enclose code */
+const withCode = (text) =>
+    text.split("`").map((part, index) => (index % 2 ? el("code", {}, part) : part));
+
 class Steps {
+    #box = el("div", { class: "steps" });
     #code = el("div", {});
     #result = el("div", {});
+    #checks = el("ul", {});
     /** @type {HTMLInputElement[]} */
     #inputs = [];
 
@@ -82,50 +95,64 @@ class Steps {
         this.name = name;
         this.snippet = snippets[name];
         this.page = page;
-        this.needsToken = Boolean(page.session.name);
     }
 
-    get #service() {
-        return this.snippet.asks.includes("service") ? entered.service : "";
+    get #asks() {
+        return this.snippet.asks(entered);
     }
 
-    /** @type {(name: keyof entered, title: string) => HTMLInputElement} */
-    #input(name, title) {
+    get #needsToken() {
+        return Boolean(this.page.session.name) && this.#asks.includes("token");
+    }
+
+    get #sender() {
+        if (this.snippet.sender) return this.snippet.sender(entered);
+        if (this.#asks.includes("service"))
+            return { label: "service_name", value: entered.service };
+        return undefined;
+    }
+
+    /** @type {(name: FieldName) => HTMLInputElement} */
+    #input(name) {
+        /** @type {Field} */
+        const { pattern, rule } = fields[name];
         const oninput = () => {
             entered[name] = control.value.trim();
             this.#showCode();
         };
-        const onchange = () => name === "service" && this.#watch();
-        const rules = { pattern: `\\s*${patterns[name]}\\s*`, required: name !== "token", title };
+        const onchange = () => this.#sender?.value === entered[name] && this.#watch();
+        const rules = { pattern: `\\s*${pattern}\\s*`, required: name !== "token", title: rule };
         const control = input(name, { value: entered[name], ...rules, oninput, onchange });
+        if (name === "url") control.type = "url";
         this.#inputs.push(control);
         return control;
     }
 
-    #details() {
-        const { asks } = this.snippet;
-        const reach = isLocal
-            ? ["Other machines need ", manualLink("a public address", "start/production:tls"), "."]
-            : "As the sender reaches it.";
-        const service =
-            asks.includes("service") &&
-            this.#input("service", "A service name has letters, digits, dots and dashes.");
-        const files =
-            asks.includes("files") &&
-            this.#input("files", "The files need an absolute path without $.");
-        const url = this.#input("url", "The address must be like https://logs.example.com.");
-        url.type = "url";
-        return el(
-            "div",
-            { class: "form details-row" },
-            service && field("Service name", service, "You search its logs by this name."),
-            files && field("Files", files, "A path, with * for any name."),
-            field("Server address", url, reach),
-        );
+    /** @type {(name: FieldName, choices: string[][]) => HTMLSelectElement} */
+    #menu(name, choices) {
+        const menu = select(name, choices, entered[name]);
+        menu.addEventListener("change", () => {
+            entered[name] = menu.value;
+            // A choice can add and remove fields and steps.
+            this.#showSteps();
+            this.#box.querySelector(`select[name=${name}]`)?.focus();
+        });
+        return menu;
+    }
+
+    /** @param {FieldName} name */
+    #field(name) {
+        /** @type {Field} */
+        const { label, hint, choices } = fields[name];
+        if (choices) return field(label, this.#menu(name, choices), hint);
+        const publicAddress = manualLink("a public address", "start/production:tls");
+        const isPrivate = name === "url" && isLoopback(entered.url);
+        const note = isPrivate ? ["Other machines need ", publicAddress, "."] : hint;
+        return field(label, this.#input(name), note);
     }
 
     #tokenStep() {
-        const token = this.#input("token", "A token has no spaces or quotes.");
+        const token = this.#input("token");
         token.ariaLabel = "Token";
         token.placeholder = "Paste an existing token";
         if (!this.page.session.manages) {
@@ -135,7 +162,7 @@ class Steps {
         }
         const note = el("span", { role: "status" }, "It can send logs, but not read them.");
         const run = async () => {
-            const created = await createToken(this.#service || this.name);
+            const created = await createToken(this.#sender?.value ?? this.name);
             token.value = entered.token = created.token;
             note.replaceChildren(
                 `Created the token ${created.name}. It is shown only until you reload; revoke it under `,
@@ -151,42 +178,64 @@ class Steps {
     #showCode() {
         const invalid = this.#inputs.find((control) => !control.validity.valid);
         if (invalid) return this.#code.replaceChildren(el("p", { class: "wrong" }, invalid.title));
-        const lacksToken = this.needsToken && !entered.token;
+        const lacksToken = this.#needsToken && !entered.token;
         const token = lacksToken ? "TOKEN" : entered.token;
-        const text = this.snippet.text({ ...entered, token, url: entered.url.replace(/\/+$/, "") });
-        const block = copyable(
-            text,
-            lacksToken ? "Preview: get a token first" : this.snippet.label,
-        );
-        if (this.name === "curl")
-            block.querySelector("button")?.before(action("Send from here", sendTestLine));
-        for (const button of block.querySelectorAll("button")) button.disabled = lacksToken;
-        this.#code.replaceChildren(block);
+        const target = { ...entered, token, url: entered.url.replace(/\/+$/, "") };
+        const blocks = this.snippet.blocks(target).map(({ label, text }) => {
+            const block = copyable(text, lacksToken ? "Preview: get a token first" : label);
+            if (this.name === "curl")
+                block.querySelector("button")?.before(action("Send from here", sendTestLine));
+            for (const button of block.querySelectorAll("button")) button.disabled = lacksToken;
+            return block;
+        });
+        this.#code.replaceChildren(...this.#addressWarnings(), ...blocks);
+        const checks = this.snippet.checks?.(target) ?? [];
+        this.#checks.replaceChildren(...checks.map((text) => el("li", {}, withCode(text))));
+    }
+
+    #addressWarnings() {
+        if (!this.snippet.isRemote || !isLoopback(entered.url)) return [];
+        const text =
+            `AWS cannot reach ${entered.url}. Above, enter the server's address in your network; ` +
+            "for Sigyn's stack, that is its output Url.";
+        return [el("p", { class: "wrong" }, text)];
     }
 
     #watch() {
-        const arrival = new Arrival(this.#service);
+        const arrival = new Arrival(this.#sender);
         this.#result.replaceChildren(arrival.box);
         return arrival.watch();
     }
 
-    async render() {
-        const { title, note, manual } = this.snippet;
+    #showSteps() {
+        const { title, note, manual, checks } = this.snippet;
         const explanation = [`${note} `, manualLink("More in the manual", manual)];
         const services = [
             "All senders are listed under ",
             pageLink("Services", "admin", "services"),
             ".",
         ];
+        this.#inputs = [];
+        const details = this.#asks
+            .filter((name) => name !== "token")
+            .map((name) => this.#field(name));
+        const help =
+            checks &&
+            el("div", { class: "checks" }, el("h4", {}, "If nothing arrives"), this.#checks);
         const steps = [
-            section("Describe the sender", {}, this.#details()),
-            this.needsToken && this.#tokenStep(),
+            section("Describe the sender", {}, el("div", { class: "form details-row" }, details)),
+            ...(this.#needsToken ? [this.#tokenStep()] : []),
             section(`Copy the snippet: ${title}`, { note: explanation }, this.#code),
-            section("See it arrive", {}, this.#result, el("p", {}, services)),
+            section("See it arrive", {}, this.#result, el("p", {}, services), help),
         ];
+        this.#box.replaceChildren(...steps);
         this.#showCode();
+    }
+
+    async render() {
+        this.#showSteps();
         await this.#watch();
-        return el("div", { class: "steps" }, steps);
+        return this.#box;
     }
 }
 
@@ -197,12 +246,15 @@ export async function showPage(page) {
     if (!session.permissions) Object.assign(session, await api("session", { signal }));
     const only = session.tenants?.length === 1 ? session.tenants[0] : "";
     const tenant = session.multiTenant ? scope.tenant || only : "";
-    const isOneTenant = new RegExp(`^${patterns.tenant}$`).test(tenant);
+    const isOneTenant = new RegExp(`^${tenantPattern}$`).test(tenant);
     if (session.multiTenant && !isOneTenant) return askTenant(session.tenants, page.selectTenant);
     // The audit log takes no pushes.
     if (scope.tenant && !session.multiTenant) return location.replace("#/send");
     if (tenant !== entered.tenant) Object.assign(entered, { tenant, token: "" });
-    const name = Object.hasOwn(snippets, page.state.section) ? page.state.section : "curl";
+    // Through a tunnel, the page's own address is not the senders'.
+    entered.url ||= (isLocal && session.pushURL) || here;
+    const first = isLoopback(entered.url) ? "curl" : "fargate";
+    const name = Object.hasOwn(snippets, page.state.section) ? page.state.section : first;
     const [guide] = await Promise.all([checklist(page), styles, ownStyles]);
     // Last, because it polls only while it is shown.
     const content = await new Steps(name, page).render();

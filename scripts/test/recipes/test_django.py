@@ -1,13 +1,11 @@
 """Django under Gunicorn, with the settings of the guide."""
 
 import os
-import re
 import signal
 import time
 from pathlib import Path
 
 from manual.pages import block
-from node import BINARIES
 from recipes.delivery import GUIDE, TOKEN, DeliveryTest, python_programs
 from server_process import LOOPBACK, free_port, request
 
@@ -34,7 +32,7 @@ urlpatterns = [path("ready", lambda request: HttpResponse()), path("pay/<phase>"
 """
 TRACE = ["Internal Server Error", "Traceback", "KeyError: 'card'", "direct cause"]
 # The hook's only outside commands. As functions, they take precedence over installed programs.
-MOCK_COMMANDS = "aws() { tar cz package; }\nsystemctl() { :; }\n"
+MOCK_COMMANDS = "aws() { tar cz -C ~ package; }\nsystemctl() { :; }\n"
 
 
 class DjangoTests(DeliveryTest):
@@ -73,14 +71,21 @@ class DjangoTests(DeliveryTest):
         self.start_django(block(GUIDE, "python", "OTLPLogExporter"))
         self.check_delivery(self.order, *TRACE)
 
+    def test_opentelemetry_recipe_uses_no_deprecated_name(self) -> None:
+        recipe = block(GUIDE, "python", "LOGGING =") + block(GUIDE, "python", "OTLPLogExporter")
+        python = python_programs() / "python"
+        self.run_program(python, "-W", "error::DeprecationWarning", "-c", recipe, status=0)
+
     def test_on_elastic_beanstalk(self) -> None:
-        self.shell(self.local("mkdir -p package /etc/systemd/system"))
+        self.shell(self.local("mkdir -p package /etc/systemd/system /var/tmp"))
         rsyslog = Path(self.write("etc/rsyslog.conf", 'module(load="imjournal")'))
-        (self.directory / "package/logship").symlink_to(BINARIES / "logship")
-        self.shell(MOCK_COMMANDS + self.local(block(GUIDE, "sh", "systemctl")))
+        Path(self.write("package/install", '#!/bin/sh\necho "installs $1"')).chmod(0o755)
+        hook = MOCK_COMMANDS + self.local(block(GUIDE, "sh", "systemctl"))
+        output = self.shell(hook, TARBALL="s3://code/sigyn.tar.gz", HOME=str(self.directory))
+        self.assertEqual(output, "installs logship\n")
         self.assertEqual(rsyslog.read_text(), 'module(load="imjournal" Ratelimit.Interval="0")')
-        unit = Path(self.local("/etc/systemd/system/logship.service")).read_text()
-        self.spawn("logship", *re.findall("ExecStart=(.*)", unit)[0].split(), TZ="UTC")
+        config = self.local("/etc/logship/logship.yaml")
+        self.spawn("logship", "logship", "run", "--config", config, TZ="UTC")
         self.start_django()
         console = self.enterContext(self.django.log.open())
 

@@ -15,7 +15,6 @@ from playwright.sync_api import expect
 from proxies import nginx
 
 from harness import installed, make_certificate
-from manual.pages import block
 from server_process import LOOPBACK, ROOT, isolated_environment, until
 
 TENANT = "ann's(*)!"
@@ -167,15 +166,15 @@ def packages(sender):
 
 @test
 def collector(sender):
-    """the Collector's configuration is that of the manual"""
-    offered = yaml.safe_load(sender.copy("OTel Collector"))
-    documented = yaml.safe_load(block("how-to/agents.md", "yaml", "otelcol"))
-    del offered["exporters"]["otlp_http"]["headers"]
-    for config in offered, documented:
-        del config["exporters"]["otlp_http"]["endpoint"]
-        del config["receivers"]["file_log"]["include"]
-        del config["receivers"]["file_log"]["resource"]
-    assert offered == documented
+    """the Collector's configuration defines and enables the components that it refers to"""
+    config = yaml.safe_load(sender.copy("OTel Collector"))
+    pipeline, extensions = config["service"]["pipelines"]["logs"], config["service"]["extensions"]
+    (receiver,) = (config["receivers"][name] for name in pipeline["receivers"])
+    (exporter,) = (config["exporters"][name] for name in pipeline["exporters"])
+    assert extensions == list(config["extensions"])
+    assert receiver["storage"] in extensions
+    assert exporter["sending_queue"]["storage"] in extensions
+    assert exporter["headers"]["X-Scope-OrgID"] == TENANT
 
 
 @test

@@ -19,6 +19,10 @@ export function svg(name, attributes, ...children) {
     return element;
 }
 
+/** @param {string} text in which backticks enclose code */
+export const withCode = (text) =>
+    text.split("`").map((part, index) => (index % 2 ? el("code", {}, part) : part));
+
 export const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
 /**

@@ -1,6 +1,6 @@
 // The inbox: the errors among the lines of a search, as a page or as the search's Errors tab.
 import { Refusal } from "../common/api.js";
-import { el, say } from "../common/dom.js";
+import { el, say, withCode } from "../common/dom.js";
 import { manualLink, pageLink } from "../common/links.js";
 import { address, linkTo, rangeState, shownRange } from "../common/state.js";
 import { number, plural } from "../common/text.js";
@@ -43,7 +43,7 @@ const manualOfNotes = new Map([["split_traces", "reference/entries:joining-in-th
 function note({ kind, text }) {
     const path = manualOfNotes.get(kind);
     const link = path && manualLink("More in the manual", path);
-    return el("p", { class: "advice", role: "note" }, `${text} `, link);
+    return el("p", { class: "advice", role: "note" }, withCode(text), " ", link);
 }
 
 /** @type {Inbox | undefined} the one that was shown last, whose place Back restores */

@@ -3,7 +3,7 @@ import { checklist } from "../admin/checklist.js";
 import { field, form, input, select } from "../admin/forms.js";
 import { action, api, copyable, section, showSheet, styles } from "../admin/parts.js";
 import { request } from "../common/api.js";
-import { el } from "../common/dom.js";
+import { el, withCode } from "../common/dom.js";
 import { isLocal, manualLink, pageLink } from "../common/links.js";
 import { scope } from "../common/state.js";
 import { loadStyles } from "../common/styles.js";
@@ -74,10 +74,6 @@ function sendTestLine() {
     const options = { method: "POST", body: "hello, Sigyn", type: "text/plain", more };
     return request(pushURL({ ...entered, url: here }), options);
 }
-
-/** @param {string} text in which backticks enclose code */
-const withCode = (text) =>
-    text.split("`").map((part, index) => (index % 2 ? el("code", {}, part) : part));
 
 class Steps {
     #box = el("div", { class: "steps" });

@@ -1,6 +1,6 @@
 // Admin's section about what sends logs: failures, services and agents.
 import { Refusal } from "../common/api.js";
-import { el, toast } from "../common/dom.js";
+import { el, toast, withCode } from "../common/dom.js";
 import { manualLink, pageLink } from "../common/links.js";
 import { plural } from "../common/text.js";
 import { lasting, nowNanoseconds, second, spoken } from "../common/time.js";
@@ -16,10 +16,6 @@ import { action, ago, api, badge, empty, messageOf, section, table, warnings } f
  * @typedef {{tenant: string, id: string, host: string, version: string, state: string,
  *     lastReport: string, problem: string, sources: Source[]}} Agent
  */
-
-/** @type {(text: string) => (string | HTMLElement)[]} shows words in backticks as code */
-const withCode = (text) =>
-    text.split("`").map((part, index) => (index % 2 ? el("code", {}, part) : part));
 
 /** @type {(tenant: string) => HTMLElement | false} */
 const owner = (tenant) => tenant !== "fake" && el("small", {}, `Tenant ${tenant}`);

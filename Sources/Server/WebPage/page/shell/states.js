@@ -1,7 +1,7 @@
 // What stands in place of lines: a start, an empty store, nothing found, who are you.
 import {getJSON, send} from "../common/api.js";
 import {countLines} from "../logql/counts.js";
-import {card, el} from "../common/dom.js";
+import {card, el, withCode} from "../common/dom.js";
 import {manualLink, pageLink} from "../common/links.js";
 import {translate} from "../logql/plain.js";
 import {parse} from "../logql/query.js";
@@ -106,7 +106,7 @@ function explanation(diagnosis, {go, show}) {
         const {message, suggestions, start, end} = found;
         const choices = suggestions.map((text) => el("button", {type: "button", class: "strong", onclick: () => show(text)}, `Search ${text}`));
         if (start && end) choices.push(el("button", {type: "button", class: "strong", onclick: () => go({from: BigInt(start), to: BigInt(end)})}, "Show the day of that line"));
-        box.append(el("p", {}, message.split("`").map((part, index) => (index % 2 ? el("code", {}, part) : part))));
+        box.append(el("p", {}, withCode(message)));
         if (choices.length) box.append(el("div", {class: "choices"}, choices), el("p", {}));
     });
     return box;

@@ -245,7 +245,7 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "AWS", "AlloySyntax", "Delivery", "HTTPTransport", "LineReading", "LogModel", "LogParsing", "LogShipping", "ObjectStores",
                 "ShipSetup", "TestSupport",
             ],
-            exclude: ["Fixtures"]),
+            exclude: ["Fixtures"])
     ],
     "Tests/Server": [
         tests(
@@ -297,7 +297,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             "LokiAPITests",
             uses: ["APIClient", "APIParameters", "CShims", "Delivery", "LineReading", "LogModel", "LokiAPI", "TestSupport"],
             exclude: ["Fixtures"]),
-        tests("LogParsingTests", uses: ["LogModel", "LogParsing", "TestSupport"]),
+        tests("LogParsingTests", uses: ["FuzzTargets", "LogModel", "LogParsing", "TestSupport"]),
         tests("SettingsTests", uses: ["LogModel", "Settings", "TestSupport", "YAMLInput"]),
         tests("YAMLInputTests", uses: ["LogModel", "YAMLInput", "Yams"]),
     ],

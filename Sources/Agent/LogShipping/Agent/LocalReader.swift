@@ -13,7 +13,9 @@ package final class LocalReader {
     package static let rawLineBytesMax = 64 << 20
     /// A longer line is cut. No server limits these lines, and a search must see their ends.
     package static let lineBytesMax = 16 << 20
-    private static let requestMarks = ["START RequestId: ", #""platform.start""#].map { Array($0.utf8) }
+    private static let requestMarks = ["START RequestId: ", #""platform.start""#].map {
+        Array($0.utf8)
+    }
     private static let slowQueryMark = Array("\n# ".utf8)
 
     private let reader: ObjectReader
@@ -87,7 +89,8 @@ package final class LocalReader {
     package func preview(_ text: UnsafeRawBufferPointer) {
         guard detects else { return }
         mayHaveSlowQueries = mayHaveSlowQueries || Bytes.find(Self.slowQueryMark, in: text) != nil
-        hasLambdaRequests = hasLambdaRequests || Self.requestMarks.contains { Bytes.find($0, in: text) != nil }
+        hasLambdaRequests =
+            hasLambdaRequests || Self.requestMarks.contains { Bytes.find($0, in: text) != nil }
     }
 
     /// Whether reading can stop before this line, and resume at it.

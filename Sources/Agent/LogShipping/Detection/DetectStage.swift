@@ -166,7 +166,9 @@ struct DetectStage: Stage {
 
     /// Sets the trace ID of a line without color codes, and the fields of Lambda's lines.
     @inline(__always)
-    private static func addFields(of line: UnsafeRawBufferPointer, _ marks: LineMarks, traceID stated: Range<Int>?, to metadata: inout Fields) {
+    private static func addFields(
+        of line: UnsafeRawBufferPointer, _ marks: LineMarks, traceID stated: Range<Int>?, to metadata: inout Fields
+    ) {
         if let range = stated ?? (marks.mayHaveTraceID ? TraceIDs.find(in: line) : nil), metadata.index(of: "trace_id") == nil {
             metadata.append("trace_id", line[range].buffer)
         }

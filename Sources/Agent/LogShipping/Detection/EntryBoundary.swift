@@ -15,7 +15,8 @@ enum EntryBoundary {
                 claim.hasLevel || !needsLevel && claim.kind != .printed
             else { return false }
             // Detection sees the lines only after rsyslog's escapes are decoded.
-            let isEscaped = text.end(of: "#0") != nil || line.body != nil && previous.end(of: "#0") != nil
+            let isEscaped =
+                text.end(of: "#0") != nil || line.body != nil && previous.end(of: "#0") != nil
             return !isEscaped && EntryShape.certainlyBegins(line, text, after: previous)
         }
     }

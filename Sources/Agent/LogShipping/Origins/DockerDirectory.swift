@@ -11,10 +11,15 @@ enum DockerDirectory {
     static func service(ofLog path: String) -> String? {
         let file = path.split(separator: "/").last ?? ""
         let identifier = file.prefix(while: \.isHexDigit)
-        guard identifier.count == identifierDigits, file[identifier.endIndex...].hasPrefix("-json.log") else { return nil }
+        guard identifier.count == identifierDigits,
+            file[identifier.endIndex...].hasPrefix("-json.log")
+        else { return nil }
         let configuration = configuration(at: path[..<file.startIndex] + "config.v2.json")
         let labels = configuration?["Config"]?["Labels"]
-        let names = ["com.docker.compose.service", "com.amazonaws.ecs.container-name", "com.docker.swarm.service.name"]
+        let names = [
+            "com.docker.compose.service", "com.amazonaws.ecs.container-name",
+            "com.docker.swarm.service.name",
+        ]
         return names.lazy.compactMap { labels?[$0]?.string }.first
             ?? configuration?["Name"]?.string.map { String($0.drop { $0 == "/" }) }
             ?? String(identifier.prefix(shortDigits))
@@ -25,7 +30,11 @@ enum DockerDirectory {
         guard descriptor >= 0 else { return nil }
         defer { close(descriptor) }
         var info = stat()
-        guard fstat(descriptor, &info) == 0, info.st_size <= configurationBytesMax else { return nil }
-        do { return try JSONValue(parsing: FileView.read(descriptor, Int(info.st_size), at: 0)) } catch { return nil }
+        guard fstat(descriptor, &info) == 0, info.st_size <= configurationBytesMax else {
+            return nil
+        }
+        do {
+            return try JSONValue(parsing: FileView.read(descriptor, Int(info.st_size), at: 0))
+        } catch { return nil }
     }
 }

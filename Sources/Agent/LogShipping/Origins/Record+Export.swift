@@ -14,7 +14,8 @@ extension Record {
             var fields = JournalFields()
             exported.metadata.withBytes { bytes in
                 for index in 0..<exported.metadata.count {
-                    let value = UnsafeRawBufferPointer(rebasing: bytes[exported.metadata.valueRange(index)])
+                    let value = UnsafeRawBufferPointer(
+                        rebasing: bytes[exported.metadata.valueRange(index)])
                     fields.take(exported.metadata.name(index), value, into: &self)
                 }
             }
@@ -23,7 +24,9 @@ extension Record {
         labels.merge(exported.labels, except: givenLabels)
         metadata.merge(exported.metadata)
         var hasher = Hasher()
-        for name in ["container", "pod", "log_group"] { hasher.combine(exported.labels.valueBytes(of: name)) }
+        for name in ["container", "pod", "log_group"] {
+            hasher.combine(exported.labels.valueBytes(of: name))
+        }
         hasher.combine(exported.metadata.valueBytes(of: "log_stream"))
         sender = hasher.finalize()
         program = exported.labels["log_group"].map(LogGroupService.name)

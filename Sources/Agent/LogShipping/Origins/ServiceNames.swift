@@ -40,7 +40,9 @@ struct ServiceNames {
 
     private mutating func program(ofFile path: String) -> String? {
         if let known = containers[path] { return known }
-        guard let name = DockerDirectory.service(ofLog: path) else { return FileProgram.name(ofPath: path) }
+        guard let name = DockerDirectory.service(ofLog: path) else {
+            return FileProgram.name(ofPath: path)
+        }
         if containers.count >= Self.containersMax { containers.removeAll() }
         containers[path] = name
         return name
@@ -53,7 +55,8 @@ struct ServiceNames {
             return record.program ?? path.flatMap { program(ofFile: $0) }
         // Each replica has a container name of its own.
         case "container": return record.labels["compose_service"]
-        case "app" where record.isFromSyslog: return record.labels["app"].flatMap(Self.program(ofTag:))
+        case "app" where record.isFromSyslog:
+            return record.labels["app"].flatMap(Self.program(ofTag:))
         default: return nil
         }
     }

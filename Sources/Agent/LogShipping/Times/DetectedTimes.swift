@@ -82,7 +82,8 @@ struct DetectedTimes: Sendable {
         -> Timestamp?
     {
         let isStated = zones.isStated(claim.time)
-        guard isStated || record.isUnwrapped, let time = zones.instant(claim.time, readAt: record.time)
+        guard isStated || record.isUnwrapped,
+            let time = zones.instant(claim.time, readAt: record.time)
         else { return nil }
         let distance = record.time.saturatingSubtract(time).magnitude
         if distance <= Self.agreementNanoseconds { return time }

@@ -88,9 +88,13 @@ struct Setup {
         var first = original
         let retention = RetentionStep(setup: self, isFlushed: isFlushed)
         let fittingBytes = try withBackups.sizeThatFitsDisk()
-        let isNew = try user.acting { try retention.isNewStore(original, fittingBytes: fittingBytes) }
+        let isNew = try user.acting {
+            try retention.isNewStore(original, fittingBytes: fittingBytes)
+        }
         try retention.plan(&first, fittingBytes: fittingBytes, isNew: isNew)
-        if isNew && !first.isSet("limits.join_lines") { try first.set(["limits.join_lines": "true"]) }
+        if isNew && !first.isSet("limits.join_lines") {
+            try first.set(["limits.join_lines": "true"])
+        }
         var final = first
         try final.set(["auth.required": "true"])
         if let location { try final.set(["backup.location": location]) }

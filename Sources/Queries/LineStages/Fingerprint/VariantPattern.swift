@@ -100,7 +100,9 @@ struct VariantPattern {
         // `Error reading report.pdf`, unlike Node's `reading 'total'`
         let isExpected = cue.expectsCode && !token.previousWord.ends("ing")
         let isCalled = token.after.begins("(") || token.after.begins(" is not a ")
-        if isName(word, isExpected: isExpected || isCalled) { append(name: word) }
+        // Celery names a run of a task `NAME[UUID]`.
+        let isTask = token.after.begins("[") && token.after.dropFirst(37).begins("]")
+        if isName(word, isExpected: isExpected || isCalled || isTask) { append(name: word) }
     }
 
     private mutating func append(quoted token: MessageTokens.Token, in message: LineText) {

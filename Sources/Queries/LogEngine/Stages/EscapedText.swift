@@ -23,7 +23,7 @@ struct EscapedText {
 
     /// The long pattern of the stage `errors` is analyzed only once.
     private static let errors = EscapedText(analyzing: errorFilter)
-    private static let errorFilter = LineFilter(operation: .matches, alternatives: [.text(Array(ErrorWords.any.utf8))])
+    static let errorFilter = LineFilter(operation: .matches, alternatives: [.text(Array(ErrorWords.any.utf8))])
 
     init(_ filter: LineFilter) { self = filter == Self.errorFilter ? Self.errors : EscapedText(analyzing: filter) }
 

@@ -13,6 +13,13 @@ struct TextSearchStage: PipelineStage {
         let excludedName: Int32
         /// Beside a stream label of that name, the level has another.
         let displacedName: Int32
+        /// For the words of errors, the metadata that only names where a line came from.
+        let originNames: [Int32]
+
+        /// The lines of `panic.log` are not all errors.
+        private static let origins = [
+            "filename", "source_file", "object", "log_stream", "log_file_path", "log_file_name", "file", "identifier",
+        ]
 
         init(_ filter: LineFilter, names: inout RowNames) throws(QueryError) {
             do throws(StageSetupError) { test = try LineTest(filter) } catch { throw QueryError(.badRequest, "parse error : \(error)") }
@@ -20,6 +27,7 @@ struct TextSearchStage: PipelineStage {
             readable = text.markers.isEmpty ? nil : text.readable
             excludedName = names.number(SearchedMetadata.excludedName)
             displacedName = names.extracted(excludedName)
+            originNames = filter == EscapedText.errorFilter ? Self.origins.map { names.number($0) } : []
         }
 
         func holds(_ row: inout PipelineRow) -> Bool {
@@ -30,6 +38,7 @@ struct TextSearchStage: PipelineStage {
         private func hasMatch(_ items: [RowLabels.Item], _ labels: borrowing RowLabels) -> Bool {
             for item in items where item.category == .metadata && item.name != excludedName {
                 if item.name == displacedName && item.standing == .displaced { continue }
+                if originNames.contains(item.name) { continue }
                 if labels.withValue(item, isFound) { return true }
             }
             return false

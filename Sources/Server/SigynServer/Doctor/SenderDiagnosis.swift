@@ -19,14 +19,20 @@ struct SenderDiagnosis {
     private func splitTraces() throws -> [String] {
         var tenants: [String: TenantActivity] = [:]
         for (key, body) in state.bodies(of: .serviceActivity) {
-            guard let recent = try TenantActivity(id: key.id, stored: body).recent(at: now) else { continue }
-            tenants[key.tenant, default: TenantActivity()].services.merge(recent.services) { $0.merging($1) }
+            guard let recent = try TenantActivity(id: key.id, stored: body).recent(at: now) else {
+                continue
+            }
+            tenants[key.tenant, default: TenantActivity()].services.merge(recent.services) {
+                $0.merging($1)
+            }
         }
         let table = try loaded.startingOverrides()
         return tenants.sorted { $0.key < $1.key }.flatMap { tenant, activity in
-            let advice = SplitTraceAdvice(activity: activity, limits: table.limits(of: tenant).limits)
+            let advice = SplitTraceAdvice(
+                activity: activity, limits: table.limits(of: tenant).limits)
             let sentences = advice.sentences(naming: [], countsOthers: true)
-            return loaded.config.authEnabled ? sentences.map { "tenant \(tenant): \($0)" } : sentences
+            return loaded.config.authEnabled
+                ? sentences.map { "tenant \(tenant): \($0)" } : sentences
         }
     }
 }

@@ -20,7 +20,8 @@ struct SplitTraceAdvice {
             let named = names.filter { services[ServiceKey($0)] != nil }.sorted()
             let count = countsOthers ? services.count : named.count
             guard count > 0 else { return nil }
-            return "stack traces of \(Self.list(named, count: count)) arrive line by line, so their "
+            return
+                "stack traces of \(Self.list(named, count: count)) arrive line by line, so their "
                 + "errors lack their places and outages may not page; \(remedy)"
         }
     }

@@ -91,7 +91,9 @@ public struct ErrorFields: Sendable {
         while let token = tokens.next() {
             if depth > 1 {
                 if token.kind == .objectEnd { frame.end(appendingTo: &traces) }
-                if token.kind == .string || token.kind == .literal { frame.add(bytes[token.value], key: bytes[token.key]) }
+                if token.kind == .string || token.kind == .literal {
+                    frame.add(bytes[token.value], key: bytes[token.key])
+                }
             }
             switch token.kind {
             case .string, .openString:

@@ -41,6 +41,7 @@ public enum TraceLine: Sendable {
         // .NET, PHP, Node.js, Ruby and Erlang
         #"Unhandled [Ee]xception[.:] ?"#, #"(?:Stack overflow|Out of memory|Process terminated|Fatal error)\."#,
         #"(?:PHP )?(?:Fatal|Parse) error: "#, #"<--- Last few GCs"#, #"Uncaught "#, #"\S+ \[BUG\] "#, #"=(?:CRASH|ERROR) REPORT="#,
+        #"Error raised from handler method$"#,
         // Rust and Swift
         #"thread '.*' (?:\(\d+\) )?(?:panicked at|has overflowed)"#, #"memory allocation of \d+ bytes failed"#,
         #"\S+:\d+: (?:Fatal error|Precondition failed|Assertion failed)"#,

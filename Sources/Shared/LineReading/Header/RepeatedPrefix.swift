@@ -60,7 +60,8 @@ public struct RepeatedPrefix: Sendable {
             if isInClock {
                 isInClock = Bytes.isDigit(byte) || byte.isOne(of: ":.,")
             } else {
-                isInClock = Bytes.isDigit(byte) && line.has(":", at: at + 2) && line.has(":", at: at + 5)
+                isInClock =
+                    Bytes.isDigit(byte) && line.has(":", at: at + 2) && line.has(":", at: at + 5)
             }
             let isClockDigit = isInClock && Bytes.isDigit(byte) && Bytes.isDigit(first[at])
             if byte != first[at] && !isClockDigit || byte == 0x0A { return at }

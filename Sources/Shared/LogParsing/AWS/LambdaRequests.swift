@@ -13,12 +13,16 @@ public enum LambdaBoundary: Equatable, Sendable {
 
     public init?(_ line: UnsafeRawBufferPointer) {
         func identifier(at start: Int?) -> [UInt8]? {
-            start.map { line[...].dropFirst($0).drop { $0.isOne(of: ": \"") }.prefix(Self.identifierBytes) }
-                .flatMap { $0.count == Self.identifierBytes ? Array($0) : nil }
+            start.map {
+                line[...].dropFirst($0).drop { $0.isOne(of: ": \"") }.prefix(Self.identifierBytes)
+            }
+            .flatMap { $0.count == Self.identifierBytes ? Array($0) : nil }
         }
         let isStart: Bool
         var start: Int?
-        if line.has("START RequestId: ") || line.has("END RequestId: ") || line.has("REPORT RequestId: ") {
+        if line.has("START RequestId: ") || line.has("END RequestId: ")
+            || line.has("REPORT RequestId: ")
+        {
             isStart = line.has("S")
             start = line.end(of: "RequestId")
         } else if line.has("INIT_START ") || line.has("RESTORE_START ") {
@@ -30,7 +34,8 @@ public enum LambdaBoundary: Equatable, Sendable {
                 return
             }
             isStart = line.has("start\"", at: type)
-            guard isStart || line.has("report\"", at: type) || line.has("runtimeDone\"", at: type) else { return nil }
+            guard isStart || line.has("report\"", at: type) || line.has("runtimeDone\"", at: type)
+            else { return nil }
             start = line.end(of: #""requestId""#)
         } else {
             return nil
@@ -65,7 +70,11 @@ public struct LambdaRequests: Sendable {
     public mutating func add(to record: inout Record) {
         if let boundary = record.line.withUnsafeBytes(LambdaBoundary.init) {
             if open.count >= Self.writersMax { open.removeAll() }
-            if case .start(let identifier) = boundary { open[record.sender] = identifier } else { open[record.sender] = nil }
+            if case .start(let identifier) = boundary {
+                open[record.sender] = identifier
+            } else {
+                open[record.sender] = nil
+            }
         } else if !open.isEmpty, let identifier = open[record.sender] {
             Self.add(identifier, to: &record)
         }
@@ -76,21 +85,29 @@ public struct LambdaRequests: Sendable {
         var metadata = exchange(&record.metadata, with: Fields())
         record.line.withUnsafeBytes { line in
             LambdaFields.add(of: line, to: &metadata)
-            guard metadata.index(of: "request_id") == nil, !LambdaFields.hasOwnField(line) else { return }
+            guard metadata.index(of: "request_id") == nil, !LambdaFields.hasOwnField(line) else {
+                return
+            }
             metadata.append("request_id", identifier)
         }
         record.metadata = metadata
     }
 
     /// Returns the request of each line in a batch, which may begin and end within requests.
-    public static func requests(of lines: [(stream: String, boundary: LambdaBoundary?)]) -> [Request] {
+    public static func requests(of lines: [(stream: String, boundary: LambdaBoundary?)])
+        -> [Request]
+    {
         var requests = [Request](repeating: .unknown, count: lines.count)
         var current: [String: Request] = [:]
         /// By stream, the lines before its first boundary.
         var leading: [String: [Int]] = [:]
         for (index, (stream, boundary)) in lines.enumerated() {
             guard let boundary else {
-                if let request = current[stream] { requests[index] = request } else { leading[stream, default: []].append(index) }
+                if let request = current[stream] {
+                    requests[index] = request
+                } else {
+                    leading[stream, default: []].append(index)
+                }
                 continue
             }
             var before = Request.outside

@@ -9,7 +9,8 @@ enum CSVRows {
     ///
     /// - Parameter text: each line of it ends with a line feed.
     static func read(
-        _ text: UnsafeRawBufferPointer, separator: UInt8, _ take: (Download.Row, _ lineNumber: Int) -> Void
+        _ text: UnsafeRawBufferPointer, separator: UInt8,
+        _ take: (Download.Row, _ lineNumber: Int) -> Void
     ) -> String? {
         var rest = text[...]
         var names: [String] = []
@@ -40,7 +41,9 @@ enum CSVRows {
         var cells: [[UInt8]] = []
         while true {
             var cell: [UInt8] = []
-            if rest.first == quote, !popQuoted(from: &rest, into: &cell) { return (cells + [cell], false) }
+            if rest.first == quote, !popQuoted(from: &rest, into: &cell) {
+                return (cells + [cell], false)
+            }
             let plain = rest.prefix { $0 != separator && $0 != 0x0A }
             cell.append(contentsOf: plain.buffer)
             cells.append(cell)

@@ -36,32 +36,41 @@ extension ColumnLayout {
             }
         }
         let names = lines.compactMap { $0.labels["container"] }
-        if lines.contains(where: { $0.labels["container"] != $0.labels["compose_service"] }) { return true }
+        if lines.contains(where: { $0.labels["container"] != $0.labels["compose_service"] }) {
+            return true
+        }
         return !hasLevelColumn && names.allSatisfy { $0 == $0.lowercased() }
     }
 
     /// Whether the text behind a time, and perhaps a stream, is a line in its own right.
     private func isOfTool(_ lines: [ExportedLine], among head: [[UInt8]]) -> Bool {
         // Lines with a time in another precision are no continuations.
-        let stampedCount = head.count { $0.withUnsafeBytes { TimeText.iso($0[...].before(" ").buffer) } != nil }
+        let stampedCount = head.count {
+            $0.withUnsafeBytes { TimeText.iso($0[...].before(" ").buffer) } != nil
+        }
         if stampedCount > lines.count + 1 && columns[0] == .time { return false }
         let streams = lines.compactMap { $0.metadata["log_stream"] }
         if !streams.isEmpty {
             if lines.allSatisfy(Self.beginsWithSyslogTag) { return false }
             if streams.allSatisfy(Self.isNamedByAWS) { return true }
-            if streams.contains(where: { $0.allSatisfy { !$0.isLetter } }) || Set(streams).count > lines.count / 2 + 1 {
+            if streams.contains(where: { $0.allSatisfy { !$0.isLetter } })
+                || Set(streams).count > lines.count / 2 + 1
+            {
                 return false
             }
             // A word of the application's own is no stream, if no line shows more behind it.
             return columns[0] == .time && 2 * lines.count(where: Self.standsAlone) >= lines.count
         }
         return 2 * lines.count(where: Self.standsAlone) >= lines.count
-            || lines.contains { $0.text.withUnsafeBytes { LambdaBoundary($0) != nil || Self.isFrame($0) } }
+            || lines.contains {
+                $0.text.withUnsafeBytes { LambdaBoundary($0) != nil || Self.isFrame($0) }
+            }
     }
 
     /// The names of Lambda's, ECS's and EC2's streams have an ID.
     private static func isNamedByAWS(_ stream: String) -> Bool {
-        stream.reversed().prefix(while: \.isHexDigit).count >= 16 && stream.contains { "/-".contains($0) }
+        stream.reversed().prefix(while: \.isHexDigit).count >= 16
+            && stream.contains { "/-".contains($0) }
     }
 
     private static func beginsWithSyslogTag(_ line: ExportedLine) -> Bool {

@@ -31,7 +31,9 @@ struct ColumnLayout: Equatable, Sendable {
     ///
     /// - Parameter head: without blank lines.
     init?(head: [[UInt8]]) {
-        guard let found = Self.candidates.lazy.map(Self.init).first(where: { $0.fits(head) }) else { return nil }
+        guard let found = Self.candidates.lazy.map(Self.init).first(where: { $0.fits(head) }) else {
+            return nil
+        }
         self = found
     }
 
@@ -51,7 +53,9 @@ struct ColumnLayout: Equatable, Sendable {
         return result
     }
 
-    private static func take(_ column: Column, from rest: inout LineText, into line: inout ExportedLine) -> Bool {
+    private static func take(
+        _ column: Column, from rest: inout LineText, into line: inout ExportedLine
+    ) -> Bool {
         if column == .container {
             guard let name = popContainer(from: &rest) else { return false }
             // pm2 prints the number of the process first.
@@ -67,7 +71,8 @@ struct ColumnLayout: Equatable, Sendable {
             line.labels.set("pod", parts[1])
             line.labels.set("container", parts[2])
         case .logStream:
-            guard let first = word.first, Bytes.isNameByte(first) || first.isOne(of: "/"), !word.ends(":"),
+            guard let first = word.first, Bytes.isNameByte(first) || first.isOne(of: "/"),
+                !word.ends(":"),
                 LogLevel.named(word.buffer) == nil
             else { return false }
             line.name(logStream: string(word))
@@ -83,7 +88,8 @@ struct ColumnLayout: Equatable, Sendable {
     private static func isToolsTime(_ word: LineText) -> Bool {
         guard word.count >= secondBytes, word.dropFirst(10).begins("T") else { return false }
         let rest = word.dropFirst(secondBytes)
-        let fraction = rest.begins(".") ? rest.dropFirst().prefix(while: Bytes.isDigit) : rest.prefix(0)
+        let fraction =
+            rest.begins(".") ? rest.dropFirst().prefix(while: Bytes.isDigit) : rest.prefix(0)
         if fraction.count == nanosecondDigits { return true }
         let zone = rest[fraction.endIndex...]
         return (fraction.isEmpty || fraction.count == 6 && fraction.ends("000"))
@@ -92,7 +98,9 @@ struct ColumnLayout: Equatable, Sendable {
 
     private static func popContainer(from rest: inout LineText) -> LineText? {
         let start = withoutColors(rest)
-        let name = start.prefix(nameBytesMax).prefix { Bytes.isNameByte($0) || $0.isOne(of: "-.|@") }
+        let name = start.prefix(nameBytesMax).prefix {
+            Bytes.isNameByte($0) || $0.isOne(of: "-.|@")
+        }
         let gap = start[name.endIndex...].prefix { $0 == 0x20 }
         var after = start[gap.endIndex...]
         guard name.contains(where: \.isLowercase), !gap.isEmpty, after.begins("|"), !name.ends("|"),

@@ -13,7 +13,8 @@ struct ColumnLines: Sendable {
 
     init(_ layout: ColumnLayout) { self.layout = layout }
 
-    mutating func take(_ text: UnsafeRawBufferPointer, number: Int, _ give: (ExportedLine) -> Void) {
+    mutating func take(_ text: UnsafeRawBufferPointer, number: Int, _ give: (ExportedLine) -> Void)
+    {
         var line: ExportedLine
         if let unwrapped = layout.unwrap(text) {
             flush(give)
@@ -28,12 +29,16 @@ struct ColumnLines: Sendable {
         line.lineNumber = number
         if pending.isEmpty { return give(line) }
         pending.append(line)
-        let isOpening = pending.count == 2 && pending[0].text.isEmpty && (text[...].equals("{") || text[...].equals("["))
+        let isOpening =
+            pending.count == 2 && pending[0].text.isEmpty
+            && (text[...].equals("{") || text[...].equals("["))
         if text[...].equals("}") || text[...].equals("]") { compact() }
         if !isOpening && !text.has(" ") || pending.count >= Self.pendingLinesMax { flush(give) }
     }
 
-    mutating func flush(_ give: (ExportedLine) -> Void) { exchange(&pending, with: []).forEach(give) }
+    mutating func flush(_ give: (ExportedLine) -> Void) {
+        exchange(&pending, with: []).forEach(give)
+    }
 
     /// `aws logs tail --format json` begins a document on the next line, and `sam logs` on the same.
     private func mayBeginDocument(_ line: ExportedLine) -> Bool {

@@ -38,7 +38,9 @@ enum Download: Sendable {
     private static func isJSON(_ text: UnsafeRawBufferPointer) -> Bool {
         if text.has("[{") { return text.end(of: #""@message":"#) != nil }
         if text.has(#"{"events":[{"#) {
-            let hasID = text.end(of: #""ingestionTime":"#) != nil || text.end(of: #""logStreamName":"#) != nil
+            let hasID =
+                text.end(of: #""ingestionTime":"#) != nil
+                || text.end(of: #""logStreamName":"#) != nil
             return hasID && text.end(of: #""message":"#) != nil
         }
         return text.has("{") && text.end(of: #""results":[[{"field":"#, before: 200) != nil
@@ -55,11 +57,13 @@ enum Download: Sendable {
         }
         let problem: String?
         switch self {
-        case .table(let separator): problem = text.withUnsafeBytes { CSVRows.read($0, separator: separator, add) }
+        case .table(let separator):
+            problem = text.withUnsafeBytes { CSVRows.read($0, separator: separator, add) }
         case .json: problem = JSONRows.read(text, add)
         }
         let times = lines.compactMap(\.time)
-        let isNewestFirst = times.first != times.last && zip(times, times.dropFirst()).allSatisfy(>=)
+        let isNewestFirst =
+            times.first != times.last && zip(times, times.dropFirst()).allSatisfy(>=)
         if isNewestFirst { lines.reverse() }
         lines.forEach(give)
         return problem
@@ -86,7 +90,9 @@ enum Download: Sendable {
             } else if name == "@requestId" {
                 line.metadata.set("request_id", value)
             } else if line.metadata.count < columnsMax {
-                line.metadata.set(LabelName.sanitized(name.hasPrefix("@") ? String(name.dropFirst()) : name), value)
+                line.metadata.set(
+                    LabelName.sanitized(name.hasPrefix("@") ? String(name.dropFirst()) : name),
+                    value)
             }
         }
         return line

@@ -81,9 +81,12 @@ public struct ExportReader: Sendable {
             let problem = download.read(exchange(&held, with: []), give)
             if isTooLarge {
                 let limit = Self.downloadBytesMax >> 20
-                throw Failure(description: "the export exceeds \(limit) MiB: export a shorter time range")
+                throw Failure(
+                    description: "the export exceeds \(limit) MiB: export a shorter time range")
             }
-            if let problem { throw Failure(description: "the export is incomplete or invalid: \(problem)") }
+            if let problem {
+                throw Failure(description: "the export is incomplete or invalid: \(problem)")
+            }
         }
     }
 }

@@ -28,7 +28,8 @@ public struct ExportedLine: Equatable, Sendable {
         metadata.set("log_stream", logStream)
         let parts = logStream.split(separator: "/")
         guard parts.count >= 3, let task = parts.last, task.count >= 32,
-            task.allSatisfy({ $0.isHexDigit || $0 == "-" }), !parts[parts.count - 2].allSatisfy(\.isNumber)
+            task.allSatisfy({ $0.isHexDigit || $0 == "-" }),
+            !parts[parts.count - 2].allSatisfy(\.isNumber)
         else { return }
         labels.set("container", String(parts[parts.count - 2]))
     }

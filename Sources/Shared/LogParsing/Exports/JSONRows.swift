@@ -23,7 +23,11 @@ enum JSONRows {
                 }
                 try reader.openObject()
                 while let key = try reader.nextKey() {
-                    if key == "events" || key == "results" { try readList() } else { try reader.skip() }
+                    if key == "events" || key == "results" {
+                        try readList()
+                    } else {
+                        try reader.skip()
+                    }
                 }
             }
         } catch { return "\(error)" }
@@ -32,7 +36,9 @@ enum JSONRows {
 
     private static func row(_ value: JSONValue) -> Download.Row {
         // Insights has parsed a message that is JSON.
-        func bytes(_ value: JSONValue) -> [UInt8] { value == .null ? [] : Array((value.string ?? value.text).utf8) }
+        func bytes(_ value: JSONValue) -> [UInt8] {
+            value == .null ? [] : Array((value.string ?? value.text).utf8)
+        }
         if let members = value.object { return members.map { ($0.name, bytes($0.value)) } }
         guard let fields = value.array else { return [("message", bytes(value))] }
         return fields.map { ($0["field"]?.string ?? "", bytes($0["value"] ?? .null)) }

@@ -17,7 +17,9 @@ enum JournalJSON {
             if member.key == "MESSAGE" {
                 message = member.text ?? bytes(ofArray: line[member.range])
             } else if member.key == timeField {
-                let microseconds = member.text.flatMap { Int64(String(decoding: $0, as: UTF8.self)) }
+                let microseconds = member.text.flatMap {
+                    Int64(String(decoding: $0, as: UTF8.self))
+                }
                 entry.time = microseconds?.saturatingMultiply(by: 1000)
             } else if let text = member.text {
                 entry.metadata.set(member.key, text)

@@ -14,7 +14,8 @@ extension EntryShape {
     public static func certainlyBegins(
         _ line: EntryLine, _ text: UnsafeRawBufferPointer, after previous: UnsafeRawBufferPointer
     ) -> Bool {
-        guard line.header.hasTime, line.header.slowQuery == nil, PostgresLine(text)?.isDetail != true
+        guard line.header.hasTime, line.header.slowQuery == nil,
+            PostgresLine(text)?.isDetail != true
         else { return false }
         var plain: [UInt8] = []
         guard Decolorizer.strip(previous, into: &plain) else {

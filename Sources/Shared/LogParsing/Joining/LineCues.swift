@@ -25,6 +25,8 @@ enum LineCues {
     private static let advice = try? Regex2(
         #"^(?:Is the|Did you|Please|See|For (?:more|further)|Original|The|Hint|Note|You|If|To)\b"#)
 
+    private static let details = try? Regex2(#"^(?:DETAIL|HINT|CONTEXT|LINE \d+): "#)
+
     /// A line that begins with this much of the first line is another such message.
     private static let commonBytesMin = 5
 
@@ -65,6 +67,11 @@ enum LineCues {
         // libpq repeats its message for each address.
         return line.first?.isLowercase == true && line[...].contains(0x20)
             && !line.has("connection to server") && !line.has("could not connect to server")
+    }
+
+    /// Whether a line is known to continue an exception's message: advice, or a database's details.
+    static func continuesException(_ line: UnsafeRawBufferPointer, after entry: [UInt8]) -> Bool {
+        isOpen(entry) || advice?.matches(line) == true || details?.matches(line) == true
     }
 
     /// Whether the entry's last line announces more.

@@ -29,15 +29,15 @@ struct LineParts {
                     || name.equals("partial_last") || name.equals("partial_message"))
     }
 
-    func links(in entries: PushedEntries) -> RowLinks {
-        var links = RowLinks(rowCount: entries.count, joinsParts: true)
-        let columns = entries.columns
+    func links(in pushed: PushedLines) -> RowLinks {
+        let columns = pushed.columns
+        var links = RowLinks(rowCount: columns.count, joinsParts: true)
         columns.metadata.withUnsafeBytes { metadata in
             guard Self.cues.contains(where: { Bytes.find($0, in: metadata) != nil }) else { return }
             var writers = RowWriters()
-            for stream in entries.streams {
+            for stream in pushed.entries.streams {
                 writers.forEach(in: stream.rows, of: columns) {
-                    join($0, of: columns, metadata: metadata, &links)
+                    join($0, of: pushed, metadata: metadata, &links)
                 }
             }
         }
@@ -45,10 +45,13 @@ struct LineParts {
     }
 
     private func join(
-        _ rows: [Int], of columns: EntryColumns, metadata: UnsafeRawBufferPointer,
+        _ rows: [Int], of pushed: PushedLines, metadata: UnsafeRawBufferPointer,
         _ links: inout RowLinks
     ) {
-        func part(_ index: Int) -> Part? { Self.part(metadata[columns.metadataRange(rows[index])].buffer) }
+        let columns = pushed.columns
+        func part(_ index: Int) -> Part? {
+            Self.part(metadata[columns.metadataRange(rows[index])].buffer)
+        }
         func size(_ index: Int) -> Int { columns.lineRange(rows[index]).count }
         var start = 0
         var continuesEntry = false
@@ -60,14 +63,14 @@ struct LineParts {
             let isFragment = continuesEntry || !first.isDoubtful && first.ordinal ?? 1 > 1
             var last = first
             var end = start + 1
-            var bytes = size(start)
+            var bytes = pushed.size(ofRow: rows[start])
             continuesEntry = false
             while end < rows.count, let next = part(end),
                 Self.continues(last, ofSize: size(end - 1), with: next)
             {
-                continuesEntry = bytes + size(end) > bytesMax
+                bytes += pushed.addedSize(ofRow: rows[end])
+                continuesEntry = bytes > bytesMax
                 if continuesEntry { break }
-                bytes += size(end)
                 last = next
                 end += 1
             }
@@ -84,7 +87,9 @@ struct LineParts {
     }
 
     private static func continues(_ part: Part, ofSize size: Int, with next: Part) -> Bool {
-        guard part.isLast != true, Bytes.equal(part.identifier, next.identifier) else { return false }
+        guard part.isLast != true, Bytes.equal(part.identifier, next.identifier) else {
+            return false
+        }
         if part.isDoubtful && size < partBytesMin { return false }
         guard let ordinal = part.ordinal else { return part.isLast == false && next.ordinal == nil }
         return next.ordinal == ordinal + 1
@@ -96,7 +101,9 @@ struct LineParts {
             if name.equals("partial_id") {
                 part.identifier = value.buffer
             } else if name.equals("part") || name.equals("partial_ordinal") {
-                guard value.count <= ordinalDigitsMax, value.allSatisfy(Bytes.isDigit) else { return }
+                guard value.count <= ordinalDigitsMax, value.allSatisfy(Bytes.isDigit) else {
+                    return
+                }
                 part.ordinal = value.reduce(0) { $0 * 10 + Int($1 - 0x30) }
                 part.isDoubtful = name.equals("part")
             } else if name.equals("partial_last") {

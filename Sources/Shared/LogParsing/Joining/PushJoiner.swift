@@ -17,24 +17,31 @@ public struct PushJoiner: Sendable {
     /// False for a tenant whose entries may have no metadata.
     public var marksFragments = true
 
+    /// Line breaks and unwrapped members must still fit into columns, which address 4 GiB.
+    private static let pushBytesMax = 1 << 30
+
     public init(bytesMax: Int) { self.bytesMax = bytesMax }
 
     /// Returns nil if the push stays as it is.
     public func join(_ entries: PushedEntries) -> Joined? {
-        let lines = LineParts(bytesMax: bytesMax).links(in: entries).apply(to: entries, marksFragments: marksFragments)
-        let whole = lines?.entries ?? entries
-        guard var traces = traceLinks(in: whole).apply(to: whole, marksFragments: marksFragments) else { return lines }
+        guard entries.memoryBytes < Self.pushBytesMax else { return nil }
+        var pushed = PushedLines(entries)
+        let parts = LineParts(bytesMax: bytesMax).links(in: pushed)
+        let lines = parts.apply(to: pushed, marksFragments: marksFragments)
+        if let lines { pushed = PushedLines(lines.entries) }
+        guard var traces = traceLinks(in: pushed).apply(to: pushed, marksFragments: marksFragments)
+        else { return lines }
         if let lines { traces.rows = lines.rows.map { traces.rows[$0] } }
         return traces
     }
 
-    private func traceLinks(in entries: PushedEntries) -> RowLinks {
-        var links = RowLinks(rowCount: entries.count, joinsParts: false)
+    private func traceLinks(in pushed: PushedLines) -> RowLinks {
+        var links = RowLinks(rowCount: pushed.columns.count, joinsParts: false)
         var writers = RowWriters()
-        entries.columns.lines.withUnsafeBytes { lines in
-            var joiner = TraceJoiner(entries.columns, lines: lines, bytesMax: bytesMax, isPlain: isPlain)
-            for stream in entries.streams where joiner.mayHaveTrace(in: stream.rows) {
-                writers.forEach(in: stream.rows, of: entries.columns) { joiner.join($0, &links) }
+        pushed.columns.lines.withUnsafeBytes { lines in
+            var joiner = TraceJoiner(pushed, lines: lines, bytesMax: bytesMax, isPlain: isPlain)
+            for stream in pushed.entries.streams where joiner.mayHaveTrace(in: stream.rows) {
+                writers.forEach(in: stream.rows, of: pushed.columns) { joiner.join($0, &links) }
             }
         }
         return links

@@ -17,7 +17,9 @@ struct RowLinks {
     private var links: [Link] = []
 
     /// The level keeps a fragment out of the errors, whatever words it has.
-    private static let fragmentLabels = [Label("detected_level", "info"), Label("fragment", "true")]
+    private static let fragmentLabels = [
+        Label("detected_level", "info"), Label("fragment", "true"),
+    ]
 
     init(rowCount: Int, joinsParts: Bool) {
         self.rowCount = rowCount
@@ -47,12 +49,12 @@ struct RowLinks {
     }
 
     /// An entry has the time and metadata of its first row. Returns nil if nothing changes.
-    func apply(to entries: PushedEntries, marksFragments: Bool) -> PushJoiner.Joined? {
+    func apply(to pushed: PushedLines, marksFragments: Bool) -> PushJoiner.Joined? {
         if links.isEmpty { return nil }
-        let old = entries.columns
+        let old = pushed.entries.columns
         var columns = EntryColumns()
         columns.reserve(rows: rowCount, bytes: old.lines.count + rowCount)
-        var streams = entries.streams
+        var streams = pushed.entries.streams
         var newRows = [Int](repeating: 0, count: rowCount)
         var text: [UInt8] = []
         old.lines.withUnsafeBytes { lines in
@@ -64,24 +66,20 @@ struct RowLinks {
                         link.isFragment = link.isFragment && marksFragments
                         let time = old.timestamps[row]
                         let metadata = allMetadata[old.metadataRange(row)].buffer
-                        newRows[row] = columns.count
+                        for member in sequence(first: row, next: { links[$0].next }) {
+                            newRows[member] = columns.count
+                        }
                         if link.next == nil && !link.isFragment && !link.isWholeLine {
-                            let line = lines[old.lineRange(row)].buffer
-                            columns.append(time: time, line: line, metadata: metadata)
+                            columns.append(
+                                time: time, line: lines[old.lineRange(row)].buffer,
+                                metadata: metadata)
                             continue
                         }
-                        text.removeAll(keepingCapacity: true)
-                        text.append(contentsOf: lines[old.lineRange(row)].buffer)
-                        var last = row
-                        while let next = links[last].next {
-                            let isTerminated = lines[old.lineRange(last)].last == 0x0A
-                            if !joinsParts && !isTerminated { text.append(0x0A) }
-                            text.append(contentsOf: lines[old.lineRange(next)].buffer)
-                            newRows[next] = columns.count
-                            last = next
-                        }
+                        writeEntry(at: row, of: pushed, lines, to: &text)
                         Self.metadata(metadata, of: link).withUnsafeBytes { metadata in
-                            text.withUnsafeBytes { columns.append(time: time, line: $0, metadata: metadata) }
+                            text.withUnsafeBytes {
+                                columns.append(time: time, line: $0, metadata: metadata)
+                            }
                         }
                     }
                     streams[index].rows = start..<columns.count
@@ -89,7 +87,34 @@ struct RowLinks {
             }
         }
         columns.trim()
-        return PushJoiner.Joined(entries: PushedEntries(streams: streams, columns: columns), rows: newRows)
+        return PushJoiner.Joined(
+            entries: PushedEntries(streams: streams, columns: columns), rows: newRows)
+    }
+
+    /// Wrapped lines are joined inside the wrapper of the first.
+    private func writeEntry(
+        at first: Int, of pushed: PushedLines, _ lines: UnsafeRawBufferPointer,
+        to text: inout [UInt8]
+    ) {
+        func body(_ row: Int) -> Range<Int> {
+            pushed.body(ofRow: row) ?? pushed.entries.columns.lineRange(row)
+        }
+        let whole = pushed.entries.columns.lineRange(first)
+        let isWrapped = pushed.body(ofRow: first) != nil
+        text.removeAll(keepingCapacity: true)
+        text.append(contentsOf: lines[whole.lowerBound..<body(first).upperBound].buffer)
+        var last = first
+        while let next = links[last].next {
+            let previous = pushed.columns.lineRange(last)
+            let isTerminated =
+                !previous.isEmpty && pushed.columns.lines[previous.upperBound - 1] == 0x0A
+            if !joinsParts && !isTerminated {
+                if isWrapped { text += #"\n"#.utf8 } else { text.append(0x0A) }
+            }
+            text.append(contentsOf: lines[body(next)].buffer)
+            last = next
+        }
+        text.append(contentsOf: lines[body(first).upperBound..<whole.upperBound].buffer)
     }
 
     private static func metadata(_ encoded: UnsafeRawBufferPointer, of link: Link) -> [UInt8] {
@@ -97,8 +122,12 @@ struct RowLinks {
         var pairs: [Label] = []
         MetadataPairs.forEach(in: encoded) { name, value in
             if link.isWholeLine && LineParts.isMark(name) { return }
-            if link.isFragment && (name.equals("detected_level") || name.equals("fragment")) { return }
-            pairs.append(Label(String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self)))
+            if link.isFragment && (name.equals("detected_level") || name.equals("fragment")) {
+                return
+            }
+            pairs.append(
+                Label(String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self))
+            )
         }
         return MetadataCodec.encode(link.isFragment ? pairs + fragmentLabels : pairs)
     }

@@ -8,7 +8,7 @@ struct RowWriters {
     private static let lineNames = Vocabulary(
         "eventid recordid logrecorduid offset logoffset logfilerecordnumber "
             + "logfilerecordoffset observedtimestamp eventingested eventcreated timestamp time "
-            + "date ts eventoriginal logrecordoriginal detectedlevel fragment")
+            + "date ts @timestamp eventoriginal logrecordoriginal detectedlevel fragment")
     /// Agents copy these out of a header, so the further lines of an entry lack them.
     private static let headerNames = Vocabulary(
         "level loglevel severity severitytext severitynumber traceid spanid flags requestid")

@@ -32,6 +32,7 @@ enum TraceEvidence: Comparable {
         if text.begins("File ") { return text.begins("File \"") }
         guard text.begins("at ") else { return true }
         return text.contains(UInt8(ascii: "(")) || text.contains(UInt8(ascii: "/"))
-            || !text.dropFirst(3).contains(0x20) && text.dropFirst(3).contains { !Bytes.isDigit($0) && $0 != 0x3A }
+            || !text.dropFirst(3).contains(0x20)
+                && text.dropFirst(3).contains { !Bytes.isDigit($0) && $0 != 0x3A }
     }
 }

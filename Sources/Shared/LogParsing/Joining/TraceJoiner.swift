@@ -33,7 +33,8 @@ struct TraceJoiner {
             }
             switch line.role {
             case .detail, .cause, .marker, .blank: self = .continuation
-            case .indented: self = TraceLine(text[...].trimmed.buffer).level == nil ? .continuation : .beginning
+            case .indented:
+                self = TraceLine(text[...].trimmed.buffer).level == nil ? .continuation : .beginning
             default: self = .beginning
             }
         }
@@ -44,6 +45,7 @@ struct TraceJoiner {
     /// A line without evidence that comes this much later is of another write.
     private static let pauseNanoseconds = Timestamp.nanosecondsPerSecond / 20
 
+    private let pushed: PushedLines
     private let columns: EntryColumns
     private let lines: UnsafeRawBufferPointer
     private let bytesMax: Int
@@ -54,9 +56,10 @@ struct TraceJoiner {
     /// The index of the line that has not fitted into the entry before it.
     private var overflow: Int?
 
-    /// - Parameter lines: the bytes of `columns.lines`.
-    init(_ columns: EntryColumns, lines: UnsafeRawBufferPointer, bytesMax: Int, isPlain: Bool) {
-        self.columns = columns
+    /// - Parameter lines: the bytes of `pushed.columns.lines`.
+    init(_ pushed: PushedLines, lines: UnsafeRawBufferPointer, bytesMax: Int, isPlain: Bool) {
+        self.pushed = pushed
+        columns = pushed.columns
         self.lines = lines
         self.bytesMax = bytesMax
         self.isPlain = isPlain
@@ -94,10 +97,13 @@ struct TraceJoiner {
     /// Returns the index of the line that begins the next entry.
     private mutating func joinEntry(at start: Int, _ links: inout RowLinks) -> Int {
         guard isSingleLine(start) else { return start + 1 }
-        let (first, role) = reader.read(text(start)) { line, text, _ in (line, FirstRole(line, text)) }
+        let (first, role) = reader.read(text(start)) { line, text, _ in
+            (line, FirstRole(line, text))
+        }
         let isFragment = overflow == start || role == .frame || role == .continuation && start == 0
         var shape =
-            isFragment ? EntryShape(fragment: first, isOfPython: isOfPython(at: start)) : EntryShape(first)
+            isFragment
+            ? EntryShape(fragment: first, isOfPython: isOfPython(at: start)) : EntryShape(first)
         var extent = Extent(end: start + 1, hasCue: hasCue(start))
         extent.hasTrace = overflow == start || role == .frame
         entry.removeAll(keepingCapacity: true)
@@ -115,12 +121,14 @@ struct TraceJoiner {
     private mutating func extend(
         _ extent: inout Extent, from start: Int, _ shape: inout EntryShape, isFragment: Bool
     ) {
-        var bytes = columns.lineRange(rows[start]).count
+        var bytes = pushed.size(ofRow: rows[start])
         while extent.end < rows.count, !shape.isComplete, mayFollow(extent.end, start: start) {
             let index = extent.end
             let line = text(index)
-            guard reader.read(line, { [entry] in shape.accept($0, $1, $2, after: entry) }) else { return }
-            bytes += 1 + columns.lineRange(rows[index]).count
+            guard reader.read(line, { [entry] in shape.accept($0, $1, $2, after: entry) }) else {
+                return
+            }
+            bytes += pushed.addedSize(ofRow: rows[index])
             if bytes > bytesMax {
                 extent.isFull = true
                 return
@@ -128,7 +136,9 @@ struct TraceJoiner {
             extent.end += 1
             extent.hasCue = extent.hasCue || TraceCue.isIn(line)
             if shape.evidence == .absent {
-                let isForeign = gap(before: index) > Self.pauseNanoseconds || LineCues.isNextMessage(line, after: entry)
+                let isForeign =
+                    gap(before: index) > Self.pauseNanoseconds
+                    || LineCues.isNextMessage(line, after: entry)
                 if isForeign && extent.foreignStart == nil { extent.foreignStart = index }
             } else if !line.allSatisfy(Bytes.isSpace) {
                 // .NET's console and java.util.logging write the message on the second line.
@@ -157,7 +167,8 @@ struct TraceJoiner {
             if line.role == .frame { return false }
             guard line.role == .indented || line.role == .marker else {
                 let isException = line.role == .exception || line.role == .qualifiedException
-                let isLast = index + 1 == rows.count || self.text(index + 1).first?.isOne(of: " \t") != true
+                let isLast =
+                    index + 1 == rows.count || self.text(index + 1).first?.isOne(of: " \t") != true
                 return index > start && isException && isLast
             }
         }

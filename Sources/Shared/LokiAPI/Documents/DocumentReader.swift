@@ -33,6 +33,9 @@ struct DocumentReader: ~Copyable {
     /// By slot: whether the value went into the line, the timestamp or a label.
     private var isUsed: [Bool]
     private var isKeptWhole = false
+    /// An empty message is a blank line, which may be part of a stack trace, if lines are joined.
+    private let keepsBlankLines: Bool
+    private var blankMessage: Text?
     /// The `_id` of the current document.
     private var identifier: Text?
     /// The keys down to the current value, joined by `_`.
@@ -49,6 +52,7 @@ struct DocumentReader: ~Copyable {
         metadataBytesMax = limits.maxStructuredMetadataSize > 0 ? limits.maxStructuredMetadataSize : .max
         let pairsMax = limits.maxStructuredMetadataEntriesCount > 0 ? limits.maxStructuredMetadataEntriesCount : Self.pairsMax
         metadataPairsMax = limits.allowStructuredMetadata ? pairsMax : 0
+        keepsBlankLines = limits.joinLines
         receiveTime = now
         nextLineStart = Bytes.hasPrefix(body, Self.byteOrderMark) ? Self.byteOrderMark.count : 0
         values = Array(repeating: nil, count: layout.names.count)
@@ -78,6 +82,7 @@ struct DocumentReader: ~Copyable {
         json.builder.metadata.clear()
         isKeptWhole = layout.message.isEmpty
         identifier = nil
+        blankMessage = nil
         for slot in values.indices {
             values[slot] = nil
             isUsed[slot] = false
@@ -109,7 +114,7 @@ struct DocumentReader: ~Copyable {
     mutating func appendEntry(line whole: Range<Int>) throws(APIError) {
         try switchStream()
         let time = timestamp()
-        let message = use(firstOf: layout.message)
+        let message = use(firstOf: layout.message) ?? blankMessage
         for slot in values.indices where !isUsed[slot] {
             guard let value = values[slot] else { continue }
             let name = layout.names[slot]
@@ -185,6 +190,7 @@ struct DocumentReader: ~Copyable {
     private mutating func take(_ name: UnsafeRawBufferPointer, _ value: Text, mayFillSlot: Bool) {
         if mayFillSlot, let slot = layout.slot(of: name), values[slot] == nil {
             if !value.isEmpty { values[slot] = value }
+            if value.isEmpty && keepsBlankLines && layout.message.contains(slot) { blankMessage = value }
         } else {
             addMetadata(name, value)
         }

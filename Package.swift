@@ -297,7 +297,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             "LokiAPITests",
             uses: ["APIClient", "APIParameters", "CShims", "Delivery", "LineReading", "LogModel", "LokiAPI", "TestSupport"],
             exclude: ["Fixtures"]),
-        tests("LogParsingTests", uses: ["FuzzTargets", "LogModel", "LogParsing", "TestSupport"]),
+        tests("LogParsingTests", uses: ["FuzzTargets", "LineReading", "LogModel", "LogParsing", "TestSupport"]),
         tests("SettingsTests", uses: ["LogModel", "Settings", "TestSupport", "YAMLInput"]),
         tests("YAMLInputTests", uses: ["LogModel", "YAMLInput", "Yams"]),
     ],

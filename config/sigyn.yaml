@@ -411,6 +411,8 @@ limits:
   # log_level_fields: ["level", "LEVEL", "Level", "log.level", "severity", "SEVERITY", "Severity", "SeverityText", "lvl", "LVL", "Lvl", "severity_text", "Severity_Text", "SEVERITY_TEXT", "levelname", "level_name", "log_level", "loglevel", "LogLevel", "@l", "levelno", "PRIORITY"]
   # Stores equal entries of one push a nanosecond apart, instead of once. A retried push is still deduplicated. [true or false]
   # keep_duplicate_entries: false
+  # Joins the lines of a stack trace, and the parts of a long line, within each push. New installations set it. [true or false]
+  # join_lines: false
   # Fields of a `_bulk` document, of which the first one present is the line. Without one, the document is the line. [list of fields]
   # bulk_message_fields: ["message", "log"]
   # Fields of a `_bulk` document, of which the first valid one is the timestamp. Without one, the arrival time is used. [list of fields]

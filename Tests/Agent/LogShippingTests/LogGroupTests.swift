@@ -80,18 +80,18 @@ extension ObjectTests {
         private static let pastClock = WallClock { WallClock.system.now() - 600_000_000_000 }
 
         /// A log group of its own with one stream.
-        private func group(_ name: String) throws -> MotoServer {
+        private func group(_ name: String, stream: String = "s/1") throws -> MotoServer {
             for case (let name, let value?) in ObjectTests.place { setenv(name, value, 1) }
             let moto = try MotoServer.shared()
             try moto.call("logs", "Logs_20140328.CreateLogGroup", #"{"logGroupName":"\#(name)"}"#)
-            try moto.call("logs", "Logs_20140328.CreateLogStream", #"{"logGroupName":"\#(name)","logStreamName":"s/1"}"#)
+            try moto.call("logs", "Logs_20140328.CreateLogStream", #"{"logGroupName":"\#(name)","logStreamName":"\#(stream)"}"#)
             return moto
         }
 
-        private func put(_ moto: MotoServer, _ group: String, _ events: [(Int64, String)]) throws {
+        private func put(_ moto: MotoServer, _ group: String, _ events: [(Int64, String)], stream: String = "s/1") throws {
             let events = events.map { JSONValue.members([("timestamp", .number("\($0)")), ("message", .text($1))]) }
             let body: [(name: String, value: JSONValue)] = [
-                ("logGroupName", .text(group)), ("logStreamName", .text("s/1")), ("logEvents", .array(events)),
+                ("logGroupName", .text(group)), ("logStreamName", .text(stream)), ("logEvents", .array(events)),
             ]
             try moto.call("logs", "Logs_20140328.PutLogEvents", JSONValue.members(body).text)
         }
@@ -120,6 +120,25 @@ extension ObjectTests {
             let late = try #require(server.stored.first { $0.text == "late" })
             #expect(late.labels == #"{account_id="123456789012", job="aws_cloudwatch", log_group="/polled/a", service_name="/polled/a"}"#)
             #expect(late.time == (now - 120_000) * 1_000_000 && late.metadata["log_stream"] == "s/1" && late.metadata["event_id"] != nil)
+        }
+
+        @Test func `a function's line waits for a pass that shows its request`() throws {
+            let (name, stream) = ("/aws/lambda/waiting", "2026/08/20/[$LATEST]0f3c9a7e")
+            let identifier = "00000001-5b2d-4c1e-8a6b-7d9e0f1a2b3c"
+            let moto = try group(name, stream: stream)
+            let shift = Monitor<Int64>(0)
+            let clock = WallClock { Self.pastClock.now() + shift.withLock { $0 } }
+            try put(moto, name, [(now - 3000, "START RequestId: \(identifier) Version: $LATEST")], stream: stream)
+            let run = try RunningAgent(config(moto.endpoint, name), clock: clock)
+            try server.wait { $0.count == 1 }
+            let stated = "2026-08-20T10:00:05.120Z\t\(identifier)\tINFO\tlogged"
+            try put(moto, name, [(now - 2000, "printed"), (now - 1000, stated)], stream: stream)
+            try server.wait { $0.count == 2 }
+            #expect(server.stored.last?.text == stated)
+            shift.withLock { $0 = 70 * .nanosecondsPerSecond }
+            try server.wait { $0.count == 3 }
+            run.stop()
+            #expect(server.stored.map { $0.metadata["request_id"] } == [identifier, identifier, identifier])
         }
 
         @Test func `the state of 0.2.0 continues without a gap or a duplicate`() throws {

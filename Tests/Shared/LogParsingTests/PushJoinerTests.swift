@@ -1,4 +1,5 @@
 import FuzzTargets
+import LineReading
 import LogModel
 import LogParsing
 import TestSupport
@@ -37,6 +38,15 @@ import Testing
         ],
         python.map { "Aug 20 10:00:05 ip-10-0-1-5 web[311]: " + $0 },
         python.map { "web-7d4b9 app " + $0 },
+        [
+            "[debug] ** (Phoenix.Router.NoRouteError) no route",
+            "    (shop 0.1.0) lib/router.ex:541: Router.call/2",
+        ],
+        [
+            "PHP Fatal error:  no price in /app/cart.php on line 9", "PHP Stack trace:",
+            "PHP   1. {main}() /app/index.php:0",
+            "PHP   2. pay() /app/index.php:3",
+        ].map { "[20-Aug-2026 10:00:05 UTC] " + $0 },
     ]
     private static let ordinary = [
         "2026-08-20 10:00:06.000  INFO 1 --- [exec-2] shop.Web : order placed",
@@ -96,6 +106,27 @@ import Testing
         ],
     ]) func `lines without a trace stay as they are`(lines: [String]) {
         #expect(PushJoiner(bytesMax: 1 << 20).join(push(lines)) == nil)
+    }
+
+    @Test func `a joined entry gets logship's level, unless its sender states one`() throws {
+        var joiner = PushJoiner(bytesMax: 1 << 20)
+        joiner.levelFields = LevelDetector(fields: ["level"]).fields
+        func metadata(_ pairs: [String: String]) throws -> [Label] {
+            let joined = try #require(joiner.join(push(Self.java.map { ($0, pairs) })))
+            return try joined.entries.columns.metadata.withUnsafeBytes(MetadataCodec.decode)
+        }
+        #expect(
+            try metadata(["a": "1", "task": "b"]) == [
+                Label("a", "1"), Label("detected_level", "error"), Label("task", "b"),
+            ])
+        #expect(try metadata(["level": "warn"]) == [Label("level", "warn")])
+    }
+
+    @Test func `Rails' next request ends an error`() throws {
+        let request = [
+            #"Started GET "/" for 192.0.2.7 at 2026-08-20 10:00:06 +0000"#, "  Parameters: {}",
+        ]
+        #expect(try texts(Self.java + request) == [Self.java.joined(separator: "\n")] + request)
     }
 
     @Test func `a printed message after a trace is not part of it`() throws {

@@ -38,6 +38,7 @@ enum LineJoining: String, CaseIterable, Sendable {
         if limits.ingestRules.redacts { bytesMax /= 2 }
         var joiner = PushJoiner(bytesMax: bytesMax)
         joiner.marksFragments = limits.validator.limits.allowStructuredMetadata
+        joiner.levelFields = limits.validator.levelFields
         let joined = joiner.join(push.entries)
         // An interrupted regular expression would make a retry differ.
         do throws(BudgetError) { try Budget.check() } catch { throw APIError(push: error) }

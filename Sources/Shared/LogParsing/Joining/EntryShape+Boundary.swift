@@ -50,9 +50,14 @@ extension EntryShape {
         func hasRole(_ line: UnsafeRawBufferPointer) -> Bool {
             // Two frames also share their indentation and their first word.
             let shared = line[...].prefix(prefix.end)
-            return shared.ends("\tat ") || shared.ends("  at ") || shared.cut(at: "  File ") != nil
-                || shared.ends("\tfrom ") || shared.cut(at: ":in ") != nil
-                || !isOrdinary(TraceLine(line[...].dropFirst(prefix.end).buffer))
+            let rest = line[...].dropFirst(prefix.end)
+            let isNumbered =
+                shared.ends("  ") && rest.first.map(Bytes.isDigit) == true
+                && rest.drop(while: Bytes.isDigit).prefix(2).equals(". ")
+            return isNumbered || shared.ends("\tat ") || shared.ends("  at ")
+                || shared.ends("\tfrom ")
+                || shared.cut(at: "  File ") != nil || shared.cut(at: ":in ") != nil
+                || !isOrdinary(TraceLine(rest.buffer))
         }
         return hasRole(text) || hasRole(previous)
     }

@@ -85,8 +85,10 @@ public struct EntryShape: Sendable {
         {
             guard body.prefix.writer == writer, !body.header.hasTime else { return false }
             let text = text[body.prefix.end...].buffer
-            let candidate = Candidate(header: body.header, kind: body.kind, text: text, isLogged: false)
-            return accept(prefixed: candidate, isSimultaneous: isSimultaneous(line.header), after: entry)
+            let candidate = Candidate(
+                header: body.header, kind: body.kind, text: text, isLogged: false)
+            return accept(
+                prefixed: candidate, isSimultaneous: isSimultaneous(line.header), after: entry)
         }
         if line.header.hasTime { return false }
         if state == .expectingLevel, line.header.syntax == .text, line.header.level != nil {
@@ -184,7 +186,9 @@ public struct EntryShape: Sendable {
     /// Whether a line without a role of its own may have one behind a prefix.
     @inline(__always)
     private func mayRepeatPrefix(_ line: EntryLine, _ text: UnsafeRawBufferPointer) -> Bool {
-        guard line.header.hasTime else { return line.role == .other || line.role == .possibleHeader }
+        guard line.header.hasTime else {
+            return line.role == .other || line.role == .possibleHeader
+        }
         return lineCount == 1 && first.hasTime && line.header.syntax == .text
             && TraceCue.isIn(text) && (line.role == .other || line.role == .possibleHeader)
     }
@@ -198,7 +202,9 @@ public struct EntryShape: Sendable {
             guard let prefix = known ?? RepeatedPrefix(text, repeating: first),
                 prefix.end > line.body?.prefix.end ?? 0, prefix.body(of: text, first: first) != nil
             else { return nil }
-            return (prefix, known == nil ? TraceLine(first[...].dropFirst(prefix.end).buffer) : .other)
+            return (
+                prefix, known == nil ? TraceLine(first[...].dropFirst(prefix.end).buffer) : .other
+            )
         }
         guard let (prefix, firstKind) = found else { return nil }
         let bodyText = text[...].dropFirst(prefix.end).buffer
@@ -214,7 +220,8 @@ public struct EntryShape: Sendable {
             if lineCount == 1 && firstKind != .cause { advance(firstKind) }
         }
         if body.header.hasTime { return false }
-        let candidate = Candidate(header: body.header, kind: body.kind, text: bodyText, isLogged: false)
+        let candidate = Candidate(
+            header: body.header, kind: body.kind, text: bodyText, isLogged: false)
         return accept(prefixed: candidate, isSimultaneous: false, after: entry)
     }
 
@@ -248,6 +255,8 @@ public struct EntryShape: Sendable {
 
     /// Whether a line in no known format is the next of a log whose lines look like the first.
     private func isShapedLikeHeader(_ line: Candidate, after entry: [UInt8]) -> Bool {
+        // Rails' lines may have no header, and would continue an earlier request's error.
+        if line.text.has("Started ") && line.text.end(of: "\" for ") != nil { return true }
         guard let firstLine, line.kind != .frame, state != .expectingLine else { return false }
         let indentation = LineCues.indentation(of: line.text)
         let isPadded = first.role == .indented && indentation <= Self.paddingMax

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 
 /// Joins the parts of long lines, and then the lines of stack traces, within one push.
@@ -16,6 +17,8 @@ public struct PushJoiner: Sendable {
     public var isPlain = false
     /// False for a tenant whose entries may have no metadata.
     public var marksFragments = true
+    /// The names under which a sender states a level; nil for a tenant without detected levels.
+    public var levelFields: LevelFields?
 
     /// Line breaks and unwrapped members must still fit into columns, which address 4 GiB.
     private static let pushBytesMax = 1 << 30
@@ -27,9 +30,9 @@ public struct PushJoiner: Sendable {
         guard entries.memoryBytes < Self.pushBytesMax else { return nil }
         var pushed = PushedLines(entries)
         let parts = LineParts(bytesMax: bytesMax).links(in: pushed)
-        let lines = parts.apply(to: pushed, marksFragments: marksFragments)
+        let lines = parts.apply(to: pushed, by: self)
         if let lines { pushed = PushedLines(lines.entries) }
-        guard var traces = traceLinks(in: pushed).apply(to: pushed, marksFragments: marksFragments)
+        guard var traces = traceLinks(in: pushed).apply(to: pushed, by: self)
         else { return lines }
         if let lines { traces.rows = lines.rows.map { traces.rows[$0] } }
         return traces

@@ -6,8 +6,7 @@ struct RowLinks {
     private struct Link {
         var next: Int?
         var isContinuation = false
-        var isFragment = false
-        var isWholeLine = false
+        var marks = EntryMarks()
     }
 
     private let rowCount: Int
@@ -15,11 +14,6 @@ struct RowLinks {
     private let joinsParts: Bool
     /// By row; empty as long as nothing changes.
     private var links: [Link] = []
-
-    /// The level keeps a fragment out of the errors, whatever words it has.
-    private static let fragmentLabels = [
-        Label("detected_level", "info"), Label("fragment", "true"),
-    ]
 
     init(rowCount: Int, joinsParts: Bool) {
         self.rowCount = rowCount
@@ -35,10 +29,12 @@ struct RowLinks {
     }
 
     /// Marks the first row of an entry whose beginning is in another entry.
-    mutating func markFragment(_ row: Int) { self[row].isFragment = true }
+    mutating func markFragment(_ row: Int) { self[row].marks.isFragment = true }
 
     /// Marks the first row of a line that has all of its parts, and no longer needs their numbers.
-    mutating func markWholeLine(_ row: Int) { self[row].isWholeLine = true }
+    mutating func markWholeLine(_ row: Int) { self[row].marks.isWholeLine = true }
+
+    mutating func setLevel(_ level: LogLevel?, of row: Int) { self[row].marks.level = level }
 
     private subscript(row: Int) -> Link {
         get { links.isEmpty ? Link() : links[row] }
@@ -49,7 +45,7 @@ struct RowLinks {
     }
 
     /// An entry has the time and metadata of its first row. Returns nil if nothing changes.
-    func apply(to pushed: PushedLines, marksFragments: Bool) -> PushJoiner.Joined? {
+    func apply(to pushed: PushedLines, by joiner: PushJoiner) -> PushJoiner.Joined? {
         if links.isEmpty { return nil }
         let old = pushed.entries.columns
         var columns = EntryColumns()
@@ -57,26 +53,30 @@ struct RowLinks {
         var streams = pushed.entries.streams
         var newRows = [Int](repeating: 0, count: rowCount)
         var text: [UInt8] = []
+        var marked: [UInt8] = []
         old.lines.withUnsafeBytes { lines in
             old.metadata.withUnsafeBytes { allMetadata in
                 for index in streams.indices {
                     let start = columns.count
                     for row in streams[index].rows where !links[row].isContinuation {
-                        var link = links[row]
-                        link.isFragment = link.isFragment && marksFragments
+                        let link = links[row]
                         let time = old.timestamps[row]
                         let metadata = allMetadata[old.metadataRange(row)].buffer
                         for member in sequence(first: row, next: { links[$0].next }) {
                             newRows[member] = columns.count
                         }
-                        if link.next == nil && !link.isFragment && !link.isWholeLine {
+                        if link.next == nil && link.marks == EntryMarks() {
                             columns.append(
                                 time: time, line: lines[old.lineRange(row)].buffer,
                                 metadata: metadata)
                             continue
                         }
                         writeEntry(at: row, of: pushed, lines, to: &text)
-                        Self.metadata(metadata, of: link).withUnsafeBytes { metadata in
+                        let marks = link.marks.allowed(
+                            by: joiner, row: row, of: pushed, in: streams[index].labels)
+                        marked.removeAll(keepingCapacity: true)
+                        marks.write(metadata, to: &marked)
+                        marked.withUnsafeBytes { metadata in
                             text.withUnsafeBytes {
                                 columns.append(time: time, line: $0, metadata: metadata)
                             }
@@ -115,20 +115,5 @@ struct RowLinks {
             last = next
         }
         text.append(contentsOf: lines[body(first).upperBound..<whole.upperBound].buffer)
-    }
-
-    private static func metadata(_ encoded: UnsafeRawBufferPointer, of link: Link) -> [UInt8] {
-        guard link.isFragment || link.isWholeLine else { return Array(encoded) }
-        var pairs: [Label] = []
-        MetadataPairs.forEach(in: encoded) { name, value in
-            if link.isWholeLine && LineParts.isMark(name) { return }
-            if link.isFragment && (name.equals("detected_level") || name.equals("fragment")) {
-                return
-            }
-            pairs.append(
-                Label(String(decoding: name, as: UTF8.self), String(decoding: value, as: UTF8.self))
-            )
-        }
-        return MetadataCodec.encode(link.isFragment ? pairs + fragmentLabels : pairs)
     }
 }

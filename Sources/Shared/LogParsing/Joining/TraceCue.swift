@@ -41,7 +41,7 @@ public enum TraceCue {
         return (word.ends(":") ? word.dropLast() : word).hasExceptionSuffix
     }
 
-    /// Searches for a tab, ` at`, `e "`, `#0`, `:in` and `+0x` in one pass.
+    /// Searches for a tab, ` at`, `e "`, `#0`, `:in`, `k t` of `Stack trace` and `+0x` in one pass.
     private static func mayHaveFrame(_ line: UnsafeRawBufferPointer) -> Bool {
         let last = line.count - Lanes.scalarCount - 2
         guard last >= 0 else { return line.has("#0") || line.has("at ") }
@@ -55,6 +55,7 @@ public enum TraceCue {
             found .|= equal(first, " ") .& equal(second, "a") .& equal(third, "t")
             found .|= equal(first, "e") .& equal(second, " ") .& equal(third, "\"")
             found .|= equal(first, ":") .& equal(second, "i") .& equal(third, "n")
+            found .|= equal(first, "k") .& equal(second, " ") .& equal(third, "t")
             found .|= equal(first, "+") .& equal(second, "0") .& equal(third, "x")
             if at == last { break }
             at = min(at &+ Lanes.scalarCount, last)

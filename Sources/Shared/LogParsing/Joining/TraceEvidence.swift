@@ -15,8 +15,18 @@ enum TraceEvidence: Comparable {
         switch kind {
         case .traceback, .syntaxError, .rubyError, .exception, .qualifiedException: self = .trace
         case .frame, .detail: self = Self.isFrame(text, kind: kind) ? .trace : .indentation
-        case .indented, .blank, .cause, .marker: self = .indentation
+        case .indented: self = Self.hasPlace(text[...]) ? .trace : .indentation
+        case .blank, .cause, .marker: self = .indentation
         default: self = state == .traceback || state == .expectingLine ? .trace : .absent
+        }
+    }
+
+    /// Elixir's and some of Ruby's frames are only indented: `lib/cart.ex:12: Cart.total/1`.
+    private static func hasPlace(_ text: LineText) -> Bool {
+        [".ex:", ".exs:", ".erl:", ".rb:"].contains { (fileType: StaticString) in
+            guard let rest = text.cut(at: fileType)?.after else { return false }
+            let number = rest.prefix(while: Bytes.isDigit)
+            return !number.isEmpty && rest[number.endIndex...].begins(":")
         }
     }
 

@@ -108,20 +108,31 @@ struct TraceJoiner {
         extent.hasTrace = overflow == start || role == .frame
         entry.removeAll(keepingCapacity: true)
         entry.append(contentsOf: text(start))
-        extend(&extent, from: start, &shape, isFragment: isFragment)
+        // .NET's console and java.util.logging write an error's message on further lines.
+        let isError = !isFragment && first.level?.rawValue ?? 0 >= LogLevel.error.rawValue
+        extend(
+            &extent, from: start, &shape,
+            needs: isError || first.header.isJavaLogging ? .indentation : .trace)
+        if first.header.isJavaLogging && !shape.isError && !shape.hasFrames { return extent.end }
 
         guard extent.hasTrace && extent.hasCue else { return isFragment ? start + 1 : extent.end }
         if extent.isFull { overflow = extent.end }
         let end = extent.isFull ? extent.end : extent.foreignStart ?? extent.end
         links.join(rows[start..<end])
-        if isFragment { links.markFragment(rows[start]) }
+        if isFragment {
+            links.markFragment(rows[start])
+        } else {
+            links.setLevel(shape.level, of: rows[start])
+        }
         return end
     }
 
     private mutating func extend(
-        _ extent: inout Extent, from start: Int, _ shape: inout EntryShape, isFragment: Bool
+        _ extent: inout Extent, from start: Int, _ shape: inout EntryShape,
+        needs evidence: TraceEvidence
     ) {
         var bytes = pushed.size(ofRow: rows[start])
+        var followsEvidence = true
         while extent.end < rows.count, !shape.isComplete, mayFollow(extent.end, start: start) {
             let index = extent.end
             let line = text(index)
@@ -136,14 +147,15 @@ struct TraceJoiner {
             extent.end += 1
             extent.hasCue = extent.hasCue || TraceCue.isIn(line)
             if shape.evidence == .absent {
+                // The first such line tells whether they continue the exception's message.
                 let isForeign =
                     gap(before: index) > Self.pauseNanoseconds
-                    || LineCues.isNextMessage(line, after: entry)
+                    || followsEvidence && LineCues.isNextMessage(line, after: entry)
                 if isForeign && extent.foreignStart == nil { extent.foreignStart = index }
+                followsEvidence = false
             } else if !line.allSatisfy(Bytes.isSpace) {
-                // .NET's console and java.util.logging write the message on the second line.
-                let continuesError = index == start + 1 && !isFragment && shape.isError
-                extent.hasTrace = extent.hasTrace || shape.evidence == .trace || continuesError
+                extent.hasTrace = extent.hasTrace || shape.evidence >= evidence
+                followsEvidence = true
                 extent.foreignStart = nil
             }
             entry.append(0x0A)

@@ -16,6 +16,9 @@ public struct PushValidator: Sendable {
             limits.discoverLogLevels && limits.allowStructuredMetadata ? LevelMetadata(LevelDetector(fields: limits.logLevelFields)) : nil
     }
 
+    /// Nil unless it detects levels.
+    public var levelFields: LevelFields? { levels?.detector.fields }
+
     /// Removes bad entries and streams from `push` and tells why; what stays is to be stored.
     public func validate(_ push: inout DecodedPush, now: Timestamp) -> PushVerdict {
         var verdict = PushVerdict()

@@ -1,0 +1,53 @@
+import LineReading
+import LogModel
+
+/// What joining changes in the metadata of an entry's first row.
+struct EntryMarks: Equatable {
+    /// The entry's beginning is in another entry.
+    var isFragment = false
+    /// The line has all of its parts, and no longer needs their numbers.
+    var isWholeLine = false
+    /// As logship would detect it.
+    var level: LogLevel?
+
+    /// Drops what the tenant does not allow, and a level that the sender has stated otherwise.
+    func allowed(by joiner: PushJoiner, row: Int, of pushed: PushedLines, in labels: Labels)
+        -> EntryMarks
+    {
+        var marks = self
+        marks.isFragment = isFragment && joiner.marksFragments
+        guard level != nil, let fields = joiner.levelFields else {
+            marks.level = nil
+            return marks
+        }
+        func visit(_ name: UnsafeRawBufferPointer) {
+            let isLevel = fields.rank(name).map { fields.all[$0].role == .level } == true
+            if isLevel || name[...].equals("detected_level") || name[...].equals("severity_number")
+            {
+                marks.level = nil
+            }
+        }
+        labels.forEach { name, _ in visit(name) }
+        pushed.columns.metadata[pushed.columns.metadataRange(row)].withUnsafeBytes {
+            MetadataPairs.forEach(in: $0) { name, _ in visit(name.buffer) }
+        }
+        return marks
+    }
+
+    /// Appends the metadata with these changes, sorted by name as it was.
+    func write(_ metadata: UnsafeRawBufferPointer, to out: inout [UInt8]) {
+        // The level keeps a fragment out of the errors, whatever words it has.
+        var added = (isFragment ? .info : level).map { [Label("detected_level", $0.name)] } ?? []
+        if isFragment { added.append(Label("fragment", "true")) }
+        MetadataPairs.forEach(in: metadata) { name, value in
+            while let next = added.first, !name.lexicographicallyPrecedes(next.name.utf8) {
+                out += MetadataCodec.encode([added.removeFirst()])
+                if name.elementsEqual(next.name.utf8) { return }
+            }
+            if !isWholeLine || !LineParts.isMark(name) {
+                out.append(counted: name.buffer, and: value.buffer)
+            }
+        }
+        out += MetadataCodec.encode(added)
+    }
+}

@@ -248,6 +248,8 @@ public struct EntryShape: Sendable {
         let isFirstFrame = state == .traceback && line.kind == .frame && !hasFrames
         if isFirstFrame && !isProblem && LineCues.isOutermostFrame(line.text) { level = .error }
         evidence = TraceEvidence(line.kind, text: line.text, in: state)
+        // A runtime explains its crash in a line that looks like a header.
+        if first.role == .crash && line.kind == .possibleHeader { evidence = .trace }
         advance(line.kind)
         expectsSource = state == .traceback && line.kind == .frame && !line.header.isIndented
         return true

@@ -10,11 +10,12 @@ public enum TraceCue {
     /// The first frames of a stream tell whether its traces are split.
     private static let examinedLinesMax = 32
 
-    /// Whether the line is indented, begins with an exception's name, or may have a frame behind a
-    /// prefix.
+    /// Whether the line is indented, begins like an exception or a crash report, or may have a
+    /// frame behind a prefix.
     static func isIn(_ line: UnsafeRawBufferPointer) -> Bool {
         guard let first = line.first, first != UInt8(ascii: "{") else { return false }
-        if first == 0x20 || first == 0x09 || line.has("** (") { return true }
+        if first == 0x20 || first == 0x09 || first == UInt8(ascii: "#") { return true }
+        if line.has("** (") || line.has("fatal ") || line.has("SEVERE: ") { return true }
         if first.isUppercase || first.isLowercase, beginsWithException(line) { return true }
         return mayHaveFrame(line.prefix(searchedBytesMax).buffer)
     }

@@ -54,6 +54,46 @@ check_locally() (
     "$work/release/sigyn" check --config "$work/sigyn.yaml" >/dev/null
 )
 
+# Prints the permissions that the sources of a set of parameters give the node, one on each line.
+source_permissions() { # parameters|previous
+    if has LogGroups "$1" || [ "$(get ReadsCloudWatch "$1")" = true ]; then
+        echo logs
+    fi
+    if has CloudWatchMetrics "$1" || [ "$(get ReadsCloudWatch "$1")" = true ]; then
+        echo metrics
+    fi
+    printf '%s\n' "$(get SourceBucketArns "$1")" | tr , '\n' | grep . || true
+}
+
+# A source that started before its permission would be denied, and raise an alert. So this update
+# only adds permissions, and the next one removes those that no source needs.
+permit_new_sources() {
+    local missing file key value list=''
+    missing=$(comm -13 <(source_permissions previous | sort) <(source_permissions parameters | sort))
+    [ -n "$missing" ] || return 0
+    on_node apply --check "$(get Configuration)" || fail "$rejected"
+    for file in "$work"/previous/*; do
+        key=${file##*/} value='"UsePreviousValue": true'
+        if [ "$key" = ReadsCloudWatch ] && grep -qxE 'logs|metrics' <<<"$missing"; then
+            value='"ParameterValue": "true"'
+        elif [ "$key" = SourceBucketArns ]; then
+            value=$({ source_permissions previous && echo "$missing"; } | sed -n '/^arn:/p' | paste -sd, -)
+            value="\"ParameterValue\": \"$value\""
+        fi
+        list+="${list:+,}{\"ParameterKey\": \"$key\", $value}"
+    done
+    echo "Permitting the node to read its new sources."
+    aws cloudformation update-stack --stack-name "$name" --use-previous-template \
+        --capabilities CAPABILITY_IAM --parameters "[$list]" >/dev/null
+    status=SUBMITTED
+    await_stack
+    if ! has_succeeded; then
+        show_failure
+        fail "cannot change the node's role, so its configuration is unchanged"
+    fi
+    rejected="the node has not accepted the configuration, so only the stack's permissions have changed"
+}
+
 # Applies the configuration, or only checks it if a new instance will.
 prepare_node() {
     local current rejected="the node has not accepted the configuration, so the stack is unchanged"
@@ -74,6 +114,7 @@ prepare_node() {
         on_node check-release "s3://$(get CodeBucket)/$(get PackagePrefix)" "$architecture" \
             "$(get Configuration)" || fail "$rejected"
     elif [ "$action" != check ] && ! replaces_instance; then
+        permit_new_sources
         is_applied=true
         on_node apply "$(get Configuration)" || {
             [ $? != 1 ] || is_applied=false

@@ -5,6 +5,7 @@ WORKDIR /source
 COPY . .
 ARG SIGYN_COMMIT
 RUN packaging/pin-dependencies && make build && packaging/bundle .build/release /opt/sigyn sigyn logq logship
+RUN packaging/licenses .build/release >/opt/sigyn/LICENSES.txt
 
 FROM debian:12-slim
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libsystemd0 && rm -rf /var/lib/apt/lists/*

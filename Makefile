@@ -51,7 +51,7 @@ TOGETHER = --jobs=3 --keep-going --output-sync=target BUILD=$(BUILD)
 .DEFAULT_GOAL := help
 .PHONY: help help-all run test build quick lint format server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
 .PHONY: drill weeks test-recipes test-fluent-bit conformance cluster-conformance samples crash cluster-crash accidents accidents-safeguards upgrade-test
-.PHONY: soak cluster-soak streams tenants test-assertions sanitize fuzz bench latency steady install package package-test logship lambda references man dashboards clean
+.PHONY: soak cluster-soak streams tenants test-assertions sanitize fuzz bench latency steady install package package-test image-test logship lambda references man dashboards clean
 
 help help-all:
 	@awk -F ':.*## ' '/^##@ / { print (seen++ ? "\n" : "") substr($$0, 5) } \
@@ -288,8 +288,11 @@ install: build    ## install the programs, man pages and shell completions [PREF
 package: build    ## build the Debian packages and the tarball in .work/packages [VERSION=]
 	@$(TIMED) packages packaging/build $(BINARIES) .work/packages
 
-package-test: package ### test the packages, their upgrade from 0.2.0, the Dockerfile and the tarball; needs root [RELEASED=directory]
-	@$(TIMED) "packages in a fresh Debian" packaging/test .work/packages
+package-test: package ### test the packages, their upgrade and the tarball on Debian 12 and 13; needs root [RELEASED=directory]
+	@$(TIMED) "packages in a fresh Debian" packaging/test .work/packages $(BINARIES)
+
+image-test:       ### build and run the Dockerfile without Docker, which compiles everything again; needs root
+	@$(TIMED) Dockerfile packaging/test-dockerfile
 
 logship: logship-program ### bundle the agent and its libraries in .work/logship, for machines without Swift
 	@packaging/bundle $(BINARIES) .work/logship logship

@@ -23,7 +23,7 @@ jobs:
           - { arch: amd64, runner: ubuntu-24.04 }
           - { arch: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
-    # As in the Dockerfile. The packages are for Debian 12, and the tarball's glibc requirement can be lowered only there.
+    # As in the Dockerfile. The bundle's glibc requirement can be lowered only on Debian 12.
     container: swift:6.3.1-bookworm
     timeout-minutes: 60
     steps:

@@ -109,6 +109,8 @@ load_parameters() {
                 cp "$file" "$work/parameters"
             fi
         done
+    else
+        put JoinLines true
     fi
     for file in "$work"/given/* "$work"/files/*; do
         [ -e "$file" ] || continue

@@ -35,6 +35,8 @@ server:
     # server: {otlp_grpc: true}
     # Turns off the image's recommended rules. The web UI then offers a copy that you can edit.
     # ruler: {directory: ""}
+    # `helm install` turns this on, and `helm upgrade` keeps it as it was. With Argo CD or `helm template`, set it yourself.
+    # limits: {join_lines: true}
     retention:
       period: 30d
       # With segments on the volume, size_max defaults to 80% of volume.size.

@@ -114,6 +114,8 @@ def write_settings() -> None:
         file.set(key, value)
     for key, value in default_settings().items():
         file.set_default(key, value)
+    if (GIVEN / "parameters/JoinLines").exists():
+        file.set_default("limits.join_lines", True)
     (SERVER / "sigyn.yaml").write_text(file.text, "utf-8")
 
 

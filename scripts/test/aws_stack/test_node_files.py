@@ -30,9 +30,10 @@ STACK = {
 
 
 class NodeFilesTest(ProcessTest):
-    def render(self, receivers):
+    def render(self, receivers, more_files=None):
         files = {f"given/parameters/{name}": value for name, value in PARAMETERS.items()}
         files["given/files/receivers.yaml"] = json.dumps(receivers)
+        files |= more_files or {}
         for name in "logship/push", "sigyn/node", "sigyn/push", "sigyn/read", "sigyn/admin":
             files[f"{name}-token"] = secrets.token_hex(24)
         for name, text in files.items():
@@ -59,6 +60,19 @@ class NodeFilesTest(ProcessTest):
     def test_the_check_rejects_a_mistyped_key_of_a_receiver(self):
         self.render({"chats": [{"name": "team", "form": "slack", "uri": "http://127.0.0.1:1/"}]})
         self.assertIn("uri", self.check(status=1))
+
+    def test_an_older_archive_joins_no_lines(self):
+        self.render({})
+        self.assertNotIn("join_lines", self.check(status=0))
+
+    def test_the_parameter_joins_lines(self):
+        self.render({}, {"given/parameters/JoinLines": ""})
+        self.assertRegex(self.check(status=0), "join_lines.*true")
+
+    def test_the_own_file_overrides_the_parameter(self):
+        own = {"given/files/sigyn.yaml": "limits: {join_lines: false}"}
+        self.render({}, {"given/parameters/JoinLines": ""} | own)
+        self.assertNotRegex(self.check(status=0), "join_lines.*true")
 
     def test_only_aws_logs_are_taken_from_the_buckets(self):
         self.render({})

@@ -38,6 +38,8 @@ class JoiningTest(AccountTest):
     def replace_cluster(self):
         self.first.stop()
         self.shell("rm -r first task")
+        logs = self.cloud.client("logs")
+        logs.delete_log_stream(logGroupName=self.resources["NodeLogs"], logStreamName="task")
         return self.launch_cluster()
 
     def test_a_cluster(self):

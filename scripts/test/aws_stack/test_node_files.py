@@ -63,16 +63,16 @@ class NodeFilesTest(ProcessTest):
 
     def test_an_older_archive_joins_no_lines(self):
         self.render({})
-        self.assertNotIn("join_lines", self.check(status=0))
+        self.assertIn("join_lines: false", self.check(status=0))
 
     def test_the_parameter_joins_lines(self):
         self.render({}, {"given/parameters/JoinLines": ""})
-        self.assertRegex(self.check(status=0), "join_lines.*true")
+        self.assertIn("join_lines: true", self.check(status=0))
 
     def test_the_own_file_overrides_the_parameter(self):
         own = {"given/files/sigyn.yaml": "limits: {join_lines: false}"}
         self.render({}, {"given/parameters/JoinLines": ""} | own)
-        self.assertNotRegex(self.check(status=0), "join_lines.*true")
+        self.assertIn("join_lines: false", self.check(status=0))
 
     def test_only_aws_logs_are_taken_from_the_buckets(self):
         self.render({})

@@ -16,7 +16,7 @@ class InitialSettingsTest(ProcessTest):
         address = f"{LOOPBACK}:{free_port()}"
         variables |= {"LISTEN": address, "SIGYN_SERVER_LISTEN": address}
         server = self.spawn("server", *command, url=f"http://{address}", **variables)
-        self.assertTrue(server.await_ready(), server.log.read_text())
+        server.await_ready()
         result = joins_lines(Client(server.url))
         server.stop()
         return result

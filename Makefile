@@ -164,7 +164,7 @@ shipping-test:    ### test logship with rotations, outages, reloads, kills and a
 	@$(MAKE) build BUILD=$(BUILD)
 	@$(PYTEST) -n $(JOBS) scripts/test/shipping -m core
 
-drill: build      ## run a real shop through 13 incidents, with Sigyn as installed; 20 minutes [ONLY=word SHORT=1]
+drill: build      ## run a real shop through 13 incidents, with Sigyn as installed; 20 minutes [ONLY=word SHORT=1 SHAPE=ecs]
 	@scripts/setup/system-packages drill
 	@scripts/setup/venv .venv-drill requirements-drill.txt >/dev/null
 	@$(PYTEST) scripts/test/drill -m $(if $(SHORT),drill_short,drill)

@@ -5,7 +5,7 @@ import json
 import re
 import time
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
@@ -22,6 +22,8 @@ class Entry:
     # None: the line states none.
     level: str | None
     time: float | None
+    # The time of the last line, if each line has one.
+    end_time: float | None = None
 
 
 @dataclass(frozen=True)
@@ -77,6 +79,11 @@ class Audit:
     wrong: dict[str, list[tuple[Entry, Entry]]] = field(
         default_factory=lambda: {"service": [], "level": [], "time": []}
     )
+    # If lines were pushed one by one: all stack traces, those that the sender cut into two pushes,
+    # and the others that were not stored as one entry.
+    traces: int = 0
+    cut_traces: int = 0
+    split_traces: list[Entry] = field(default_factory=list)
 
 
 def written_entries(logs: Path, host_zone: str, django_zone: str) -> Iterator[Entry]:
@@ -94,15 +101,17 @@ def written_entries(logs: Path, host_zone: str, django_zone: str) -> Iterator[En
             yield Entry(file, text, service, level, moment)
 
 
-def stored_entries(host: Host) -> Iterator[Entry]:
+def stored_entries(
+    host: Host, selector: str, file_of: Callable[[dict[str, str]], str]
+) -> Iterator[Entry]:
     # The range includes entries that were stored in a wrong zone.
     tomorrow = int(time.time()) + 24 * 3600
     options = ["--since=2d", f"--to={tomorrow}", "--limit=0", "--batch=5000", "--output=jsonl"]
-    for line in host.run("logq", "query", "--quiet", *options, '{filename=~".+"}').splitlines():
+    for line in host.run("logq", "query", "--quiet", *options, selector).splitlines():
         entry = json.loads(line)
         labels = entry["labels"] | entry.get("metadata", {})
         yield Entry(
-            str(Path(labels["filename"]).relative_to(host.logs)),
+            file_of(labels),
             entry["line"].rstrip("\n"),
             labels["service_name"],
             labels["detected_level"],
@@ -125,7 +134,7 @@ def compare(written: list[Entry], stored: list[Entry]) -> Audit:
             audit.wrong["service"].append((entry, found))
         if entry.level and found.level != entry.level:
             audit.wrong["level"].append((entry, found))
-        if entry.time and abs(found.time - entry.time) > TOLERANCE_SECONDS:
+        if entry.time and abs((found.time or 0) - entry.time) > TOLERANCE_SECONDS:
             audit.wrong["time"].append((entry, found))
     audit.surplus = [entry for entries in unmatched.values() for entry in entries]
     return audit

@@ -54,6 +54,7 @@ def pytest_terminal_summary(
         return
     sections = {f"host {name}": report.transcript(record) for name, record in records.items()}
     sections["ordinary life and stored entries (logs in .work/drill)"] = report.host_table(records)
+    sections["stack traces that were sent line by line"] = report.trace_table(records)
     sections["incidents"] = report.incident_table(records)
     for title, lines in sections.items():
         terminalreporter.section(title)

@@ -85,6 +85,9 @@ class Installation(Listener):
         url = f"url={recipient.pager_url}"
         self._host.run("logq", "receivers", "add", "pagerduty", "0" * 32, "--set", url)
 
+    def sender_token(self, name: str) -> str:
+        return self._host.run("bash", "-c", f"logq tokens add {name} 2>/dev/null").split()[-1]
+
     def accept_invitation(self, output: str) -> Client:
         """Chooses a password through the link that a command printed, and returns that session."""
         [secret] = re.findall(re.escape(self.url) + r"/#setup=(\S+)", output)

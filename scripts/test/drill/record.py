@@ -66,6 +66,7 @@ class Phase:
 class Record:
     phases: dict[str, Phase] = field(default_factory=dict)
     events: list[tuple[float, str]] = field(default_factory=list)
+    sender: str = ""
     audit: Audit | None = None
     second_users_services: list[str] = field(default_factory=list)
     strangers_status: int = 0

@@ -3,10 +3,12 @@
 import math
 from collections.abc import Iterator, Mapping
 
+from drill.log_files import LogFiles
 from drill.record import ORDINARY, Phase, Record
 
 INCIDENT_ROW = "{:<42}{:>7}{:>10}{:>8}{:>7}{:>8}  {}"
 HOST_ROW = "{:<22}{:>16}{:>13}{:>9}{:>9}{:>9}{:>15}{:>7}{:>6}"
+TRACE_ROW = "{:<22}{:>8}{:>19}{:>12}  {}"
 
 
 def transcript(record: Record) -> Iterator[str]:
@@ -51,6 +53,14 @@ def host_table(records: Mapping[str, Record]) -> Iterator[str]:
             alarms = map(len, (ordinary.messages, ordinary.pages))
             faults = map(len, (audit.missing, audit.surplus, *audit.wrong.values()))
             yield HOST_ROW.format(host, *alarms, audit.written, *faults)
+
+
+def trace_table(records: Mapping[str, Record]) -> Iterator[str]:
+    yield TRACE_ROW.format("host", "traces", "cut by the sender", "not joined", "sender")
+    for host, record in records.items():
+        if (audit := record.audit) and record.sender != LogFiles.sender:
+            counts = (audit.traces, audit.cut_traces, len(audit.split_traces))
+            yield TRACE_ROW.format(host, *counts, record.sender)
 
 
 def _duration(seconds: float) -> str:

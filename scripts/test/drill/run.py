@@ -8,12 +8,13 @@ from dataclasses import dataclass
 from threading import Event, Semaphore
 
 from client import LOKI, Client
-from drill import audit
 from drill.host import Host
 from drill.incidents import Bug, Incident, Outage
 from drill.installation import Installation
+from drill.log_files import LogFiles
 from drill.recipient import Recipient
 from drill.record import ORDINARY, SETUP, Phase, Record
+from drill.shape import Shape
 from drill.shop import Shop
 from drill.visitors import Visitors
 from node import work_directory
@@ -38,6 +39,7 @@ class Scenario:
     host_zone: str = "UTC"
     django_zone: str = "America/Chicago"
     installation: type[Installation] = Installation
+    shape: type[Shape] = LogFiles
 
     def play(self, record: Record, interrupted: Event) -> Record:
         with ExitStack() as cleanup:
@@ -63,9 +65,11 @@ class Run:
 
         self._begin(SETUP)
         self._second_user = self.installation.set_up(self._recipient)
+        self._shape = cleanup.enter_context(closing(scenario.shape(self.host, self.installation)))
+        record.sender = self._shape.sender
 
         self._begin(ORDINARY)
-        self._shop = Shop(self.host, scenario.django_zone)
+        self._shop = Shop(self.host, self._shape, scenario.django_zone)
         cleanup.callback(self._shop.stop_postgresql)
         self._shop.start()
         self.visitors = cleanup.enter_context(closing(Visitors(self._shop.url)))
@@ -76,7 +80,7 @@ class Run:
             "a scanner": self.visitors.scan,
             "seven missing images": self.visitors.miss_images,
             "a deploy": self._shop.deploy,
-            "logrotate": self._shop.rotate_logs,
+            **self._shape.chores(),
             "the nightly job": self._shop.run_nightly_job,
             "a restart of Sigyn": lambda: self.host.run("systemctl", "restart", "sigyn"),
             "a restart of logship": lambda: self.host.run("systemctl", "restart", "logship"),
@@ -141,7 +145,7 @@ class Run:
 
     def _audit(self) -> None:
         zones = (self._scenario.host_zone, self._scenario.django_zone)
-        written = list(audit.written_entries(self.host.logs, *zones))
+        written = self._shape.written_entries(*zones)
         for phase in self._record.phases.values():
             incident = phase.incident
             if incident and not any(incident.is_named_in(entry.text) for entry in written):
@@ -149,7 +153,7 @@ class Run:
 
         def is_delivered() -> bool:
             self.host.sleep(5)
-            self._record.audit = audit.compare(written, list(audit.stored_entries(self.host)))
+            self._record.audit = self._shape.compare_with_stored(written)
             return not self._record.audit.missing
 
         self._wait(is_delivered, DELIVERY_SECONDS_MAX)

@@ -1,11 +1,20 @@
 """The scenarios run at the same time, each on its own host, so no outage disturbs another."""
 
+import os
 from functools import partial
 
 from drill import load_balancer
+from drill.ecs_task import EcsTask
 from drill.incidents import BUGS, OUTAGES, Outage
+from drill.log_files import LogFiles
 from drill.run import Run, Scenario
 from drill.stack import StackInstallation
+
+SHAPES = {"debian": LogFiles, "ecs": EcsTask}
+SHAPE_NAME = os.environ.get("SHAPE") or "debian"
+if SHAPE_NAME not in SHAPES:
+    raise ValueError(f'invalid SHAPE "{SHAPE_NAME}": expected {" or ".join(SHAPES)}')
+SHAPE = SHAPES[SHAPE_NAME]
 
 # Includes an evaluation of the recommended rule that pages.
 PAGE_INTERVAL_SECONDS = 35
@@ -54,9 +63,12 @@ def on_the_stack(run: Run) -> None:
     run.await_closing(phase, load_balancer.DELIVERY_SECONDS)
 
 
-SHORT = Scenario("short", short)
-QUIET = Scenario("quiet", quiet, host_zone="Europe/Berlin", django_zone="Asia/Kolkata")
-WITH_BUGS = Scenario("bugs", bugs)
-WITH_OUTAGE = {outage: Scenario(outage.name, partial(one_outage, outage)) for outage in OUTAGES}
-ON_STACK = Scenario("one_node_stack", on_the_stack, installation=StackInstallation)
-SCENARIOS = (SHORT, QUIET, WITH_BUGS, ON_STACK, *WITH_OUTAGE.values())
+# The short scenarios have both shapes, whichever the others have.
+SHORT = [Scenario(f"short_{name}", short, shape=shape) for name, shape in SHAPES.items()]
+QUIET = Scenario("quiet", quiet, host_zone="Europe/Berlin", django_zone="Asia/Kolkata", shape=SHAPE)
+WITH_BUGS = Scenario("bugs", bugs, shape=SHAPE)
+WITH_OUTAGE = {
+    outage: Scenario(outage.name, partial(one_outage, outage), shape=SHAPE) for outage in OUTAGES
+}
+ON_STACK = Scenario("one_node_stack", on_the_stack, installation=StackInstallation, shape=SHAPE)
+SCENARIOS = (*SHORT, QUIET, WITH_BUGS, ON_STACK, *WITH_OUTAGE.values())

@@ -1,4 +1,4 @@
-"""nginx, gunicorn with Django, Celery, Redis and PostgreSQL, logging as they do on Debian."""
+"""nginx, gunicorn with Django, Celery, Redis and PostgreSQL, in their default log formats."""
 
 import os
 import re
@@ -8,13 +8,13 @@ from pathlib import Path
 from string import Template
 
 from drill.host import Host
+from drill.shape import Shape
 from server_process import LOOPBACK, ROOT, free_ports
 
 HERE = Path(__file__).parent
 VENV = Path(ROOT, ".venv-drill/bin")
 POSTGRESQL = max(Path("/usr/lib/postgresql").glob("*/bin"), default=Path("/usr/bin"))
 NGINX = Path("/usr/sbin/nginx")
-LOGROTATE = Path("/usr/sbin/logrotate")
 REDIS = Path("/usr/bin/redis-server")
 
 IS_ROOT = os.geteuid() == 0
@@ -26,8 +26,9 @@ WORKERS = 2
 
 
 class Shop:
-    def __init__(self, host: Host, django_zone: str) -> None:
+    def __init__(self, host: Host, shape: Shape, django_zone: str) -> None:
         self.host = host
+        self._shape = shape
         port, self._database_port, self._redis_port = map(str, free_ports(3))
         self.url = f"http://{LOOPBACK}:{port}"
         self._source = host.root / "srv/shop"
@@ -37,17 +38,18 @@ class Shop:
         self._version = 40
         shutil.copytree(HERE / "application", self._source)
         (host.directory("srv/shop/static") / "shop.css").write_text("body { margin: 0 }\n")
-        for name in ("celery", "gunicorn", "nginx", "postgresql", "redis", "shop"):
-            host.directory(f"var/log/{name}")
-        for name in ("nginx.conf", "logrotate.conf"):
-            template = Template((HERE / "etc" / name).read_text())
-            (self._etc / name).write_text(template.substitute(root=host.root, port=port))
-            (self._etc / name).chmod(0o644)
+        nginx_config = Template((HERE / "etc/nginx.conf").read_text()).substitute(
+            root=host.root,
+            port=port,
+            access_log=shape.destination("nginx/access.log"),
+            error_log=shape.destination("nginx/error.log"),
+        )
+        (self._etc / "nginx.conf").write_text(nginx_config)
         host.environment |= {
             "PYTHONPATH": str(self._source),
             "DJANGO_SETTINGS_MODULE": "store.settings",
             "SHOP_ZONE": django_zone,
-            "SHOP_LOG": str(host.logs / "shop/django.log"),
+            "SHOP_LOG": str(shape.destination("shop/django.log")),
             "SHOP_DATABASE_PORT": self._database_port,
             "SHOP_REDIS": f"redis://{LOOPBACK}:{self._redis_port}",
         }
@@ -65,7 +67,9 @@ class Shop:
         self._await_version()
         user = ["-g", "user root;"] if IS_ROOT else []
         command = [NGINX, "-e", "stderr", "-c", self._etc / "nginx.conf", *user]
-        self.host.start("nginx", *command, url=self.url).await_ready(path="/products?page=0")
+        launcher = self._shape.launcher("nginx/error.log")
+        nginx = self.host.start("nginx", *launcher, *command, url=self.url)
+        nginx.await_ready(path="/products?page=0")
 
     def stop(self) -> None:
         for name in ("nginx", "gunicorn", "celery", "redis"):
@@ -73,8 +77,10 @@ class Shop:
         self.stop_postgresql()
 
     def start_postgresql(self) -> None:
+        log = "postgresql/postgresql-15-main.log"
         self.host.start(
             "postgresql",
+            *self._shape.launcher(log),
             *UNPRIVILEGED,
             POSTGRESQL / "postgres",
             f"-D{self._database}",
@@ -86,7 +92,7 @@ class Shop:
             "--dynamic_shared_memory_type=mmap",
             "--fsync=off",
             "--log_line_prefix=%m [%p] %q%u@%d ",
-            log=self.host.logs / "postgresql/postgresql-15-main.log",
+            log=self._shape.file(log),
         )
         # A connection that came too early would be logged as an error.
         status = self._database / "postmaster.pid"
@@ -106,8 +112,9 @@ class Shop:
 
     def start_redis(self) -> None:
         address = ["--bind", LOOPBACK, "--port", self._redis_port]
-        files = ["--dir", self._run, "--logfile", self.host.logs / "redis/redis-server.log"]
-        self.host.start("redis", REDIS, *address, *files)
+        log = "redis/redis-server.log"
+        files = ["--dir", self._run, "--logfile", self._shape.destination(log)]
+        self.host.start("redis", *self._shape.launcher(log), REDIS, *address, *files)
 
     def redis(self, *command: str) -> None:
         self.host.run("redis-cli", "-e", "-h", LOOPBACK, "-p", self._redis_port, *command)
@@ -134,41 +141,40 @@ class Shop:
         self.restart_celery()
 
     def run_nightly_job(self) -> None:
-        log = str(self.host.logs / "export.log")
-        self.host.run(VENV / "python3", self._source / "nightly.py", SHOP_LOG=log)
+        log = "export.log"
+        command = [*self._shape.launcher(log), VENV / "python3", self._source / "nightly.py"]
+        self.host.run(*command, SHOP_LOG=str(self._shape.destination(log)))
         self.sql("CHECKPOINT")
         self.redis("SAVE")
-
-    def rotate_logs(self) -> None:
-        state = self._run / "logrotate.status"
-        self.host.run(LOGROTATE, "--force", "--state", state, self._etc / "logrotate.conf")
 
     def _start_gunicorn(self) -> None:
         self.host.start(
             "gunicorn",
+            *self._shape.launcher("gunicorn/error.log"),
             VENV / "gunicorn",
             f"--workers={WORKERS}",
             f"--bind=unix:{self._run}/gunicorn.sock",
             f"--pid={self._run}/gunicorn.pid",
-            f"--access-logfile={self.host.logs}/gunicorn/access.log",
-            f"--error-logfile={self.host.logs}/gunicorn/error.log",
+            f"--access-logfile={self._shape.destination('gunicorn/access.log')}",
+            f"--error-logfile={self._shape.destination('gunicorn/error.log')}",
             "store.wsgi",
         )
 
     def restart_celery(self) -> None:
         self.host.stop("celery")
-        log = self.host.logs / "celery/worker.log"
-        starts = _count(log, " ready.")
-        options = ["--concurrency=1", "--hostname=web-1", "--loglevel=INFO", f"--logfile={log}"]
-        self.host.start("celery", VENV / "celery", "--app=store.worker", "worker", *options)
-        self.host.await_ready("celery", lambda: _count(log, " ready.") > starts)
+        log = "celery/worker.log"
+        starts = self._count(log, " ready.")
+        command = [*self._shape.launcher(log), VENV / "celery", "--app=store.worker", "worker"]
+        options = ["--concurrency=1", "--hostname=web-1", "--loglevel=INFO"]
+        self.host.start("celery", *command, *options, f"--logfile={self._shape.destination(log)}")
+        self.host.await_ready("celery", lambda: self._count(log, " ready.") > starts)
 
     def _await_version(self) -> None:
-        log = self.host.logs / "shop/django.log"
+        version = f"version={self._version}"
         self.host.await_ready(
-            "gunicorn", lambda: _count(log, f"version={self._version}") >= WORKERS
+            "gunicorn", lambda: self._count("shop/django.log", version) >= WORKERS
         )
 
-
-def _count(log: Path, text: str) -> int:
-    return log.read_text().count(text) if log.exists() else 0
+    def _count(self, log: str, text: str) -> int:
+        file = self._shape.file(log)
+        return file.read_text().count(text) if file.exists() else 0

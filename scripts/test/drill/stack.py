@@ -54,6 +54,9 @@ class StackInstallation(Installation):
         self._host.environment |= {"LOKI_ADDR": self.url, "LOKI_BEARER_TOKEN": token}
         return Client(self.url, {"Authorization": f"Bearer {token}"})
 
+    def sender_token(self, name: str) -> str:
+        return (self._etc / "sigyn/push-token").read_text()
+
     def _write_inputs(self, recipient: Recipient) -> None:
         pager = {"name": "pager", "url": recipient.pager_url, "routing_key": "0" * 32}
         receivers = {

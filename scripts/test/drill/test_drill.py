@@ -6,7 +6,7 @@ from collections import Counter
 import pytest
 
 from drill import load_balancer
-from drill.audit import FILES
+from drill.ecs_task import EcsTask
 from drill.incidents import BUGS, INCIDENTS, OUTAGES, Bug, Outage, wrong_causes
 from drill.installation import manual_blocks, manual_commands
 from drill.recipient import Message
@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.drill, pytest.mark.xdist_group("drill")]
 
 
 def case(scenario: Scenario, *values: object, name: str = "") -> object:
-    marks = [pytest.mark.drill_short] if scenario is SHORT else []
+    marks = [pytest.mark.drill_short] if scenario in SHORT else []
     return pytest.param(scenario, *values, id=name or scenario.name, marks=marks)
 
 
@@ -31,8 +31,8 @@ OUTAGE_CASES = [case(scenario, outage) for outage, scenario in WITH_OUTAGE.items
 OUTAGE_CASES.append(case(ON_STACK, OUTAGES[0]))
 each_bug = pytest.mark.parametrize("scenario, bug", BUG_CASES)
 each_outage = pytest.mark.parametrize("scenario, outage", OUTAGE_CASES)
-# The short scenario ends with its first page.
-PAGED_CASES = [case(SHORT, OUTAGES[0]), *OUTAGE_CASES]
+# A short scenario ends with its first page.
+PAGED_CASES = [*(case(scenario, OUTAGES[0]) for scenario in SHORT), *OUTAGE_CASES]
 each_paged_outage = pytest.mark.parametrize("scenario, outage", PAGED_CASES)
 
 
@@ -47,14 +47,14 @@ class TestSetup:
         for command in manual_commands():
             assert re.fullmatch(r"(sudo )?(apt install|sigyn|logq) [^;&|<>$`#]+(#.*)?", command)
 
-    @on(SHORT)
+    @on(*SHORT)
     def test_sends_a_test_notification(self, record: Record) -> None:
         [message] = record.phases[SETUP].messages
         assert "test" in message.visible_text.lower()
 
-    @on(SHORT)
-    def test_admits_a_second_user_and_no_stranger(self, record: Record) -> None:
-        assert set(record.second_users_services) == {service for service, _ in FILES.values()}
+    @on(*SHORT)
+    def test_admits_a_second_user_and_no_stranger(self, scenario: Scenario, record: Record) -> None:
+        assert set(record.second_users_services) == scenario.shape.services
         assert record.strangers_status == 401
 
 
@@ -68,6 +68,12 @@ class TestEntries:
     def test_have_the_right(self, record: Record, attribute: str) -> None:
         examples = record.audit.wrong[attribute][:3]
         assert not examples, f"written and stored: {examples}"
+
+
+@on(*(each for each in (*SHORT, WITH_BUGS, *WITH_OUTAGE.values()) if each.shape is EcsTask))
+def test_stack_traces_within_one_push_are_joined(record: Record) -> None:
+    assert record.audit.traces > record.audit.cut_traces
+    assert record.audit.split_traces[:1] == []
 
 
 class TestOrdinaryLife:
@@ -95,9 +101,9 @@ class TestBug:
 
 class TestOutage:
     @each_paged_outage
-    def test_pages(self, record: Record, outage: Outage) -> None:
+    def test_pages(self, scenario: Scenario, record: Record, outage: Outage) -> None:
         paged = {page.service for page in record.phases[outage.name].pages}
-        assert paged & {service for service, _ in FILES.values()}
+        assert paged & scenario.shape.services
 
     @each_paged_outage
     def test_page_has_value_unit_and_limit(self, record: Record, outage: Outage) -> None:

@@ -1,21 +1,22 @@
 """Every Fluent Bit recipe of the manual. It needs `fluent-bit` on the PATH."""
 
+import io
 import json
 import re
-import socket
-import struct
 import textwrap
 import time
 from collections.abc import Callable
+from typing import Any
 
-from client import SECOND
+from drill.log_driver import PART_BYTES, LogRecord, log_records
+from drill.log_router import TASK_KEYS, FluentBit, StandIn, guide_outputs
+from harness import ProcessTest
 from manual.pages import ROOT, block
+from proxy import HTTPProxy, Reply, Request
 from recipes.delivery import TOKEN, DeliveryTest
-from server_process import LOOPBACK
 
 AGENTS = "how-to/agents.md"
-# Docker splits longer lines.
-PART_BYTES = 16 * 1024
+CONTAINERS = ["shop", "worker"]
 SAMPLES = [
     '{"level":"error","msg":"a \\"quoted\\" C:\\\\path"}',
     "\tcafé \U0001f600",
@@ -26,6 +27,12 @@ SAMPLES = [
     "frame a",
     "frame b",
 ]
+TRACE = [
+    "ERROR request failed",
+    "java.lang.IllegalStateException: " + "y" * 20_000,
+    "\tat shop.Cart.total(Cart.java:12)",
+    "\tat shop.Web.checkout(Web.java:40)",
+]
 PARSER = """
 parsers:
   - {name: seconds, format: regex, regex: '^(?<time>\\S+) (?<log>.*)', time_key: time,
@@ -33,43 +40,9 @@ parsers:
 """
 
 
-def forward_message(nanoseconds: int, record: dict[str, str]) -> bytes:
-    """Encodes a record in MessagePack, as Docker's fluentd driver does for FireLens."""
-
-    def string(text: str) -> bytes:
-        return struct.pack(">BI", 0xDB, len(text.encode())) + text.encode()
-
-    event_time = struct.pack(">BBII", 0xD7, 0, *divmod(nanoseconds, SECOND))
-    fields = struct.pack(">BH", 0xDE, len(record))
-    fields += b"".join(string(name) + string(value) for name, value in record.items())
-    return b"\x93" + string("shop-firelens-1") + event_time + fields
-
-
-def parts_of(line: str) -> list[str]:
-    return [line[start : start + PART_BYTES] for start in range(0, len(line), PART_BYTES)]
-
-
-def firelens_messages(line: str) -> bytes:
-    now, parts, messages = time.time_ns(), parts_of(line), b""
-    for number, part in enumerate(parts, 1):
-        record = {
-            "log": part,
-            "source": "stdout",
-            "container_id": "1",
-            "container_name": "shop",
-            "ecs_cluster": "prod",
-            "ecs_task_arn": "task/1",
-            "ecs_task_definition": "shop:1",
-        }
-        if len(parts) > 1:
-            record |= {
-                "partial_message": "true",
-                "partial_id": str(now),
-                "partial_ordinal": str(number),
-                "partial_last": json.dumps(number == len(parts)),
-            }
-        messages += forward_message(now, record)
-    return messages
+def records_of(lines: list[str], source: str = "stdout") -> list[LogRecord]:
+    output = "".join(line + "\n" for line in lines).encode()
+    return list(log_records(io.BytesIO(output), source))
 
 
 class FluentBitTests(DeliveryTest):
@@ -133,25 +106,86 @@ class FluentBitTests(DeliveryTest):
         self.append([time.strftime("%FT%T paid", time.gmtime())] * 5)
         self.until(lambda: self.server.lines(self.selector), equals=["paid"] * 5)
 
-    def test_firelens(self) -> None:
+    def start_firelens(self) -> Callable[[list[str]], None]:
+        """Returns a function that writes lines to the container's stdout."""
         self.selector = '{service_name="shop", job="ecs", cluster="prod", stream="stdout"}'
-        container = json.loads(block("how-to/ecs.md", "json"))["containerDefinitions"][1]
-        driver = container["logConfiguration"]
-        options = driver["options"] | {secret["name"]: TOKEN for secret in driver["secretOptions"]}
-        options |= {"host": LOOPBACK, "port": self.proxy.address.partition(":")[2], "tls": "off"}
-        path = str(self.directory / "fluent.sock")
-        config = f"[INPUT]\n  Name forward\n  unix_path {path}\n[OUTPUT]\n  Match shop-firelens*\n"
-        config += "".join(f"  {name} {value}\n" for name, value in options.items())
-        router = self.spawn("fluent-bit", "fluent-bit", "-c", self.write("fluent-bit.conf", config))
-        connection = self.closing(socket.socket(socket.AF_UNIX))
-        self.until(lambda: connection.connect_ex(path) == 0, "Fluent Bit listens")
+        outputs = guide_outputs(["shop"], self.proxy.port, TOKEN)
+        router = self.closing(FluentBit(outputs, self.directory, self.spawn))
 
         def send(lines: list[str]) -> None:
-            connection.sendall(b"".join(map(firelens_messages, lines)))
+            for record in records_of(lines):
+                router.send("shop", record)
 
+        return send
+
+    def test_firelens(self) -> None:
+        send = self.start_firelens()
         send(SAMPLES)
-        parts = [part for line in SAMPLES for part in parts_of(line)]
+        parts = [record.text.decode() for record in records_of(SAMPLES)]
         self.expect_count(len(parts))
-        self.assertCountEqual(self.server.lines(self.selector + ' | task="task/1"'), parts)
-        self.assertNotRegex(router.log.read_text(), r"\[( warn|error)\]")
+        of_task = f'{self.selector} | task="{TASK_KEYS["ecs_task_arn"]}"'
+        self.assertCountEqual(self.server.lines(of_task), parts)
+        self.assertNotRegex((self.directory / "fluent-bit.log").read_text(), r"\[( warn|error)\]")
         self.check_retries(send, len(parts))
+
+    def test_firelens_with_joined_lines(self) -> None:
+        self.server.stop()
+        self.server.environment["SIGYN_LIMITS_JOIN_LINES"] = "true"
+        self.server.start()
+        send = self.start_firelens()
+        # The lines must be in one push, so they are sent just after one.
+        send(["started"])
+        self.expect_count(1)
+        send([*SAMPLES, *TRACE])
+        entries = ["started", *SAMPLES, "\n".join(TRACE)]
+        self.until(lambda: self.server.lines(self.selector), equals=entries)
+        self.check_retries(send, len(entries))
+
+
+class StandInTests(ProcessTest):
+    """The drill uses the stand-in if Fluent Bit is not installed."""
+
+    def pushes(
+        self, start: Callable[[int], FluentBit | StandIn], records: list[tuple[str, LogRecord]]
+    ) -> list[object]:
+        """Returns what each container's pushes contain, as if no flush had divided them."""
+        received: list[Request] = []
+
+        def accept(push: Request) -> Reply:
+            received.append(push)
+            return Reply(204)
+
+        def streams() -> list[Any]:
+            return [
+                (stream, push.path, push.headers["Authorization"], push.headers["Content-Type"])
+                for push in received
+                for stream in json.loads(push.body)["streams"]
+            ]
+
+        router = self.closing(start(self.closing(HTTPProxy(accept)).port))
+        for container, record in records:
+            router.send(container, record)
+        self.until(lambda: len(streams()), "all records arrive", equals=len(records))
+        for push in received:
+            services = {each["stream"]["service_name"] for each in json.loads(push.body)["streams"]}
+            self.assertEqual(len(services), 1)
+        # A flush can divide the records of either container in two.
+        self.assertLessEqual(len(received), 4)
+        return sorted(streams(), key=lambda each: each[0]["stream"]["service_name"])
+
+    def test_sends_the_pushes_of_fluent_bit(self) -> None:
+        lines = [*SAMPLES, "", "carriage return\r", "z" * PART_BYTES, *TRACE]
+        records = [
+            (container, record)
+            for pair in zip(records_of(lines, "stdout"), records_of(lines, "stderr"))
+            for record in pair
+            for container in CONTAINERS
+        ]
+
+        def fluent_bit(port: int) -> FluentBit:
+            return FluentBit(guide_outputs(CONTAINERS, port, TOKEN), self.directory, self.spawn)
+
+        def stand_in(port: int) -> StandIn:
+            return StandIn(guide_outputs(CONTAINERS, port, TOKEN))
+
+        self.assertEqual(self.pushes(stand_in, records), self.pushes(fluent_bit, records))

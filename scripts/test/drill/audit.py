@@ -134,7 +134,7 @@ def compare(written: list[Entry], stored: list[Entry]) -> Audit:
             audit.wrong["service"].append((entry, found))
         if entry.level and found.level != entry.level:
             audit.wrong["level"].append((entry, found))
-        if entry.time and abs((found.time or 0) - entry.time) > TOLERANCE_SECONDS:
+        if entry.time and abs(found.time - entry.time) > TOLERANCE_SECONDS:
             audit.wrong["time"].append((entry, found))
     audit.surplus = [entry for entries in unmatched.values() for entry in entries]
     return audit

@@ -1,6 +1,7 @@
 """Finds the differences between a door's reading of a log and logq's reading of the file."""
 
 import json
+import re
 import time
 from collections import Counter
 from collections.abc import Iterable, Sequence
@@ -16,6 +17,8 @@ from entries.logs import Entry, Group, Log, Reading
 WHOLE_SHARE_MIN = 0.99
 # The programs keep equal times apart by adding nanoseconds.
 TIME_TOLERANCE = 10**6
+# A date and its minute, near the beginning of an unindented line.
+STATED_MINUTE = re.compile(r"(?=\S).{0,80}?(\d{4}[-/]\d\d[-/]\d\d[ T]\d\d:\d\d)")
 
 
 class Kind(StrEnum):
@@ -26,13 +29,14 @@ class Kind(StrEnum):
     TRACE_TAIL = "lines after a trace are split off"
     SPLIT_ENTRY = "entry without a trace is split"
     JOINED = "lines are wrongly joined"
+    SEVERAL_TIMES = "entry has lines of several minutes"
     LEVEL = "level differs"
     TIME = "time differs"
     GROUP = "error group differs"
 
 
-# The share of whole traces judges these.
-TRACE_KINDS = {Kind.ORPHAN, Kind.SPLIT_TRACE, Kind.CUT_TRACE}
+# The share of whole traces judges the first three. The last may be a message that quotes times.
+TOLERATED_KINDS = {Kind.ORPHAN, Kind.SPLIT_TRACE, Kind.CUT_TRACE, Kind.SEVERAL_TIMES}
 # The server joins only stack traces, whereas a file's entry extends to the next header.
 PUSH_KINDS = {Kind.TRACE_TAIL, Kind.SPLIT_ENTRY}
 
@@ -114,11 +118,13 @@ class Comparison:
         if expected is not None and found is not None:
             self.find_splits(expected, found, trace_ends)
             self.find_joins(expected, found)
+        for span in found or []:
+            self.find_other_times(span)
         self.compare_groups()
 
     def note(self, kind: Kind, index: int, detail: str) -> None:
         is_pushed = self.reading.batch_starts is not None
-        is_tolerated = kind in TRACE_KINDS or (is_pushed and kind in PUSH_KINDS)
+        is_tolerated = kind in TOLERATED_KINDS or (is_pushed and kind in PUSH_KINDS)
         difference = Difference(kind, self.log.path, index + 1, detail, not is_tolerated)
         self.result.differences.append(difference)
 
@@ -199,6 +205,14 @@ class Comparison:
                 if index in firsts:
                     self.result.joined_lines += 1
                     self.note(Kind.JOINED, index, f"{self.quote(previous)} + {self.quote(index)}")
+
+    def find_other_times(self, span: Span) -> None:
+        """Finds ordinary lines that the reference may have joined too."""
+        matches = ((index, STATED_MINUTE.match(self.log.lines[index])) for index in span.indexes)
+        minutes = {index: match[1] for index, match in matches if match}
+        if len(set(minutes.values())) > 1:
+            detail = f"{len(span.indexes)} lines, up to {self.quote(max(minutes))}"
+            self.note(Kind.SEVERAL_TIMES, span.indexes[0], detail)
 
     def compare_entry(self, index: int, expected: Entry, found: Entry) -> None:
         if found.level != expected.level:

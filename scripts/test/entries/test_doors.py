@@ -1,7 +1,6 @@
 """Logs of nine runtimes give the same entries and errors by file, by pipe and line by line."""
 
 import contextlib
-import shutil
 
 import pytest
 
@@ -35,11 +34,11 @@ def test_a_ruby_crash_keeps_its_suggestions(doors):
 
 
 def test_the_name_of_a_file_makes_no_errors(doors, tmp_path):
-    path = shutil.copy(own_logs.FIXTURES / "crashes/python.log", tmp_path / "panic-error.log")
-    with path.open("a") as file:
-        file.write("a line without a level\n")
+    path = tmp_path / "panic.log"
+    path.write_text("compiling shop\nquery stack is empty\nerror: cannot compile shop\n")
     logs = [doors.open(path)]
     result = compare(logs, doors.read("logship-once", logs))
+    assert logs[0].reference.groups.total() == 1
     assert result.has_passed, report("logship-once", result)
 
 

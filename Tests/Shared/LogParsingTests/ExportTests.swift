@@ -54,6 +54,11 @@ import Testing
         #expect(lines.map { $0.labels["container"] } == ["web", "web"])
     }
 
+    @Test func `the short format has no stream`() throws {
+        let line = "I, [2026-08-20T10:00:05.257267 #7]  INFO -- : Started"
+        #expect(try texts("2026-08-20T10:00:05 \(line)\n2026-08-20T10:00:05") == [line, ""])
+    }
+
     @Test func `a document that the tool has indented is one line again`() throws {
         let prefix =
             "2026-08-20T10:00:05.120000+00:00 2026/08/20/[$LATEST]0f3c9a7e5b2d4c1e8a6b7d9e0f1a2b3c "

@@ -174,6 +174,19 @@ import Testing
         }
     }
 
+    @Test(arguments: 2...7) func `a traceback without its end is in one group`(count: Int) throws {
+        let groups = try entries(push(Array(Self.python.prefix(count)))).map {
+            $0.metadata["error_group"]
+        }
+        #expect(
+            groups == [
+                count < Self.python.count ? "a traceback that was cut between two pushes" : nil
+            ])
+        let named = try entries(
+            push(Self.python.prefix(count).map { ($0, ["error_group": "cart"]) }))
+        #expect(named.map(\.metadata) == [["error_group": "cart"]])
+    }
+
     @Test func `an indented exception at the start of a push is no fragment`() throws {
         let joined = try entries(push(["  Error: no price", "      at pay (/app/cart.js:12:5)"]))
         #expect(joined.map(\.metadata) == [[:]])

@@ -149,7 +149,8 @@ final class ObjectReader {
             return true
         }
         _ = head.withUnsafeBytes { probe.take($0, line: add) }
-        probe.flush(line: add)
+        // A line that is cut off would not fit the layout of the others.
+        if first.allSatisfy(\.isEmpty) { probe.flush(line: add) }
         if let container = first.first(where: { !$0.isEmpty })?.withUnsafeBytes(ContainerLines.format) {
             lines.begin(container: container)
             framing = .lines

@@ -70,6 +70,8 @@ public struct LinePrefix: Sendable {
         guard time.count > timeBytesMin else { return nil }
         let word = time.before(" ")
         if word.count == nanosecondTimeBytes && word.ends("Z") { return word.suffix(1) }
+        // A blank line may have lost its last space.
+        if time.count == text.count && time.ends(":") { return time.suffix(1) }
         guard let (before, _) = time.cut(at: ": "), before.count >= timeBytesMin else { return nil }
         return text[before.endIndex...].prefix(1)
     }

@@ -51,6 +51,10 @@ extension ColumnLayout {
         if stampedCount > lines.count + 1 && columns[0] == .time { return false }
         let streams = lines.compactMap { $0.metadata["log_stream"] }
         if !streams.isEmpty {
+            // The short format has neither a zone nor a stream.
+            let hasZone = head[0].prefix { $0 != 0x20 }.contains(UInt8(ascii: "+"))
+            if columns[0] == .time && !hasZone { return false }
+            if streams.allSatisfy({ Self.isNamedByAWS($0) && $0.contains("/") }) { return true }
             if lines.allSatisfy(Self.beginsWithSyslogTag) { return false }
             if streams.allSatisfy(Self.isNamedByAWS) { return true }
             if streams.contains(where: { $0.allSatisfy { !$0.isLetter } })

@@ -61,12 +61,21 @@ enum Download: Sendable {
             problem = text.withUnsafeBytes { CSVRows.read($0, separator: separator, add) }
         case .json: problem = JSONRows.read(text, add)
         }
-        let times = lines.compactMap(\.time)
-        let isNewestFirst =
-            times.first != times.last && zip(times, times.dropFirst()).allSatisfy(>=)
-        if isNewestFirst { lines.reverse() }
+        if Self.isNewestFirst(lines) { lines.reverse() }
         lines.forEach(give)
         return problem
+    }
+
+    private static func isNewestFirst(_ lines: [ExportedLine]) -> Bool {
+        let times = lines.compactMap(\.time)
+        guard zip(times, times.dropFirst()).allSatisfy(>=) else { return false }
+        if times.first != times.last { return true }
+        // Within one millisecond, only an entry's header shows where it begins.
+        let hasHeader = [lines.first, lines.last].map { line in
+            line?.text.withUnsafeBytes { LineHeader($0).hasTime } == true
+        }
+        return hasHeader == [false, true]
+            && lines.count { $0.text.withUnsafeBytes(TraceCue.isIn) } > 1
     }
 
     private static func line(of row: Row) -> ExportedLine {

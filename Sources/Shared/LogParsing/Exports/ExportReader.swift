@@ -27,7 +27,7 @@ public struct ExportReader: Sendable {
 
     /// Returns nil if the input is no export.
     ///
-    /// - Parameter head: its first lines, of which the last may be incomplete.
+    /// - Parameter head: its first lines, or the start of a single long one.
     public init?(head: [[UInt8]]) {
         let lines = head.filter { !$0.allSatisfy(Bytes.isSpace) }
         guard let first = lines.first else { return nil }

@@ -5,10 +5,15 @@ import LogModel
 struct EntryMarks: Equatable {
     /// The entry's beginning is in another entry.
     var isFragment = false
+    /// The end of its trace is in a later push.
+    var isCut = false
     /// The line has all of its parts, and no longer needs their numbers.
     var isWholeLine = false
     /// As logship would detect it.
     var level: LogLevel?
+
+    /// Otherwise each place at which a known error is cut would be announced as a new error.
+    private static let cutGroup = "a traceback that was cut between two pushes"
 
     /// Drops what the tenant does not allow, and a level that the sender has stated otherwise.
     func allowed(by joiner: PushJoiner, row: Int, of pushed: PushedLines, in labels: Labels)
@@ -16,6 +21,7 @@ struct EntryMarks: Equatable {
     {
         var marks = self
         marks.isFragment = isFragment && joiner.marksFragments
+        marks.isCut = isCut && joiner.marksFragments
         guard level != nil, let fields = joiner.levelFields else {
             marks.level = nil
             return marks
@@ -38,11 +44,15 @@ struct EntryMarks: Equatable {
     func write(_ metadata: UnsafeRawBufferPointer, to out: inout [UInt8]) {
         // The level keeps a fragment out of the errors, whatever words it has.
         var added = (isFragment ? .info : level).map { [Label("detected_level", $0.name)] } ?? []
+        if isCut { added.append(Label("error_group", Self.cutGroup)) }
         if isFragment { added.append(Label("fragment", "true")) }
         MetadataPairs.forEach(in: metadata) { name, value in
             while let next = added.first, !name.lexicographicallyPrecedes(next.name.utf8) {
-                out += MetadataCodec.encode([added.removeFirst()])
-                if name.elementsEqual(next.name.utf8) { return }
+                added.removeFirst()
+                let isStated = name.elementsEqual(next.name.utf8)
+                if isStated && next.name == "error_group" { break }
+                out += MetadataCodec.encode([next])
+                if isStated { return }
             }
             if !isWholeLine || !LineParts.isMark(name) {
                 out.append(counted: name.buffer, and: value.buffer)

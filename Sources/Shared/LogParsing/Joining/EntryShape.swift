@@ -41,6 +41,9 @@ public struct EntryShape: Sendable {
     /// Whether no line can continue it.
     public var isComplete: Bool { first.syntax == .json }
 
+    /// Whether a traceback has not reached its exception.
+    var isUnfinished: Bool { state == .traceback || state == .cause }
+
     var isError: Bool { Self.isAtLeast(.error, level) }
 
     @inline(__always)
@@ -325,9 +328,9 @@ public struct EntryShape: Sendable {
             if mayEnd && LineCues.isNextMessage(line.text, after: entry) { return false }
             // The items of a list are no other output.
             return count < Self.plainLinesMax || line.text.first?.isOne(of: "?+-*") == true
-        // Ruby prints the rest of the message before the frames.
+        // Ruby prints the rest of the message, and its source code, before the frames.
         case (.trace, .other) where first.role == .rubyError && !hasFrames:
-            return LineCues.continuesException(line.text, after: entry)
+            return entry.last == 0x0A || LineCues.continuesException(line.text, after: entry)
         case (_, .exception), (_, .qualifiedException): return isLogged && first.isFull
         case (_, .other), (_, .possibleHeader): return isLogged
         case (_, .cause), (_, .detail), (_, .marker), (_, .blank): return true

@@ -34,6 +34,9 @@ struct RowLinks {
     /// Marks the first row of a line that has all of its parts, and no longer needs their numbers.
     mutating func markWholeLine(_ row: Int) { self[row].marks.isWholeLine = true }
 
+    /// Marks the first row of a trace whose end is missing.
+    mutating func markCut(_ row: Int) { self[row].marks.isCut = true }
+
     mutating func setLevel(_ level: LogLevel?, of row: Int) { self[row].marks.level = level }
 
     private subscript(row: Int) -> Link {

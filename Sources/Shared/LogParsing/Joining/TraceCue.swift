@@ -15,7 +15,10 @@ public enum TraceCue {
     static func isIn(_ line: UnsafeRawBufferPointer) -> Bool {
         guard let first = line.first, first != UInt8(ascii: "{") else { return false }
         if first == 0x20 || first == 0x09 || first == UInt8(ascii: "#") { return true }
-        if line.has("** (") || line.has("fatal ") || line.has("SEVERE: ") { return true }
+        if line.has("** (") || line.has("fatal ") || line.has("SEVERE: ") || line.has("Traceback ")
+        {
+            return true
+        }
         if first.isUppercase || first.isLowercase, beginsWithException(line) { return true }
         return mayHaveFrame(line.prefix(searchedBytesMax).buffer)
     }

@@ -123,6 +123,9 @@ struct TraceJoiner {
             links.markFragment(rows[start])
         } else {
             links.setLevel(shape.level, of: rows[start])
+            // Lambda prints the exception before its traceback.
+            let isCut = end == rows.count && shape.isUnfinished && !text(start).has("[ERROR] ")
+            if isCut { links.markCut(rows[start]) }
         }
         return end
     }

@@ -158,7 +158,11 @@ INCIDENTS = (*BUGS, *OUTAGES)
 
 HARMLESS = (
     Incident("a missing image", (r"article-\S*\.jpg|open\(\) .* failed",)),
-    Incident("a scanner", (r"Not Found: /|directory index of|wp-login|phpmyadmin",)),
+    # nginx's error about a dead upstream quotes the request, which can be the scanner's.
+    Incident(
+        "a scanner",
+        (r"(?m)Not Found: /|directory index of|^(?!.* upstream, ).*(wp-login|phpmyadmin)",),
+    ),
 )
 
 

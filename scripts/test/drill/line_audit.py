@@ -19,7 +19,8 @@ def written_entries(stream: str, records: list[LogRecord], formats: list[Format]
     for record in records:
         line, moment = record.text.decode(), record.nanoseconds / SECOND
         header = next(filter(None, (re.match(layout.header, line) for layout in formats)), None)
-        if header or not entries:
+        # gunicorn logs a worker's failed start, and then prints the exception's message by itself.
+        if header or not entries or entries[-1].text.endswith(f"Error: {line}"):
             level = LEVELS[header["level"].lower()] if header and header["level"] else None
             entries.append(Entry(stream, line, service, level, moment, end_time=moment))
         else:

@@ -160,6 +160,8 @@ class TestFirstMessage:
             ("<http://logs/?q=too many clients|lines>", False, []),
             ("password authentication failed", False, ["password_changes"]),
             ("too many clients. Not Found: /.env", True, ["a scanner"]),
+            ("too many clients\nGET /phpmyadmin/ 404", True, ["a scanner"]),
+            ('while connecting to upstream, request: "GET /phpmyadmin/ HTTP/1.1"', False, []),
         ],
     )
     def test_is_judged_by_its_words(self, text: str, is_named: bool, blamed: list[str]) -> None:

@@ -85,6 +85,7 @@ function logConfiguration(target) {
         port,
         uri: path === pushPath ? undefined : path,
         tls: hasTLS ? "on" : "off",
+        ...(hasTLS && { "tls.verify_hostname": "on" }),
         http_user: token ? "ecs" : undefined,
         tenant_id: tenant || undefined,
         labels: `job=ecs, service_name=${service}, cluster=$ecs_cluster, stream=$source`,

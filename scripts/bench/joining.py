@@ -47,7 +47,10 @@ def pushes(directory: Path, size: int) -> tuple[list[bytes], int]:
 def measure(program: Path, joins: bool, bodies: list[bytes], work: Path) -> tuple[float, float]:
     """Returns the CPU seconds until the last acknowledgement, and until the flush."""
     server = Sigyn(program, work)
-    server.environment = {"SIGYN_LIMITS_JOIN_LINES": str(joins).lower()}
+    server.environment = {
+        "SIGYN_LIMITS_JOIN_LINES": str(joins).lower(),
+        "SIGYN_LIMITS_MAX_LINE_SIZE_TRUNCATE": "true",
+    }
     server.clear()
     with server.running():
         before = server.cpu()

@@ -80,11 +80,13 @@ extension ObjectTests {
             let port = try #require(run.listener.said.compactMap { UInt16($0.split(separator: " ").last ?? "") }.first)
             let ordinary = ["[main] INFO shop - ready", "printed", "printed"]
             let trace = ["[main] ERROR shop - cannot pay", "java.io.IOException: closed", "\tat shop.Cart.pay(Cart.java:12)"]
-            let records = (ordinary + trace).map { #"{"data":"\#(Base64.encoded(Array("\($0)\n".utf8)))"}"# }
+            let rest = "\tat shop.Errors.earlier(Errors.java:1)"
+            let records = ([rest] + ordinary + trace).map { #"{"data":"\#(Base64.encoded(Array("\($0)\n".utf8)))"}"# }
             let body = #"{"requestId":"r-1","timestamp":1782900000000,"records":[\#(records.joined(separator: ","))]}"#
             for _ in 0..<2 { #expect(try HTTPConnection(port: port).send("POST", "/", headers: [:], body: Array(body.utf8)).status == 200) }
             run.stop()
-            #expect(Set(server.stored).sorted { $0.time < $1.time }.map(\.text) == ordinary + [trace.joined(separator: "\n")])
+            #expect(Set(server.stored).sorted { $0.time < $1.time }.map(\.text) == [rest] + ordinary + [trace.joined(separator: "\n")])
+            #expect(Set(server.stored).filter { $0.metadata["fragment"] != nil }.map(\.text) == [rest])
         }
 
         @Test func `Firehose gets its answer when the lines are stored, and a wrong key is refused`() throws {

@@ -29,6 +29,7 @@ import Testing
         "2026-08-20T10:00:05.120000+00:00 ip-10-0-1-5 web[311]: started",
         "2026-08-20T10:00:05.123456789Z INFO shop::cart: started",
         "shop   | INFO | started\nshop   | ERROR | failed", "MainThread  | started",
+        "order-1001 | paid 20", "worker-1 | paid 20", "ann | login | ok\nbo  | login | ok",
         "2026-08-20 | INFO | started", "name,count\nann,2", #"[{"timestamp":1,"message":"a"}]"#,
         #"{"events":[{"name":"login"}]}"#, "shop 2026-08-20T10:00:05 INFO started",
     ]) func `an application's own header is no envelope`(text: String) {
@@ -52,6 +53,24 @@ import Testing
         ).lines
         #expect(lines.map(\.time) == [1_787_220_005_120_000_000, 1_787_220_005_120_000_000])
         #expect(lines.map { $0.labels["container"] } == ["web", "web"])
+    }
+
+    @Test func `a line that is cut off before the first envelope stays whole`() throws {
+        #expect(
+            try texts(#"SAGE":"a"}"# + "\n" + #"{"MESSAGE":"b","__REALTIME_TIMESTAMP":"1"}"#) == [
+                #"SAGE":"a"}"#, "b",
+            ])
+        #expect(
+            try texts(
+                "3c a\n2026-08-20T10:00:05.120000+00:00 ecs/web/0f3c9a7e5b2d4c1e8a6b7d9e0f1a2b3c b")
+                == ["3c a", "b"])
+    }
+
+    @Test func `a download whose times a spreadsheet has rewritten fails`() throws {
+        let result = try read("sep=,\n@timestamp,@message\n46:54.1,a")
+        #expect(
+            result.lines.count == 1
+                && result.failure?.contains(#"cannot read the timestamp "46:54.1""#) == true)
     }
 
     @Test func `the short format has no stream`() throws {

@@ -39,6 +39,10 @@ import Testing
         python.map { "Aug 20 10:00:05 ip-10-0-1-5 web[311]: " + $0 },
         python.map { "web-7d4b9 app " + $0 },
         [
+            "2026-08-20 10:00:05.120  INFO 1 --- [main] ReportLogger : ", "",
+            "Error starting ApplicationContext.",
+        ],
+        [
             "[debug] ** (Phoenix.Router.NoRouteError) no route",
             "    (shop 0.1.0) lib/router.ex:541: Router.call/2",
         ],
@@ -170,7 +174,8 @@ import Testing
         for cut in cuts {
             let rest = try entries(push(Array(trace[cut...]) + [Self.ordinary[0]]))
             #expect(rest.map(\.text) == [trace[cut...].joined(separator: "\n"), Self.ordinary[0]])
-            #expect(rest.map(\.metadata) == [["detected_level": "info", "fragment": "true"], [:]])
+            #expect(
+                rest.map(\.metadata) == [["detected_level": "notice", "fragment": "true"], [:]])
         }
     }
 
@@ -187,9 +192,35 @@ import Testing
         #expect(named.map(\.metadata) == [["error_group": "cart"]])
     }
 
-    @Test func `an indented exception at the start of a push is no fragment`() throws {
-        let joined = try entries(push(["  Error: no price", "      at pay (/app/cart.js:12:5)"]))
-        #expect(joined.map(\.metadata) == [[:]])
+    @Test(arguments: [
+        ["  Error: no price", "      at pay (/app/cart.js:12:5)"],
+        [" ⨯ TypeError: no price", "    at pay (/app/cart.js:12:5)"],
+        ["    printed", "TypeError: no price", "    at pay (/app/cart.js:12:5)"],
+        ["#0 building", "#1 [internal] load", "#2 ERROR: failed to solve"],
+        ["  2026-08-20T10:00:05.123456Z ERROR shop: no price", "    at src/main.rs:12"],
+    ]) func `an indented error at the start of a push is no fragment`(lines: [String]) throws {
+        #expect(try entries(push(lines)).allSatisfy(\.metadata.isEmpty))
+    }
+
+    @Test func `another error after a trace and other output is an entry of its own`() throws {
+        let others = ["two", "Cache warmed", "Error: gateway timeout"]
+        for trace in [Self.java, Self.python] {
+            #expect(try texts(trace + others) == [trace.joined(separator: "\n")] + others)
+        }
+    }
+
+    @Test func `a function's lines get the ID of their request, unless several are open`() throws {
+        let (first, second) = (
+            "00000001-5b2d-4c1e-8a6b-7d9e0f1a2b3c", "00000002-5b2d-4c1e-8a6b-7d9e0f1a2b3c"
+        )
+        let lines = [
+            "START RequestId: \(first)", "a", "START RequestId: \(second)", "b",
+            "END RequestId: \(first)", "c",
+        ]
+        #expect(
+            try entries(push(lines)).map { $0.metadata["request_id"] } == [
+                first, first, second, nil, first, second,
+            ])
     }
 
     @Test func `beyond the maximum size a fragment begins`() throws {

@@ -31,9 +31,9 @@ struct DetectStage: Stage {
         }
 
         /// Begins the writer's next entry. The records trade places, with their buffers.
-        mutating func trade(for next: inout Record, line: EntryLine, sourceTime: Timestamp) {
+        mutating func trade(for next: inout Record, shape: EntryShape, sourceTime: Timestamp) {
             swap(&record, &next)
-            shape = EntryShape(line)
+            self.shape = shape
             self.sourceTime = sourceTime
             lines = 1
             idleSince = nil
@@ -108,29 +108,34 @@ struct DetectStage: Stage {
         for index in entries.indices { entries[index].record.end = record.end }
         let index = entries.indices.first { entries[$0].writer == writer }
         var metadata = exchange(&record.metadata, with: Fields())
-        let (line, isAccepted) = record.line.withUnsafeBytes { bytes in
-            reader.read(bytes) { [linesMax] line, text, marks in
+        // Nil if the line continues its writer's entry.
+        let beginning = record.line.withUnsafeBytes { bytes in
+            reader.read(bytes) { [linesMax] line, text, marks -> (header: LineHeader, shape: EntryShape)? in
                 Self.addFields(of: text, marks, traceID: line.header.traceID, to: &metadata)
-                guard let index, entries[index].lines < linesMax else { return (line, false) }
-                return (line, entries[index].accept(line, text, marks, of: record, bytesMax: context.entryBytesMax))
+                if let index, entries[index].lines < linesMax,
+                    entries[index].accept(line, text, marks, of: record, bytesMax: context.entryBytesMax)
+                {
+                    return nil
+                }
+                return (line.header, record.isOfBatch ? EntryShape(line, inBatch: text, isFirst: index == nil) : EntryShape(line))
             }
         }
         record.metadata = exchange(&metadata, with: Fields())
-        if isAccepted, let index {
+        guard let (header, shape) = beginning else {
+            guard let index else { preconditionFailure("only a held entry accepts a line") }
             append(record, to: &entries[index])
             applyStatementTime(to: &entries[index], context)
             return .held
         }
         let sourceTime = record.time
-        begin(&record, line.header, context)
+        begin(&record, header, context)
         let oldest = entries.count < Self.writersMax ? nil : entries.indices.min { entries[$0].record.start < entries[$1].record.start }
         if let index = index ?? oldest {
             finish(&entries[index])
             entries[index].writer = writer
-            entries[index].trade(for: &record, line: line, sourceTime: sourceTime)
+            entries[index].trade(for: &record, shape: shape, sourceTime: sourceTime)
             return .keep
         }
-        let shape = EntryShape(line)
         guard joinsLines, !shape.isComplete else {
             finish(&record, level: shape.level)
             return .keep
@@ -144,6 +149,9 @@ struct DetectStage: Stage {
         let slots = context.endedSlot.map { [$0] } ?? held.slots.sorted()
         for slot in slots {
             guard var entry = takeDue(slot, context, all: all || context.endedSlot != nil) else { continue }
+            if entry.record.isOfBatch, entry.shape.isUnfinished(entry.record.line), entry.record.metadata.index(of: "error_group") == nil {
+                entry.record.metadata.append(TraceFragment.unfinishedLabel.name, TraceFragment.unfinishedLabel.value)
+            }
             finish(&entry)
             return (entry.record, .keep)
         }
@@ -211,6 +219,7 @@ struct DetectStage: Stage {
 
     private mutating func finish(_ entry: inout Entry) {
         if entry.lines > 1 { counts.multilineEntries += 1 }
+        if entry.shape.isFragment { for label in TraceFragment.labels { entry.record.metadata.set(label.name, label.value) } }
         finish(&entry.record, level: entry.shape.level)
     }
 

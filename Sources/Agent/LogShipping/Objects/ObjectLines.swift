@@ -55,11 +55,12 @@ struct ObjectLines {
     /// Set if the object was recognized as a container's log or an export.
     private var exportNames: ServiceNames?
     private var requests = LambdaRequests()
-    /// Whether the plain records of a stream share a slot, so that a trace can span them.
+    /// Two log groups may have streams of one name.
+    private var groupHash = 0
+    /// Whether the records of a stream share a slot, so that a trace can span them.
     private var joinsRecords = false
     /// The size of the earlier records in that slot; nil if the next record begins a slot.
     private var slotOffset: Int64?
-    private var hasDeliveries = false
 
     /// The usual time for which Firehose and the producers of Kinesis buffer a record.
     private static let streamDelayNanoseconds = 5 * 60 * Timestamp.nanosecondsPerSecond
@@ -91,7 +92,6 @@ struct ObjectLines {
         earlierRuns = []
         isFollowedFile = false
         exportNames = nil
-        hasDeliveries = false
         requests = LambdaRequests()
     }
 
@@ -141,6 +141,7 @@ struct ObjectLines {
     /// Events of this log group follow. An unknown account is empty.
     mutating func begin(group: String, account: String) {
         labels = objectLabels
+        groupHash = "\(account):\(group)".hashValue
         for (name, value) in [("job", "aws_cloudwatch"), ("log_group", group), ("account_id", account)] {
             if !value.isEmpty && labels.index(of: name) == nil { labels.append(name, value) }
         }
@@ -199,12 +200,6 @@ struct ObjectLines {
             hand(.dropped(reason: DropReason.controlMessage.rawValue))
             return true
         }
-        // A request may have the deliveries of many streams, which share no entries.
-        if slotOffset.take() != nil {
-            flow.end(slot: slot)
-            slot += 1
-        }
-        hasDeliveries = true
         let objectParser = parser
         begin(group: delivery.group, account: delivery.owner)
         let requests = LambdaRequests.requests(of: delivery.events.map { (delivery.stream, $0.lambdaBoundary) })
@@ -226,7 +221,7 @@ struct ObjectLines {
         if message.last == 0x0A { message.removeLast() }
         let replacesJob = !options.hasLegacyCloudWatchLabels && objectLabels.index(of: "job") == nil
         let outcome = message.withUnsafeBytes { parser.parse(event: $0, into: &record, replacesJob: replacesJob) }
-        record.sender = stream.hashValue
+        record.sender = stream.hashValue ^ groupHash
         if case .known(let identifier) = request, !record.isOfAWS { LambdaRequests.add(identifier, to: &record) }
         // By this the event is different from every other.
         if !event.identifier.isEmpty {
@@ -247,7 +242,7 @@ struct ObjectLines {
     /// Nothing more comes; `position` is behind the last line.
     mutating func end(at position: Int64) {
         takeHeld(at: position, all: true)
-        guard joinsRecords && !hasDeliveries else { return flow.end(slot: slot) }
+        guard joinsRecords else { return flow.end(slot: slot) }
         slotOffset = (slotOffset ?? 0) + max(position, Int64(counts.lines)) + 1
     }
 
@@ -259,6 +254,7 @@ struct ObjectLines {
         record.assumedTime = AssumedTime(record.time, isInherited: isFallbackOfLine)
         if !internals.isEmpty && !options.hasAWSLabels { record.extracted = internals }
         if window.isLive { record.window = window }
+        record.isOfBatch = window.isLive
         record.slot = slot
         record.lineNumber = counts.lines
         record.start = start + (slotOffset ?? 0)

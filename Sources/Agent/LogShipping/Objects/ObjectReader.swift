@@ -151,7 +151,7 @@ final class ObjectReader {
         _ = head.withUnsafeBytes { probe.take($0, line: add) }
         // A line that is cut off would not fit the layout of the others.
         if first.allSatisfy(\.isEmpty) { probe.flush(line: add) }
-        if let container = first.first(where: { !$0.isEmpty })?.withUnsafeBytes(ContainerLines.format) {
+        if let container = Self.containerFormat(of: first.filter { !$0.isEmpty }) {
             lines.begin(container: container)
             framing = .lines
             return true
@@ -162,6 +162,13 @@ final class ObjectReader {
         text = TextLines(encoding: format.encoding, lineBytesMax: bytesMax)
         framing = .export
         return true
+    }
+
+    /// The first line decides, or else the next ones if it is cut off.
+    private static func containerFormat(of lines: [[UInt8]]) -> LineFormat? {
+        let formats = lines.prefix(2 * ExportReader.preambleLinesMax).map { $0.withUnsafeBytes(ContainerLines.format) }
+        if let first = formats.first ?? nil { return first }
+        return formats.dropFirst().allSatisfy { $0 != nil } ? formats.last ?? nil : nil
     }
 
     /// journalctl may print each byte of a message as a number.

@@ -37,6 +37,8 @@ struct JournalFields {
         record.program = origin.program
         var hasher = Hasher()
         for name in ["host", "proc"] { hasher.combine(record.metadata.valueBytes(of: name)) }
+        // Docker writes the lines of all containers from one process.
+        hasher.combine(record.program)
         record.sender = hasher.finalize()
     }
 

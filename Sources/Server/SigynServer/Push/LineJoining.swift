@@ -37,7 +37,7 @@ enum LineJoining: String, CaseIterable, Sendable {
         // A mask can be longer than its text, and must not get a joined entry rejected.
         if limits.ingestRules.redacts { bytesMax /= 2 }
         var joiner = PushJoiner(bytesMax: bytesMax)
-        joiner.marksFragments = limits.validator.limits.allowStructuredMetadata
+        joiner.addsMetadata = limits.validator.limits.allowStructuredMetadata
         joiner.levelFields = limits.validator.levelFields
         let joined = joiner.join(push.entries)
         // An interrupted regular expression would make a retry differ.
@@ -51,7 +51,7 @@ enum LineJoining: String, CaseIterable, Sendable {
     func remedy(limits: Config.Limits) -> String? {
         switch self {
         case .off where !limits.push.joinLines:
-            "set `limits.join_lines: true` in the server's configuration, and restart it"
+            "set `limits.join_lines: true` in the server's configuration and restart it, or set it in the tenant's overrides"
         case .leftToAgent: "add `detect: true` to their source in logship's configuration"
         default: nil
         }

@@ -67,6 +67,13 @@ public struct EntryLine: Sendable {
     private static func classify(_ line: UnsafeRawBufferPointer, _ header: inout LineHeader)
         -> TraceLine
     {
+        // Rust's tracing indents its header in the pretty format.
+        if header.isIndented && !header.hasTime && line.has("  2") && line.has("T", at: 12) {
+            let inner = LineHeader(line[2...].buffer)
+            if inner.hasTime && inner.level != nil {
+                (header.time, header.level) = (inner.time, inner.level)
+            }
+        }
         guard !header.hasTime, header.syntax == .text else { return .other }
         let kind = TraceLine(line)
         switch kind {

@@ -59,8 +59,28 @@ public struct LambdaRequests: Sendable {
         case unknown
     }
 
+    /// The requests that one writer has begun and not ended.
+    private struct OpenRequests {
+        private var identifiers: [[UInt8]] = []
+
+        private static let countMax = 100
+
+        /// Nil if there are several, as in a download without the column of log streams.
+        var only: [UInt8]? { identifiers.count == 1 ? identifiers[0] : nil }
+
+        mutating func take(_ boundary: LambdaBoundary) {
+            switch boundary {
+            case .start(let identifier):
+                identifiers = (identifiers.filter { $0 != identifier } + [identifier]).suffix(
+                    Self.countMax)
+            case .end(let identifier): identifiers.removeAll { $0 == identifier }
+            case .initialization: break
+            }
+        }
+    }
+
     /// By writer.
-    private var open: [Int: [UInt8]] = [:]
+    private var open: [Int: OpenRequests] = [:]
 
     private static let writersMax = 10_000
 
@@ -70,12 +90,8 @@ public struct LambdaRequests: Sendable {
     public mutating func add(to record: inout Record) {
         if let boundary = record.line.withUnsafeBytes(LambdaBoundary.init) {
             if open.count >= Self.writersMax { open.removeAll() }
-            if case .start(let identifier) = boundary {
-                open[record.sender] = identifier
-            } else {
-                open[record.sender] = nil
-            }
-        } else if !open.isEmpty, let identifier = open[record.sender] {
+            open[record.sender, default: OpenRequests()].take(boundary)
+        } else if !open.isEmpty, let identifier = open[record.sender]?.only {
             Self.add(identifier, to: &record)
         }
     }
@@ -98,13 +114,13 @@ public struct LambdaRequests: Sendable {
         -> [Request]
     {
         var requests = [Request](repeating: .unknown, count: lines.count)
-        var current: [String: Request] = [:]
+        var current: [String: OpenRequests] = [:]
         /// By stream, the lines before its first boundary.
         var leading: [String: [Int]] = [:]
         for (index, (stream, boundary)) in lines.enumerated() {
             guard let boundary else {
-                if let request = current[stream] {
-                    requests[index] = request
+                if let open = current[stream] {
+                    requests[index] = open.only.map(Request.known) ?? .outside
                 } else {
                     leading[stream, default: []].append(index)
                 }
@@ -113,8 +129,7 @@ public struct LambdaRequests: Sendable {
             var before = Request.outside
             if case .end(let identifier) = boundary { before = .known(identifier) }
             for earlier in leading.removeValue(forKey: stream) ?? [] { requests[earlier] = before }
-            current[stream] = .outside
-            if case .start(let identifier) = boundary { current[stream] = .known(identifier) }
+            current[stream, default: OpenRequests()].take(boundary)
             requests[index] = .outside
         }
         return requests

@@ -19,8 +19,8 @@ enum CSVRows {
             let start = rest.startIndex
             let (cells, isComplete) = popRow(from: &rest, separator: separator)
             let raw = text[start..<rest.startIndex]
-            if raw.trimmed.isEmpty {
-                // A blank line is no row.
+            if raw.trimmed.isEmpty || names.isEmpty && raw.begins("sep=") {
+                // Neither a blank line nor Excel's hint at the separator is a row.
             } else if names.isEmpty {
                 names = cells.map { String(decoding: $0, as: UTF8.self) }
             } else if cells.count == names.count || !isComplete && cells.count < names.count {

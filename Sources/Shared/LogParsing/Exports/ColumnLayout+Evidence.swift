@@ -8,7 +8,14 @@ extension ColumnLayout {
         let unwrapped = head.map { $0.withUnsafeBytes(unwrap) }
         let lines = unwrapped.compactMap(\.self)
         if lines.isEmpty { return false }
-        if hasContinuations { return unwrapped[0] != nil && isOfTool(lines, among: head) }
+        if hasContinuations {
+            guard
+                let first = unwrapped.prefix(ExportReader.preambleLinesMax + 1).firstIndex(where: {
+                    $0 != nil
+                })
+            else { return false }
+            return isOfTool(lines, among: Array(head[first...]))
+        }
         // With `--timestamps`, every line has one.
         if columns.contains(.time) {
             let withoutTime = withoutLastColumn
@@ -29,17 +36,21 @@ extension ColumnLayout {
     private func isOfCompose(_ lines: [ExportedLine], among head: [[UInt8]]) -> Bool {
         if head.contains(where: { $0.starts(with: "Attaching to ".utf8) }) { return true }
         guard 2 * lines.count >= head.count else { return false }
-        // A logger may put bars between its columns: `shop  | INFO | …`
-        let hasLevelColumn = lines.contains { line in
+        // Compose pads even the longest name, whereas an application's columns have one space.
+        let isPadded =
+            head.count {
+                $0.withUnsafeBytes { unwrap($0) != nil && $0[...].before("|").ends("  ") }
+            } == lines.count
+        let hasReplicas = lines.contains { $0.labels["container"] != $0.labels["compose_service"] }
+        if hasReplicas { return isPadded || isOfTool(lines, among: head) }
+        // A logger may pad its name too: `shop  | INFO | …`
+        let hasFurtherColumn = lines.contains { line in
             line.text.withUnsafeBytes { text in
                 text[...].cut(at: " |").flatMap { LogLevel.named($0.before.trimmed.buffer) } != nil
             }
         }
         let names = lines.compactMap { $0.labels["container"] }
-        if lines.contains(where: { $0.labels["container"] != $0.labels["compose_service"] }) {
-            return true
-        }
-        return !hasLevelColumn && names.allSatisfy { $0 == $0.lowercased() }
+        return isPadded && !hasFurtherColumn && names.allSatisfy { $0 == $0.lowercased() }
     }
 
     /// Whether the text behind a time, and perhaps a stream, is a line in its own right.

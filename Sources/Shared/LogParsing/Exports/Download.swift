@@ -18,8 +18,9 @@ enum Download: Sendable {
 
     /// - Parameter head: without blank lines.
     init?(head: [[UInt8]]) {
+        let header = head.first { !$0.starts(with: "sep=".utf8) } ?? []
         for separator in ",;\t".utf8 {
-            let names = head[0].split(separator: separator).map { name in
+            let names = header.split(separator: separator).map { name in
                 String(decoding: name.filter { $0 != UInt8(ascii: "\"") }, as: UTF8.self)
             }
             if names.count <= Self.columnsMax, names.contains(where: Self.messageNames.contains),
@@ -63,7 +64,12 @@ enum Download: Sendable {
         }
         if Self.isNewestFirst(lines) { lines.reverse() }
         lines.forEach(give)
-        return problem
+        // The order of the rows is then unknown too.
+        guard problem == nil, !lines.contains(where: { $0.time != nil }),
+            let time = lines.first?.metadata["timestamp"]
+        else { return problem }
+        return
+            "cannot read the timestamp \(GoQuote.quoted(String(time.prefix(40)))); use the file as it was downloaded"
     }
 
     private static func isNewestFirst(_ lines: [ExportedLine]) -> Bool {

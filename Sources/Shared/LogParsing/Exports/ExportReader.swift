@@ -22,6 +22,8 @@ public struct ExportReader: Sendable {
     private var isTooLarge = false
     private var lineCount = 0
 
+    /// So many lines before the first envelope may be cut off, or be a tool's hint.
+    public static let preambleLinesMax = 3
     /// CloudWatch's downloads are far smaller.
     public static let downloadBytesMax = 256 << 20
 
@@ -30,8 +32,10 @@ public struct ExportReader: Sendable {
     /// - Parameter head: its first lines, or the start of a single long one.
     public init?(head: [[UInt8]]) {
         let lines = head.filter { !$0.allSatisfy(Bytes.isSpace) }
-        guard let first = lines.first else { return nil }
-        if first.withUnsafeBytes(JournalJSON.isEntry) {
+        if lines.isEmpty { return nil }
+        if lines.prefix(Self.preambleLinesMax + 1).contains(where: {
+            $0.withUnsafeBytes(JournalJSON.isEntry)
+        }) {
             layout = .journal
         } else if let download = Download(head: lines) {
             layout = .download(download)

@@ -19,7 +19,9 @@ public struct ExportedLine: Equatable, Sendable {
         // Swarm appends the replica, the task and the node: `shop_web.1.abc@node`.
         let name = container.contains("@") ? container.prefix { $0 != "." } : container[...]
         let stem = name.dropLast(name.reversed().prefix(while: \.isNumber).count)
-        let isReplica = stem.count > 1 && stem != name && stem.last.map("-_.".contains) == true
+        let isReplica =
+            stem.count > 1 && (1...3).contains(name.count - stem.count)
+            && stem.last.map("-_.".contains) == true
         labels.set("compose_service", String(isReplica ? stem.dropLast() : name))
     }
 

@@ -11,17 +11,16 @@ struct EntryMarks: Equatable {
     var isWholeLine = false
     /// As logship would detect it.
     var level: LogLevel?
-
-    /// Otherwise each place at which a known error is cut would be announced as a new error.
-    private static let cutGroup = "a traceback that was cut between two pushes"
+    /// The ID of the request that a Lambda function was handling.
+    var request: [UInt8]?
 
     /// Drops what the tenant does not allow, and a level that the sender has stated otherwise.
     func allowed(by joiner: PushJoiner, row: Int, of pushed: PushedLines, in labels: Labels)
         -> EntryMarks
     {
         var marks = self
-        marks.isFragment = isFragment && joiner.marksFragments
-        marks.isCut = isCut && joiner.marksFragments
+        marks.isFragment = isFragment && joiner.addsMetadata
+        marks.isCut = isCut && joiner.addsMetadata
         guard level != nil, let fields = joiner.levelFields else {
             marks.level = nil
             return marks
@@ -42,15 +41,18 @@ struct EntryMarks: Equatable {
 
     /// Appends the metadata with these changes, sorted by name as it was.
     func write(_ metadata: UnsafeRawBufferPointer, to out: inout [UInt8]) {
-        // The level keeps a fragment out of the errors, whatever words it has.
-        var added = (isFragment ? .info : level).map { [Label("detected_level", $0.name)] } ?? []
-        if isCut { added.append(Label("error_group", Self.cutGroup)) }
-        if isFragment { added.append(Label("fragment", "true")) }
+        var added =
+            isFragment
+            ? TraceFragment.labels : level.map { [Label("detected_level", $0.name)] } ?? []
+        if isCut && !isFragment { added.append(TraceFragment.unfinishedLabel) }
+        if let request {
+            added.append(Label("request_id", String(decoding: request, as: UTF8.self)))
+        }
         MetadataPairs.forEach(in: metadata) { name, value in
             while let next = added.first, !name.lexicographicallyPrecedes(next.name.utf8) {
                 added.removeFirst()
                 let isStated = name.elementsEqual(next.name.utf8)
-                if isStated && next.name == "error_group" { break }
+                if isStated && ["error_group", "request_id"].contains(next.name) { break }
                 out += MetadataCodec.encode([next])
                 if isStated { return }
             }

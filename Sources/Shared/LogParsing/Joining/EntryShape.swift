@@ -33,6 +33,7 @@ public struct EntryShape: Sendable {
     private var firstLine: FirstLine?
     /// Set once a line of a trace has repeated the beginning of the first.
     private var repeated: RepeatedPrefix?
+    private var fragment = TraceFragment.ruledOut
     private var lineCount = 1
     private(set) var hasFrames = false
     /// The last line was a frame of Python without indentation, so the next one is its source code.
@@ -41,8 +42,18 @@ public struct EntryShape: Sendable {
     /// Whether no line can continue it.
     public var isComplete: Bool { first.syntax == .json }
 
-    /// Whether a traceback has not reached its exception.
-    var isUnfinished: Bool { state == .traceback || state == .cause }
+    public var isFragment: Bool { fragment == .certain || fragment == .lastLines }
+
+    /// Whether it is a traceback that has not reached its exception.
+    ///
+    /// - Parameter entry: its text. Lambda prints the exception first.
+    public func isUnfinished(_ entry: [UInt8]) -> Bool {
+        (state == .traceback || state == .cause) && !isFragment
+            && !entry.starts(with: "[ERROR] ".utf8)
+    }
+
+    /// Whether its first line has both a time and a level.
+    var isLogged: Bool { first.isFull }
 
     var isError: Bool { Self.isAtLeast(.error, level) }
 
@@ -54,11 +65,18 @@ public struct EntryShape: Sendable {
         if line.header.isJavaLogging { state = .expectingLevel }
     }
 
-    /// Begins in the middle of a stack trace, whose head was part of another entry.
-    init(fragment line: EntryLine, isOfPython: Bool) {
+    /// Begins an entry of a batch, which may have cut a stack trace before this line.
+    ///
+    /// - Parameters:
+    ///   - text: the line without color codes.
+    ///   - isFirst: no line of its writer precedes it in the batch.
+    public init(_ line: EntryLine, inBatch text: UnsafeRawBufferPointer, isFirst: Bool) {
         self.init(line)
+        let body = line.text(in: text)
+        fragment = TraceFragment(line, text: body, isFirst: isFirst)
+        guard fragment == .certain else { return }
         level = .error
-        state = line.role == .cause ? .cause : isOfPython ? .traceback : .trace
+        state = line.role == .cause ? .cause : TraceFragment.isOfPython(body) ? .traceback : .trace
     }
 
     /// Returns false if the line begins another entry.
@@ -217,7 +235,7 @@ public struct EntryShape: Sendable {
             let isTrace =
                 line.header.hasTime
                 ? TraceEvidence.isFrame(bodyText, kind: body.kind)
-                : TraceEvidence(body.kind, text: bodyText, in: .message) == .trace
+                : TraceEvidence(body.kind, text: bodyText, in: .message) >= .heading
             guard isTrace else { return nil }
             repeated = prefix
             if lineCount == 1 && firstKind != .cause { advance(firstKind) }
@@ -239,6 +257,15 @@ public struct EntryShape: Sendable {
 
     private mutating func accept(_ line: Candidate, after entry: [UInt8]) -> Bool {
         var line = line
+        let nextFragment = fragment.after(line.kind, text: line.text, count: lineCount)
+        if fragment == .possible {
+            // The fragment is of a traceback, which ends with its exception.
+            if nextFragment == .lastLines
+                || nextFragment == .certain && TraceFragment.isOfPython(line.text)
+            {
+                state = .traceback
+            }
+        }
         let isSource =
             expectsSource && ![.frame, .exception, .qualifiedException].contains(line.kind)
         if line.kind == .marker { line.kind = state == .traceback ? .indented : .detail }
@@ -251,6 +278,7 @@ public struct EntryShape: Sendable {
         let isFirstFrame = state == .traceback && line.kind == .frame && !hasFrames
         if isFirstFrame && !isProblem && LineCues.isOutermostFrame(line.text) { level = .error }
         evidence = TraceEvidence(line.kind, text: line.text, in: state)
+        fragment = nextFragment
         // A runtime explains its crash in a line that looks like a header.
         if first.role == .crash && line.kind == .possibleHeader { evidence = .trace }
         advance(line.kind)
@@ -265,7 +293,9 @@ public struct EntryShape: Sendable {
         guard let firstLine, line.kind != .frame, state != .expectingLine else { return false }
         let indentation = LineCues.indentation(of: line.text)
         let isPadded = first.role == .indented && indentation <= Self.paddingMax
-        if isPadded && state == .message && indentation == firstLine.indentation { return true }
+        // Next.js begins every entry with one space, also after a trace.
+        let isAligned = state == .message || indentation == 1
+        if isPadded && isAligned && indentation == firstLine.indentation { return true }
         let isAnnounced = first.isFull && LineCues.isOpen(entry)
         if indentation <= 1 && !isAnnounced && LineCues.isRequest(line.text) { return true }
         // After a known header, other times are data, such as the rows of a table.

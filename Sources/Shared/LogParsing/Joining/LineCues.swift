@@ -27,6 +27,11 @@ enum LineCues {
 
     private static let details = try? Regex2(#"^(?:DETAIL|HINT|CONTEXT|LINE \d+): "#)
 
+    /// Punctuation, a property such as `ClientConnectionId:…`, or libpq's next address.
+    private static let traceEnding = try? Regex2(
+        #"^(?:[^\w\s]|[A-Z]\w*(?: \w+)?:(?:\S|\s+\S+$)|(?:could not connect|connection) to server|Multiple connection attempts)"#
+    )
+
     /// A line that begins with this much of the first line is another such message.
     private static let commonBytesMin = 5
 
@@ -72,6 +77,11 @@ enum LineCues {
     /// Whether a line is known to continue an exception's message: advice, or a database's details.
     static func continuesException(_ line: UnsafeRawBufferPointer, after entry: [UInt8]) -> Bool {
         isOpen(entry) || advice?.matches(line) == true || details?.matches(line) == true
+    }
+
+    /// Whether a line after the frames looks like the end of a trace rather than other output.
+    static func mayEndTrace(_ line: UnsafeRawBufferPointer, after entry: [UInt8]) -> Bool {
+        continuesException(line, after: entry) || traceEnding?.matches(line) == true
     }
 
     /// Whether the entry's last line announces more.

@@ -16,7 +16,7 @@ public struct PushJoiner: Sendable {
     /// Reads every line, for comparison with the result of skipping those without a cue.
     public var isPlain = false
     /// False for a tenant whose entries may have no metadata.
-    public var marksFragments = true
+    public var addsMetadata = true
     /// The names under which a sender states a level; nil for a tenant without detected levels.
     public var levelFields: LevelFields?
 
@@ -46,6 +46,7 @@ public struct PushJoiner: Sendable {
             for stream in pushed.entries.streams where joiner.mayHaveTrace(in: stream.rows) {
                 writers.forEach(in: stream.rows, of: pushed.columns) { joiner.join($0, &links) }
             }
+            if addsMetadata { PushedRequests.mark(pushed, lines: lines, &links) }
         }
         return links
     }

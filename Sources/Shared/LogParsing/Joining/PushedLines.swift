@@ -16,7 +16,7 @@ struct PushedLines {
     private static let key = Array(#""log":"#.utf8)
     /// Unwrapping is worth its cost only if a line is indented, or is a part or a frame.
     private static let cues = [
-        #""log":"\t"#, #""log":"  "#, ##""log":"#0"##, ":in ", #""partial_"#, #":"P""#,
+        #""\t"#, #""  "#, ##""#0"##, ":in ", #""partial_"#, #":"P""#,
     ]
     .map { Array($0.utf8) }
 

@@ -37,6 +37,10 @@ struct RowLinks {
     /// Marks the first row of a trace whose end is missing.
     mutating func markCut(_ row: Int) { self[row].marks.isCut = true }
 
+    mutating func setRequest(_ identifier: [UInt8], of row: Int) {
+        self[row].marks.request = identifier
+    }
+
     mutating func setLevel(_ level: LogLevel?, of row: Int) { self[row].marks.level = level }
 
     private subscript(row: Int) -> Link {

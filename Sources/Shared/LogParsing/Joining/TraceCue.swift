@@ -10,10 +10,11 @@ public enum TraceCue {
     /// The first frames of a stream tell whether its traces are split.
     private static let examinedLinesMax = 32
 
-    /// Whether the line is indented, begins like an exception or a crash report, or may have a
+    /// Whether the line is empty or indented, begins like an exception or a crash report, or may have a
     /// frame behind a prefix.
     static func isIn(_ line: UnsafeRawBufferPointer) -> Bool {
-        guard let first = line.first, first != UInt8(ascii: "{") else { return false }
+        guard let first = line.first else { return true }
+        if first == UInt8(ascii: "{") { return false }
         if first == 0x20 || first == 0x09 || first == UInt8(ascii: "#") { return true }
         if line.has("** (") || line.has("fatal ") || line.has("SEVERE: ") || line.has("Traceback ")
         {

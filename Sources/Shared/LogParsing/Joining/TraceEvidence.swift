@@ -7,13 +7,16 @@ enum TraceEvidence: Comparable {
     case absent
     /// The line cannot stand alone: it is indented, blank, or a detail of a trace.
     case indentation
-    /// The line is a frame, an exception or the heading of a trace.
+    /// The line names an exception or announces a trace, and could also begin an entry.
+    case heading
+    /// The line is a frame, or the exception that a traceback ends with.
     case trace
 
     /// - Parameter state: that of the entry before the line.
     init(_ kind: TraceLine, text: UnsafeRawBufferPointer, in state: TraceState) {
         switch kind {
-        case .traceback, .syntaxError, .rubyError, .exception, .qualifiedException: self = .trace
+        case .exception, .qualifiedException: self = state == .traceback ? .trace : .heading
+        case .traceback, .syntaxError, .rubyError: self = state == .cause ? .trace : .heading
         case .frame, .detail: self = Self.isFrame(text, kind: kind) ? .trace : .indentation
         case .indented: self = Self.hasPlace(text[...]) ? .trace : .indentation
         case .blank, .cause, .marker: self = .indentation
@@ -21,12 +24,15 @@ enum TraceEvidence: Comparable {
         }
     }
 
-    /// Elixir's and some of Ruby's frames are only indented: `lib/cart.ex:12: Cart.total/1`.
+    /// Elixir's, Perl's and some of Ruby's frames are only indented: `lib/cart.ex:12: Cart.total/1`.
     private static func hasPlace(_ text: LineText) -> Bool {
-        [".ex:", ".exs:", ".erl:", ".rb:"].contains { (fileType: StaticString) in
+        if text.cut(at: " called at ")?.after.cut(at: " line ") != nil { return true }
+        return [".ex:", ".exs:", ".erl:", ".rb:"].contains { (fileType: StaticString) in
             guard let rest = text.cut(at: fileType)?.after else { return false }
             let number = rest.prefix(while: Bytes.isDigit)
-            return !number.isEmpty && rest[number.endIndex...].begins(":")
+            // A compiler also names the column.
+            let after = rest[number.endIndex...]
+            return !number.isEmpty && (after.begins(": ") || after.begins(":in "))
         }
     }
 
@@ -35,7 +41,7 @@ enum TraceEvidence: Comparable {
         let text = line[...].trimmed
         if kind == .detail {
             let rest = text.dropFirst().drop(while: Bytes.isDigit)
-            return text.begins("#") && (rest.begins(" /") || rest.begins(" [internal"))
+            return text.begins("#") && (rest.begins(" /") || rest.begins(" [internal function"))
         }
         guard kind == .frame else { return false }
         if text.begins("from ") { return text.cut(at: ":in ") != nil }

@@ -13,31 +13,6 @@ struct TraceJoiner {
         var foreignStart: Int?
         var hasTrace = false
         var hasCue: Bool
-        var isFull = false
-    }
-
-    /// What the first line of an entry tells about a trace that began before it.
-    private enum FirstRole {
-        /// The entry is the rest of a trace.
-        case frame
-        /// The entry may be the rest of a trace, or of anything else.
-        case continuation
-        case beginning
-
-        init(_ line: EntryLine, _ whole: UnsafeRawBufferPointer) {
-            let text = line.text(in: whole)
-            // Ruby reports an uncaught error behind its frame.
-            if TraceEvidence.isFrame(text, kind: line.role) && text.end(of: "': ") == nil {
-                self = .frame
-                return
-            }
-            switch line.role {
-            case .detail, .cause, .marker, .blank: self = .continuation
-            case .indented:
-                self = TraceLine(text[...].trimmed.buffer).level == nil ? .continuation : .beginning
-            default: self = .beginning
-            }
-        }
     }
 
     /// Agents stamp the lines of one write within this time, even with whole seconds.
@@ -53,8 +28,8 @@ struct TraceJoiner {
     private var rows: [Int] = []
     private var reader = EntryLineReader()
     private var entry: [UInt8] = []
-    /// The index of the line that has not fitted into the entry before it.
-    private var overflow: Int?
+    /// The index of the writer's first line that is not blank.
+    private var firstIndex = 0
 
     /// - Parameter lines: the bytes of `pushed.columns.lines`.
     init(_ pushed: PushedLines, lines: UnsafeRawBufferPointer, bytesMax: Int, isPlain: Bool) {
@@ -72,10 +47,10 @@ struct TraceJoiner {
     /// - Parameter rows: those of one writer.
     mutating func join(_ rows: [Int], _ links: inout RowLinks) {
         self.rows = rows
-        overflow = nil
+        firstIndex = rows.indices.first { !text($0).allSatisfy(Bytes.isSpace) } ?? 0
         var next = 0
         while let cue = (next..<rows.count).first(where: { isPlain || hasCue($0) }) {
-            if overflow != next { next = boundary(before: cue, notBefore: next) }
+            next = boundary(before: cue, notBefore: next)
             while next <= cue { next = joinEntry(at: next, &links) }
         }
     }
@@ -96,55 +71,64 @@ struct TraceJoiner {
 
     /// Returns the index of the line that begins the next entry.
     private mutating func joinEntry(at start: Int, _ links: inout RowLinks) -> Int {
-        guard isSingleLine(start) else { return start + 1 }
-        let (first, role) = reader.read(text(start)) { line, text, _ in
-            (line, FirstRole(line, text))
+        guard isSingleLine(start), start >= firstIndex else { return start + 1 }
+        var (shape, isJavaLogging) = reader.read(text(start)) { [firstIndex] line, text, _ in
+            (
+                EntryShape(line, inBatch: text, isFirst: start == firstIndex),
+                line.header.isJavaLogging
+            )
         }
-        let isFragment = overflow == start || role == .frame || role == .continuation && start == 0
-        var shape =
-            isFragment
-            ? EntryShape(fragment: first, isOfPython: isOfPython(at: start)) : EntryShape(first)
         var extent = Extent(end: start + 1, hasCue: hasCue(start))
-        extent.hasTrace = overflow == start || role == .frame
         entry.removeAll(keepingCapacity: true)
         entry.append(contentsOf: text(start))
         // .NET's console and java.util.logging write an error's message on further lines.
-        let isError = !isFragment && first.level?.rawValue ?? 0 >= LogLevel.error.rawValue
         extend(
             &extent, from: start, &shape,
-            needs: isError || first.header.isJavaLogging ? .indentation : .trace)
-        if first.header.isJavaLogging && !shape.isError && !shape.hasFrames { return extent.end }
+            needs: shape.isError || isJavaLogging ? .indentation : .heading)
+        if isJavaLogging && !shape.isError && !shape.hasFrames { return extent.end }
+        guard (extent.hasTrace || shape.isFragment) && extent.hasCue else { return extent.end }
 
-        guard extent.hasTrace && extent.hasCue else { return isFragment ? start + 1 : extent.end }
-        if extent.isFull { overflow = extent.end }
-        let end = extent.isFull ? extent.end : extent.foreignStart ?? extent.end
-        links.join(rows[start..<end])
-        if isFragment {
+        let end = extent.foreignStart ?? extent.end
+        link(start..<end, &links)
+        if shape.isFragment {
             links.markFragment(rows[start])
         } else {
             links.setLevel(shape.level, of: rows[start])
-            // Lambda prints the exception before its traceback.
-            let isCut = end == rows.count && shape.isUnfinished && !text(start).has("[ERROR] ")
-            if isCut { links.markCut(rows[start]) }
+            if end == rows.count && shape.isUnfinished(entry) { links.markCut(rows[start]) }
         }
         return end
+    }
+
+    /// Joins the lines. Beyond the maximum size, a fragment begins.
+    private func link(_ indices: Range<Int>, _ links: inout RowLinks) {
+        var start = indices.lowerBound
+        var bytes = pushed.size(ofRow: rows[start])
+        for index in indices.dropFirst() {
+            bytes += pushed.addedSize(ofRow: rows[index])
+            guard bytes > bytesMax else { continue }
+            links.join(rows[start..<index])
+            links.markFragment(rows[index])
+            start = index
+            bytes = pushed.size(ofRow: rows[index])
+        }
+        links.join(rows[start..<indices.upperBound])
     }
 
     private mutating func extend(
         _ extent: inout Extent, from start: Int, _ shape: inout EntryShape,
         needs evidence: TraceEvidence
     ) {
-        var bytes = pushed.size(ofRow: rows[start])
         var followsEvidence = true
         while extent.end < rows.count, !shape.isComplete, mayFollow(extent.end, start: start) {
             let index = extent.end
             let line = text(index)
+            let hadFrames = shape.hasFrames
             guard reader.read(line, { [entry] in shape.accept($0, $1, $2, after: entry) }) else {
                 return
             }
-            bytes += pushed.addedSize(ofRow: rows[index])
-            if bytes > bytesMax {
-                extent.isFull = true
+            let isLate = gap(before: index) > Self.pauseNanoseconds
+            // After other output or a pause, an exception is another error.
+            if shape.evidence == .heading && hadFrames && (isLate || extent.foreignStart != nil) {
                 return
             }
             extent.end += 1
@@ -152,42 +136,31 @@ struct TraceJoiner {
             if shape.evidence == .absent {
                 // The first such line tells whether they continue the exception's message.
                 let isForeign =
-                    gap(before: index) > Self.pauseNanoseconds
-                    || followsEvidence && LineCues.isNextMessage(line, after: entry)
+                    isLate || followsEvidence && isOtherOutput(line, afterFrames: hadFrames)
                 if isForeign && extent.foreignStart == nil { extent.foreignStart = index }
                 followsEvidence = false
             } else if !line.allSatisfy(Bytes.isSpace) {
                 extent.hasTrace = extent.hasTrace || shape.evidence >= evidence
-                followsEvidence = true
                 extent.foreignStart = nil
+                followsEvidence = true
+            } else if index == start + 1 && shape.isLogged && LineCues.isOpen(entry) {
+                // Spring Boot reports a failure in paragraphs below a header without a message.
+                extent.hasTrace = true
+                followsEvidence = false
             }
             entry.append(0x0A)
             entry.append(contentsOf: line)
         }
     }
 
+    private func isOtherOutput(_ line: UnsafeRawBufferPointer, afterFrames: Bool) -> Bool {
+        afterFrames
+            ? !LineCues.mayEndTrace(line, after: entry) : LineCues.isNextMessage(line, after: entry)
+    }
+
     private func mayFollow(_ index: Int, start: Int) -> Bool {
         (0...Self.gapNanosecondsMax).contains(gap(before: index)) && isSingleLine(index)
             && !RowWriters.differs(rows[index], from: rows[start], in: columns)
-    }
-
-    /// Whether a fragment is of a traceback, which ends with its exception instead of beginning
-    /// with it.
-    private func isOfPython(at start: Int) -> Bool {
-        // Source code, and a line that marks a part of it, stand between two frames.
-        for index in start..<min(start + 3, rows.count) {
-            let line = EntryLine(text(index))
-            let text = line.text(in: text(index))
-            if text[...].trimmed.begins("File \"") { return true }
-            if line.role == .frame { return false }
-            guard line.role == .indented || line.role == .marker else {
-                let isException = line.role == .exception || line.role == .qualifiedException
-                let isLast =
-                    index + 1 == rows.count || self.text(index + 1).first?.isOne(of: " \t") != true
-                return index > start && isException && isLast
-            }
-        }
-        return false
     }
 
     private func gap(before index: Int) -> Int64 {

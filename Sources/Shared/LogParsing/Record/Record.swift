@@ -22,6 +22,8 @@ public struct Record: Sendable {
     public var isIdentifiedEvent = false
     /// Whether it was parsed as a syslog message.
     public var isFromSyslog = false
+    /// Whether it came in a batch of a stream or of CloudWatch Logs, which may begin and end within a stack trace.
+    public var isOfBatch = false
     /// Whether it is the first line of a record of Firehose, which may continue the record before.
     public var beginsStreamRecord = false
     /// Whether ``time`` is that of an export's envelope, which was written just after the line.
@@ -63,7 +65,7 @@ public struct Record: Sendable {
         self.time = time
         givenTime = time
         assumedTime = nil
-        (isIdentifiedEvent, beginsStreamRecord, isUnwrapped) = (false, false, false)
+        (isIdentifiedEvent, isOfBatch, beginsStreamRecord, isUnwrapped) = (false, false, false, false)
         if window != WriteWindow() { window = WriteWindow() }
         (isFromSyslog, hasZonelessTime, hasDefaultPriority) = (false, false, false)
         (senderHost, program) = (nil, nil)

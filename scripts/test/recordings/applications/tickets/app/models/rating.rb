@@ -1,0 +1,2 @@
+class Rating < ActiveRecord::Base
+end

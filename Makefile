@@ -50,6 +50,7 @@ TOGETHER = --jobs=3 --keep-going --output-sync=target BUILD=$(BUILD)
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all run test build quick lint format server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
+.PHONY: recordings record
 .PHONY: drill weeks test-recipes test-fluent-bit conformance cluster-conformance samples crash cluster-crash accidents accidents-safeguards upgrade-test
 .PHONY: soak cluster-soak streams tenants test-assertions sanitize fuzz bench latency steady install package package-test logship lambda references man dashboards clean
 
@@ -171,6 +172,13 @@ drill: build      ## run a real shop through 13 incidents, with Sigyn as install
 
 weeks: build      ### play a healthy week and one with outages to the recommended rules; 8 minutes [SEEDS=1,2]
 	@$(PYTEST) -n 2 -rPfE scripts/test/weeks -m weeks
+
+recordings: build ### replay recorded incidents of two real systems to the recommended rules, and score them [HELD=1 ONLY=word RULES=dir]
+	@env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m recordings $(if $(HELD),--held) $(if $(RULES),--rules $(RULES)) $(ONLY)
+
+record:           ### record the scenarios that have no recording, in real time; needs root [ONLY=word records these again]
+	@scripts/setup/system-packages record
+	@scripts/setup/python -m recordings.record $(ONLY)
 
 kubernetes-test: build ### test logship's discovery against kube-apiserver and etcd, installed with micromamba
 	@scripts/setup/conda-tools kubernetes-tools >/dev/null

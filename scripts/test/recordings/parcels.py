@@ -10,6 +10,7 @@ from recordings.visitors import Visit, post
 from server_process import ROOT, until
 
 HOME = "/srv/parcels"
+PHP_ERRORS = "/var/log/fpm-php.www.log"
 BUILD = Path(ROOT, ".work/recordings/go")
 NODE = {
     "NODE_ENV": "production",
@@ -36,6 +37,7 @@ class Parcels(System):
         "/var/log/haproxy.log": "haproxy",
         "/var/log/php-fpm.log": "portal",
         "/var/log/php-fpm.access.log": "portal",
+        PHP_ERRORS: "portal",
         "rsyslog": "rsyslog",
         "haproxy": "haproxy",
         "api": "api",
@@ -94,6 +96,9 @@ class Parcels(System):
         edit(f"{etc}/php-fpm.conf", f"php{version}-fpm.log", "php-fpm.log")
         with open(f"{etc}/pool.d/www.conf", "a") as pool:
             pool.write("listen = 127.0.0.1:9000\naccess.log = /var/log/php-fpm.access.log\n")
+            pool.write(f"php_admin_value[error_log] = {PHP_ERRORS}\n")
+        Path(PHP_ERRORS).touch()
+        shutil.chown(PHP_ERRORS, "www-data")
 
     def sql(self, statement: str, database: str = "parcels") -> None:
         self.machine.run("mariadb", database, "-e", statement)

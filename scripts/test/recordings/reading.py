@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import NamedTuple
 
+from client import SECOND
 from node import BINARIES
 from recordings.machine import HOST_NAME
 from recordings.recording import Line, Recording
@@ -16,17 +17,19 @@ from server_process import ServerError, isolated_environment
 
 
 class Entry(NamedTuple):
-    """Times are seconds from the beginning of the recording."""
+    """Times count from the beginning of the recording."""
 
-    # When its last line was written.
+    # The seconds at which its last line was written.
     arrival: float
-    time: float
+    # In nanoseconds, by which logship keeps equal lines apart.
+    timestamp: int
     labels: dict[str, str]
     text: str
     metadata: dict[str, str]
 
     def shifted(self, seconds: float) -> "Entry":
-        return self._replace(arrival=self.arrival + seconds, time=self.time + seconds)
+        timestamp = self.timestamp + round(seconds * SECOND)
+        return Entry(self.arrival + seconds, timestamp, self.labels, self.text, self.metadata)
 
 
 def entries_of(recording: Recording) -> list[Entry]:
@@ -47,13 +50,12 @@ def entries_of(recording: Recording) -> list[Entry]:
 
 def _entries(lines: list[Line], began: datetime, labels: dict[str, str]) -> Iterator[Entry]:
     arrivals = (line.written for line in lines if line.text.strip())
-    arrival = 0.0
+    origin = round(1000 * began.timestamp()) * SECOND // 1000
     for record in _dry_run(lines, began):
-        for text in record["line"].split("\n"):
-            if text.strip():
-                arrival = next(arrivals)
-        time = int(record["time"]) / 1e9 - began.timestamp()
-        yield Entry(arrival, time, labels, record["line"], record.get("metadata", {}))
+        timestamp = int(record["time"]) - origin
+        written = [next(arrivals) for text in record["line"].split("\n") if text.strip()]
+        arrival = max(written, default=timestamp / SECOND)
+        yield Entry(arrival, timestamp, labels, record["line"], record.get("metadata", {}))
 
 
 def _dry_run(lines: list[Line], began: datetime) -> list[dict]:

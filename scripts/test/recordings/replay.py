@@ -43,7 +43,7 @@ class EntryPlayer(Player):
     def _push(self, lines: list[Arrival], *, is_import: bool = False) -> None:
         values = defaultdict(list)
         for _, entry in lines:
-            value = [str(self._nanoseconds(entry.time)), entry.text, entry.metadata]
+            value = [str(self._monday * SECOND + entry.timestamp), entry.text, entry.metadata]
             values[tuple(entry.labels.items())].append(value)
         if not values:
             return

@@ -41,11 +41,13 @@ def _failing(event: Event) -> str:
 
 
 def summary(scores: dict[str, list[Score]]) -> Iterator[str]:
-    """An incident with two outages pages once if each of them does."""
+    """An incident with two outages pages once if each does, and can be in two other rows."""
     outages = [[score for score in each if score.is_outage] for each in scores.values()]
     incidents = [each for each in outages if each]
     failures = [score for incident in incidents for score in incident]
     harmless = [score for each in scores.values() for score in each if not score.is_outage]
+    # Ordinary life has no history, so its usual errors are rightly new.
+    after_history = [s for each in scores.values() if each[1:] for s in each if not s.is_outage]
     pages = sum(len(score.pages) for score in failures)
     figures = {
         "page exactly once": sum(all(len(s.pages) == 1 for s in each) for each in incidents),
@@ -60,7 +62,7 @@ def summary(scores: dict[str, list[Score]]) -> Iterator[str]:
         "most new errors for one failure": max((score.errors for score in failures), default=0),
         "pages without an incident": sum(len(score.pages) for score in harmless),
         "warnings without an incident": sum(len(score.warnings) for score in harmless),
-        "new errors without an incident": sum(score.errors for score in harmless),
+        "new errors without an incident": sum(score.errors for score in after_history),
     }
     yield f"Of {len(incidents)} incidents:"
     for name, figure in figures.items():

@@ -126,6 +126,14 @@ class SetupTests(InitTest):
         for name in ".config/logq/local.token", "etc/logship/local-token", "var/backups/sigyn":
             self.assertEqual((self.directory / name).stat().st_mode & 0o027, 0, name)
 
+    def test_only_a_new_store_gets_joining(self):
+        self.config.write_text(re.sub(r"(?m)^.*join_lines.*\n", "", self.base))
+        self.init()
+        self.assertIn("join_lines: true", self.config.read_text())
+        self.config.write_text(re.sub(r"(?m)^.*join_lines.*\n", "", self.config.read_text()))
+        self.init()
+        self.assertNotIn("join_lines", self.config.read_text())
+
     def test_a_second_run_changes_nothing(self):
         self.start_agent(f"{{url: '{self.node.url}'}}")
         self.init()

@@ -25,16 +25,16 @@ struct EntryMarks: Equatable {
             marks.level = nil
             return marks
         }
-        func visit(_ name: UnsafeRawBufferPointer) {
+        func visit(name: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer) {
             let isLevel = fields.rank(name).map { fields.all[$0].role == .level } == true
             if isLevel || name[...].equals("detected_level") || name[...].equals("severity_number")
             {
                 marks.level = nil
             }
         }
-        labels.forEach { name, _ in visit(name) }
+        labels.forEach(visit)
         pushed.columns.metadata[pushed.columns.metadataRange(row)].withUnsafeBytes {
-            MetadataPairs.forEach(in: $0) { name, _ in visit(name.buffer) }
+            MetadataPairs.forEach(in: $0) { visit(name: $0.buffer, value: $1.buffer) }
         }
         return marks
     }

@@ -39,6 +39,10 @@ import Testing
         python.map { "Aug 20 10:00:05 ip-10-0-1-5 web[311]: " + $0 },
         python.map { "web-7d4b9 app " + $0 },
         [
+            "[2026-08-20 10:00:05,120: ERROR/Worker-1] cannot insert", "Key exists", "",
+            "(Background on this error)",
+        ],
+        [
             "2026-08-20 10:00:05.120  INFO 1 --- [main] ReportLogger : ", "",
             "Error starting ApplicationContext.",
         ],

@@ -43,9 +43,6 @@ class EcsTask(Shape):
 
     def __init__(self, host: Host, installation: Installation) -> None:
         super().__init__(host, installation)
-        host.environment["SIGYN_LIMITS_JOIN_LINES"] = "true"
-        host.run("systemctl", "restart", "sigyn")
-
         self._push_starts: dict[str, set[float]] = defaultdict(set)
         self._proxy = HTTPProxy(self._relay)
         self._pipes = host.directory("run/task")

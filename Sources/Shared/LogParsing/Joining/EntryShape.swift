@@ -52,8 +52,12 @@ public struct EntryShape: Sendable {
             && !entry.starts(with: "[ERROR] ".utf8)
     }
 
-    /// Whether its first line has both a time and a level.
-    var isLogged: Bool { first.isFull }
+    /// Whether a blank line after this text divides a message. Exceptions have paragraphs, and
+    /// Spring Boot reports a failure below a header without a message.
+    func hasParagraphs(_ entry: [UInt8]) -> Bool {
+        first.isFull
+            && (isProblem || lineCount == 2 && entry.last { $0 > 0x20 }?.isOne(of: ":-") == true)
+    }
 
     var isError: Bool { Self.isAtLeast(.error, level) }
 

@@ -143,9 +143,9 @@ struct TraceJoiner {
                 extent.hasTrace = extent.hasTrace || shape.evidence >= evidence
                 extent.foreignStart = nil
                 followsEvidence = true
-            } else if index == start + 1 && shape.isLogged && LineCues.isOpen(entry) {
-                // Spring Boot reports a failure in paragraphs below a header without a message.
+            } else if !hadFrames && !isLate && shape.hasParagraphs(entry) {
                 extent.hasTrace = true
+                extent.foreignStart = nil
                 followsEvidence = false
             }
             entry.append(0x0A)

@@ -39,6 +39,14 @@ import Testing
         python.map { "Aug 20 10:00:05 ip-10-0-1-5 web[311]: " + $0 },
         python.map { "web-7d4b9 app " + $0 },
         [
+            "PG::ConnectionBad (could not connect to server: refused", "\tIs the server running?",
+            "):", "  ", "pg (1.5.0) lib/pg.rb:56:in `new'",
+        ],
+        [
+            "2026-08-20 10:00:05.120  WARN 1 --- [main] Loader : Stack trace of thread:",
+            " java.base/java.lang.Thread.run(Thread.java:833)",
+        ],
+        [
             "[2026-08-20 10:00:05,120: ERROR/Worker-1] cannot insert", "Key exists", "",
             "(Background on this error)",
         ],

@@ -110,7 +110,9 @@ public enum TraceLine: Sendable {
     private static let exceptionName = #"[\w$]*(?:Error|Exception|Throwable)(?:\$\w+)?(?: \[\w+\]| \(\w+\))?(?::|$)"#
 
     /// `NoMethodError (undefined method 'total' for nil):`. The message of a database's error has further lines.
-    private static let railsExceptions = [#"[A-Z]\w*(?:::\w+)+ \((?:.*\):$|[A-Z][\w:]*: )"#, #"[A-Z][\w:]*Error \((?:.* |.*\):$)"#]
+    private static let railsExceptions = [
+        #"[A-Z]\w*(?:::\w+)+ \((?:.*\):$|[A-Z][\w:]*: |[^\d()][^()]* [^()]*$)"#, #"[A-Z][\w:]*Error \((?:.* |.*\):$)"#,
+    ]
 
     private static let patterns: [(kind: TraceLine, regex: Regex2?)] = alternatives.map { kind, alternatives in
         (kind, compile("^(?:" + alternatives.joined(separator: "|") + ")"))

@@ -27,6 +27,12 @@ enum TraceEvidence: Comparable {
     /// Elixir's, Perl's and some of Ruby's frames are only indented: `lib/cart.ex:12: Cart.total/1`.
     private static func hasPlace(_ text: LineText) -> Bool {
         if text.cut(at: " called at ")?.after.cut(at: " line ") != nil { return true }
+        // Tomcat prints the frames of a leaked thread without `at`.
+        if text.ends(")"),
+            text.cut(at: ".java:")?.after.dropLast().allSatisfy(Bytes.isDigit) == true
+        {
+            return true
+        }
         return [".ex:", ".exs:", ".erl:", ".rb:"].contains { (fileType: StaticString) in
             guard let rest = text.cut(at: fileType)?.after else { return false }
             let number = rest.prefix(while: Bytes.isDigit)

@@ -656,6 +656,9 @@
 {"reference/dashboards.md", (const unsigned char[]){
 #embed "../../../docs/reference/dashboards.md" suffix(, 0)
 }},
+{"reference/entries.md", (const unsigned char[]){
+#embed "../../../docs/reference/entries.md" suffix(, 0)
+}},
 {"reference/fingerprints.md", (const unsigned char[]){
 #embed "../../../docs/reference/fingerprints.md" suffix(, 0)
 }},

@@ -61,6 +61,18 @@ class PlatformTest(ProcessTest):
                 found = self.logq("query", search, "--output", "jsonl")
                 self.assertCountEqual([entry["line"] for entry in found], requests[1])
 
+    def test_skipping_text_keeps_the_requests_of_printed_lines(self):
+        ids = [f"0000000{number}-5b2d-4c1e-8a6b-7d9e0f1a2b3c" for number in range(3)]
+        lines = []
+        for request_id in ids:
+            lines.append(f"START RequestId: {request_id} Version: $LATEST")
+            lines += ["2026/08/20 10:00:05 order received"] * 10_000
+            lines += ["2026/08/20 10:00:06 zebra", f"END RequestId: {request_id}"]
+        path = self.write("pay.log", "\n".join(lines) + "\n")
+        found = self.logq("zebra", path, "--output", "jsonl")
+        self.assertEqual([entry["labels"]["request_id"] for entry in found], ids)
+        self.assertEqual(self.logq(f"request_id={ids[1]}", path, "-c"), [10_003])
+
     def test_each_container_of_dockers_log_files_is_a_service(self):
         for name, identifier in ("web", "a1" * 32), ("worker", "b2" * 32):
             directory = self.directory / "containers" / identifier

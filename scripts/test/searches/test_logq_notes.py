@@ -214,7 +214,7 @@ class LocalInputTest(ProcessTest):
             (json.dumps(records), "JSON array"),
             (json.dumps(records, indent=2), "JSON array"),
             (json.dumps(records[0], indent=2), "indented JSON"),
-            ("timestamp,message\n1787220005000,failed\n", "CSV"),
+            ("time,message\n1787220005000,failed\n", "CSV"),
         ):
             self.write("export.log", text)
             self.assertIn(note, self.notes("status=502", "export.log"))

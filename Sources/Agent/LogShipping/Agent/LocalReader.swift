@@ -21,8 +21,8 @@ package final class LocalReader {
     private let reader: ObjectReader
     private let detects: Bool
     private var mayHaveSlowQueries = false
-    /// Lambda's lines get the ID of their request from an earlier line, which must not be skipped.
-    private var hasLambdaRequests = false
+    /// Whether lines may get the ID of their request from an earlier line.
+    package private(set) var hasLambdaRequests = false
 
     /// - Parameters:
     ///   - path: nil for a pipe.
@@ -78,7 +78,7 @@ package final class LocalReader {
     package func endEntry() { reader.lines.flow.flush(all: true) }
 
     /// Whether entries consist of the bytes of their lines. False until the format is known.
-    package var isVerbatim: Bool { reader.isVerbatim && !hasLambdaRequests }
+    package var isVerbatim: Bool { reader.isVerbatim }
 
     package var untimed: UntimedCounts { reader.lines.flow.untimed }
 
@@ -103,8 +103,9 @@ package final class LocalReader {
     }
 
     /// Notes that the text between two boundaries is left out.
-    package func skip(lines count: Int) {
+    package func skip(_ text: UnsafeRawBufferPointer, lines count: Int) {
         endEntry()
+        if hasLambdaRequests { reader.lines.requests.skip(text) }
         reader.lines.counts.lines += count
     }
 

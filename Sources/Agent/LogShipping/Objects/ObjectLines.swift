@@ -54,7 +54,7 @@ struct ObjectLines {
     private var window = WriteWindow()
     /// Set if the object was recognized as a container's log or an export.
     private var exportNames: ServiceNames?
-    private var requests = LambdaRequests()
+    var requests = LambdaRequests()
     /// Two log groups may have streams of one name.
     private var groupHash = 0
     /// Whether the records of a stream share a slot, so that a trace can span them.

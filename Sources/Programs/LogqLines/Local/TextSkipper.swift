@@ -27,6 +27,8 @@ struct TextSkipper {
     private(set) var skippedBytes = 0
 
     private let factors: LineFactors
+    /// Whether the factors may be in the ID of Lambda's request, which a line's text may lack.
+    private let maySeekRequest: Bool
     private var pending: [UInt8] = []
     /// Whether the next text begins at a boundary.
     private var isAligned = false
@@ -34,14 +36,22 @@ struct TextSkipper {
     private var isTorn = false
 
     /// - Parameter factors: what every matching entry holds.
-    init(_ factors: LineFactors) { self.factors = factors.inFiles }
+    init(_ factors: LineFactors) {
+        self.factors = factors.inFiles
+        maySeekRequest = factors.needles.contains { needle in
+            needle.bytes.allSatisfy { Hex.value($0) != nil || $0 == UInt8(ascii: "-") }
+                || needle.bytes.firstRange(of: "request_id".utf8) != nil
+        }
+    }
 
     mutating func pass(
         _ part: UnsafeRawBufferPointer, to reader: LocalReader
     ) throws(LocalReader.Failure) {
         let isSelective = factors != .anything || skipsAll
         if isSelective { reader.preview(part) }
-        guard isSelective, reader.isVerbatim else { return try parse(part, reader) }
+        guard isSelective, reader.isVerbatim, !(maySeekRequest && reader.hasLambdaRequests) else {
+            return try parse(part, reader)
+        }
         guard let first = boundary(in: part, after: 0, reader),
             let last = boundary(in: part, before: part.count, reader)
         else { return try passUnstamped(part, reader) }
@@ -99,7 +109,7 @@ struct TextSkipper {
     }
 
     private mutating func leaveOut(_ text: Text, _ reader: LocalReader) {
-        reader.skip(lines: countsLines ? Self.lineCount(text) : 0)
+        reader.skip(text, lines: countsLines ? Self.lineCount(text) : 0)
         skippedBytes += text.count
     }
 

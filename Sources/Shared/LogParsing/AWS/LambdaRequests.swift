@@ -96,6 +96,16 @@ public struct LambdaRequests: Sendable {
         }
     }
 
+    /// Follows lines of a plain file that are not read otherwise.
+    public mutating func skip(_ text: UnsafeRawBufferPointer) {
+        var rest = text[...]
+        while let line = rest.popLine() {
+            if let boundary = LambdaBoundary(line.buffer) {
+                open[0, default: OpenRequests()].take(boundary)
+            }
+        }
+    }
+
     /// A line keeps the ID that it states, and an application's own field of that name.
     public static func add(_ identifier: [UInt8], to record: inout Record) {
         var metadata = exchange(&record.metadata, with: Fields())

@@ -7,6 +7,11 @@ public enum TraceCue {
 
     /// Frames behind a prefix begin within this many bytes.
     private static let searchedBytesMax = 256
+    /// Syslog may have removed or escaped a frame's indentation.
+    private static let frameMarks: [StaticString] = [
+        "\tat ", "  at ", ": at ", "] at ", "| at ", "\t/", "\tfrom ", "File \"", "#0 ", "#011",
+        ":in ", " +0x", "Stack trace",
+    ]
     /// The first frames of a stream tell whether its traces are split.
     private static let examinedLinesMax = 32
 
@@ -21,7 +26,9 @@ public enum TraceCue {
             return true
         }
         if first.isUppercase || first.isLowercase, beginsWithException(line) { return true }
-        return mayHaveFrame(line.prefix(searchedBytesMax).buffer)
+        let head = line.prefix(searchedBytesMax).buffer
+        return head.has("at ")
+            || mayHaveFrame(head) && frameMarks.contains { head.end(of: $0) != nil }
     }
 
     /// Counts, up to a small limit, the rows that consist of a single frame.
@@ -49,7 +56,7 @@ public enum TraceCue {
     /// Searches for a tab, ` at`, `e "`, `#0`, `:in`, `k t` of `Stack trace` and `+0x` in one pass.
     private static func mayHaveFrame(_ line: UnsafeRawBufferPointer) -> Bool {
         let last = line.count - Lanes.scalarCount - 2
-        guard last >= 0 else { return line.has("#0") || line.has("at ") }
+        guard last >= 0 else { return true }
         var found = SIMDMask<SIMD16<Int8>>(repeating: false)
         var at = 0
         while true {
@@ -66,7 +73,7 @@ public enum TraceCue {
             at = min(at &+ Lanes.scalarCount, last)
         }
         let halves = unsafeBitCast(found, to: SIMD2<UInt64>.self)
-        return halves[0] | halves[1] != 0 || line.has("at ")
+        return halves[0] | halves[1] != 0
     }
 
     @inline(__always)

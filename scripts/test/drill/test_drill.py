@@ -70,7 +70,7 @@ class TestEntries:
         assert not examples, f"written and stored: {examples}"
 
 
-@on(*(each for each in (*SHORT, WITH_BUGS, *WITH_OUTAGE.values()) if each.shape is EcsTask))
+@on(*(each for each in SCENARIOS if each.shape is EcsTask and each is not QUIET))
 def test_stack_traces_within_one_push_are_joined(record: Record) -> None:
     assert record.audit.traces > record.audit.cut_traces
     assert record.audit.split_traces[:1] == []

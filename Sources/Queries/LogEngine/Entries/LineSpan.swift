@@ -68,7 +68,7 @@ extension Stage {
     fileprivate var filtersAlike: Bool {
         switch self {
         case .lineFilter, .labelFilter, .search, .headline, .autoparse, .regexp, .pattern: true
-        case .fingerprint, .fingerprintVariant, .elements: true
+        case .fingerprint, .fingerprintVariant, .elements, .outcomes: true
         case .logfmt(let stage): !stage.strict
         default: false
         }

@@ -96,7 +96,7 @@ extension Stage {
     /// Parsers drop rows only for a later label filter.
     fileprivate var mayDropRows: Bool {
         switch self {
-        case .lineFilter, .labelFilter, .headline, .search, .sort, .distinct, .subquery: true
+        case .lineFilter, .labelFilter, .headline, .search, .sort, .distinct, .subquery, .outcomes: true
         case .json, .logfmt, .regexp, .pattern, .unpack, .autoparse, .decolorize, .lineFormat, .labelFormat, .drop, .keep: false
         case .fingerprint, .fingerprintVariant, .elements: false
         }

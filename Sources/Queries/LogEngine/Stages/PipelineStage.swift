@@ -57,6 +57,7 @@ struct PipelineRow {
     var time: Timestamp = 0
     var templates = TemplateWork()
     var reader = EntryReader()
+    var outcomes = OutcomeReader()
     /// Working memory of parsers.
     var found = ExtractedLabels()
     var fingerprint = ErrorFingerprint()
@@ -74,6 +75,7 @@ extension Stage {
         case .elements(let fields): ElementsStage(fields, names: &names)
         case .decolorize: DecolorizeStage()
         case .fingerprint, .fingerprintVariant: FingerprintStage(self, names: &names)
+        case .outcomes: OutcomeStage(names: &names)
         case .lineFormat(let text): try LineFormatStage(text, names: &names)
         case .labelFormat(let formats): try LabelFormatStage(formats, names: &names)
         case .drop(let selections): try SelectionStage(selections, keeps: false, names: &names)

@@ -62,6 +62,7 @@ extension Parser {
         if let filter = try headlineFilter() { return .headline(filter) }
         if let search = try textSearch() { return .search(search) }
         if takeStage(named: "autoparse") { return .autoparse }
+        if takeStage(named: "outcomes") { return .outcomes }
         if let arrays = try elementNames() { return .elements(arrays) }
         if takeStage(named: "fingerprint") { return take(name: "variant") ? .fingerprintVariant : .fingerprint }
         switch current {

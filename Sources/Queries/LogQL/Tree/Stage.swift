@@ -12,6 +12,7 @@ public enum Stage: Equatable, Sendable {
     case decolorize
     case fingerprint
     case fingerprintVariant
+    case outcomes
     case elements([String])
     case labelFilter(LabelFilter)
     case lineFormat(String)
@@ -84,6 +85,7 @@ extension Stage: CustomStringConvertible {
         case .decolorize: "| decolorize"
         case .fingerprint: "| fingerprint"
         case .fingerprintVariant: "| fingerprint variant"
+        case .outcomes: "| outcomes"
         case .elements(let names): "| elements " + names.map(TextSearch.spelling).joined(separator: ", ")
         case .labelFilter(let filter): "| \(filter)"
         case .lineFormat(let template): "| line_format " + GoQuote.quoted(template)

@@ -127,6 +127,7 @@ extension Stage {
         case .keep(let kept): return .only(Set(kept.filter { $0.matcher == nil }.map(\.name)))
         case .elements(let names): return .allBut(Set(names))
         case .fingerprint, .fingerprintVariant: return .allBut(Set(errorLabels))
+        case .outcomes: return .allBut(Set(OutcomeLabel.all))
         case .lineFilter, .json, .logfmt, .regexp, .pattern, .unpack, .autoparse, .decolorize,
             .labelFilter, .lineFormat, .search, .headline, .sort, .distinct, .subquery:
             return .all

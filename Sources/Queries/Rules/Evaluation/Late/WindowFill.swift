@@ -101,7 +101,7 @@ extension Stage {
     /// Whether it only selects or orders lines.
     var isFilter: Bool {
         switch self {
-        case .lineFilter, .labelFilter, .headline, .search, .sort, .distinct, .subquery: true
+        case .lineFilter, .labelFilter, .headline, .search, .sort, .distinct, .subquery, .outcomes: true
         default: false
         }
     }

@@ -17,6 +17,7 @@ EXTRAS = {
     "query_offset": "1m",
     "max_lateness": "auto",
     "remote_write_only": True,
+    "incidents": True,
     "labels": {"team": "shop"},
 }
 OUTAGE = {
@@ -148,7 +149,9 @@ class HiddenSettingTests(GrafanaTest):
         self.save(group)
         stored = self.stored()
         extras = {key: stored[key] for key in EXTRAS if key in stored}
-        self.assertEqual(extras, {"query_offset": "2m", "remote_write_only": True})
+        self.assertEqual(
+            extras, {"query_offset": "2m", "remote_write_only": True, "incidents": True}
+        )
         times = [rule.get("keep_firing_for") for rule in stored["rules"]]
         self.assertEqual(times, [None, "2m", None, None, None])
         self.save(self.listed(), prefix=FULL)

@@ -24,6 +24,7 @@ struct ActiveAlerts: Equatable, Sendable {
                 (known.value, known.valueAt, known.series) = (alert.value, alert.valueAt, alert.series)
                 known.annotations = alert.annotations
                 known.source = alert.source
+                known.onset = known.onset ?? alert.onset
                 known.missingSince = nil
                 alerts[alert.labels] = known
             } else if let replaced = alerts.updateValue(alert, forKey: alert.labels) {

@@ -43,6 +43,8 @@ public struct Alert: Equatable, Sendable {
     public var state = State.pending
     /// When the query first answered it.
     public var activeAt: Timestamp
+    /// The ``RuleSample/onset`` of its first sample that has one.
+    public var onset: Timestamp?
     /// When it began to fire.
     public var firedAt: Timestamp?
     public var resolvedAt: Timestamp?

@@ -45,6 +45,7 @@ extension Alert {
         // These follow the lines' timestamps, so they must not pull the others back.
         missingSince = state == .firing ? nil : missingSince.map { min($0, step.present) }
         valueAt = valueAt.map { min($0, step.present) }
+        onset = onset.map { min($0, step.present) }
         let changes = [activeAt, firedAt, resolvedAt, leftIncidentsAt]
         let corrections = step.corrections(of: changes.compactMap(\.self) + lastSentAt.values)
         let corrected = { (time: Timestamp) in corrections[time] ?? time }

@@ -151,7 +151,7 @@ extension Alert {
         object.int("active", Int(activeAt))
         for (name, time) in [
             ("fired", firedAt), ("resolved", resolvedAt), ("missing", missingSince),
-            ("value_at", valueAt),
+            ("value_at", valueAt), ("onset", onset),
         ] {
             if let time { object.int(name, Int(time)) }
         }
@@ -181,6 +181,7 @@ extension Alert {
         firedAt = try json.optional("fired", \.integer)
         resolvedAt = try json.optional("resolved", \.integer)
         valueAt = try json.optional("value_at", \.integer)
+        onset = try json.optional("onset", \.integer)
         missingSince = try json.optional("missing", \.integer)
         isResolutionDeferred = json["deferred"] == .boolean(true)
         isEvent = json["event"] == .boolean(true)

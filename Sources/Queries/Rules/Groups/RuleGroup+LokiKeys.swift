@@ -3,6 +3,7 @@ enum ExtraGroupKey: String, CaseIterable, Sendable {
     case queryOffset = "query_offset"
     case maxLateness = "max_lateness"
     case remoteWriteOnly = "remote_write_only"
+    case incidents
     case labels
 }
 
@@ -40,6 +41,7 @@ extension RuleGroup {
             maxLateness = other.maxLateness
             hasAutomaticLateness = other.hasAutomaticLateness
         case .remoteWriteOnly: isRemoteWriteOnly = other.isRemoteWriteOnly
+        case .incidents: formsIncidents = other.formsIncidents
         case .labels: labels = other.labels
         }
     }

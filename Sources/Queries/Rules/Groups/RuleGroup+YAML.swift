@@ -28,6 +28,7 @@ extension RuleGroup {
         if hasAutomaticLateness { text.value("max_lateness", "auto", indent: indent) }
         if maxLateness != 0 { text.value("max_lateness", DurationText.prometheus(maxLateness), indent: indent) }
         if isRemoteWriteOnly { text.line("remote_write_only: true", indent: indent) }
+        if formsIncidents { text.line("incidents: true", indent: indent) }
         if limit != 0 { text.line("limit: \(limit)", indent: indent) }
         Self.pairs("labels", labels, indent, &text)
         if rules.isEmpty { return text.line("rules: []", indent: indent) }

@@ -15,6 +15,8 @@ public struct RuleGroup: Equatable, Sendable {
     public var hasAutomaticLateness = false
     /// Whether its recorded series are not stored in Sigyn.
     public var isRemoteWriteOnly = false
+    /// Whether its alerts and new errors share incidents with those of other such groups (decision 0105).
+    public var formsIncidents = false
     /// Of all rules, below their own.
     public var labels: [Label] = []
     public var rules: [Rule] = []
@@ -36,6 +38,7 @@ public struct RuleGroup: Equatable, Sendable {
         if reduced == other { return true }
         (reduced.queryOffset, reduced.maxLateness, reduced.labels) = (0, 0, [])
         reduced.hasAutomaticLateness = false
+        reduced.formsIncidents = false
         for index in reduced.rules.indices { reduced.rules[index].keepFiringTime = 0 }
         return reduced == other
     }

@@ -163,6 +163,7 @@ public struct RuleGroupReader: Sendable {
         group.hasAutomaticLateness = fields.take("max_lateness", ifEqualTo: "auto")
         group.maxLateness = try fields.duration("max_lateness")
         group.isRemoteWriteOnly = try fields.flag("remote_write_only")
+        group.formsIncidents = try fields.flag("incidents")
         group.labels = try fields.pairs("labels")
         let rules = fields.take("rules")
         if group.name.isEmpty { throw Self.nameless(number, line: fields.line) }

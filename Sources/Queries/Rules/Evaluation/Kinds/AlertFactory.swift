@@ -56,6 +56,7 @@ struct AlertFactory {
         var alert = Alert(
             labels: labels, annotations: annotations, value: sample.value, activeAt: step.time)
         alert.series = sample.labels
+        alert.onset = sample.onset
         alert.source = rule.inputs.source(of: sample.labels)
         return alert
     }

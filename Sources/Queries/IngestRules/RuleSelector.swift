@@ -16,7 +16,7 @@ public struct RuleSelector: Sendable {
     private let filter: Tombstone?
     /// The names that filters may refer to; other metadata is not decoded.
     private let names: Set<String>
-    /// Whether a `search` reads the values of all metadata.
+    /// Whether a stage reads metadata that no filter names.
     private let readsAllMetadata: Bool
 
     /// - Parameter takesFailedLines: whether a line is selected if a parser or comparison fails on it, unless the filters test for that.
@@ -29,6 +29,9 @@ public struct RuleSelector: Sendable {
         for stage in query.stages {
             switch stage {
             case .lineFilter, .autoparse: continue
+            case .outcomes:
+                readsAllMetadata = true
+                continue
             case .search(let search):
                 for alternative in search.alternatives {
                     if case .field(let name, _) = alternative.test { names.insert(name) } else { readsAllMetadata = true }

@@ -42,6 +42,10 @@ struct Alternative: Sendable {
             conditions = term.conditions
             return
         }
+        if key == "is", typed == nil, let terms = Condition.outcomes(named: atom.values) {
+            conditions = terms
+            return
+        }
         if key == "_exists_", typed == nil, atom.values.count == 1 {
             let exists = Atom(isNegated: atom.isNegated, comparison: (atom.values[0], .equal), values: ["*"], text: atom.text)
             self = try Alternative(exists, hasServiceNames: hasServiceNames)

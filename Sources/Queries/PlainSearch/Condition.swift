@@ -30,6 +30,7 @@ struct Condition: Sendable {
         case text(String)
         case level(Set<LevelClass>)
         case errors
+        case outcome(OutcomeTerm)
         case value(Matcher)
         /// One or two bounds.
         case order(name: String, [Bound])
@@ -67,6 +68,7 @@ struct Condition: Sendable {
         case .text(let pattern): return sign + GoQuote.quoted(pattern)
         case .level(let classes): return LevelClass.filter(isNegated ? Set(LevelClass.allCases).subtracting(classes) : classes)
         case .errors: return sign + "errors"
+        case .outcome(let term): return sign + term.test
         case .value(let matcher):
             return sign + TextSearch.spelling(ofName: matcher.name) + (matcher.operation.isRegex ? "=~" : "=")
                 + GoQuote.quoted(matcher.value)

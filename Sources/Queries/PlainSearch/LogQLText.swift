@@ -26,7 +26,12 @@ package enum LogQLText {
     /// What follows a name in a plain search for exactly this value: `=POST`, `=="a b"`.
     static func equality(_ value: String) -> String {
         if value.wholeMatch(of: /[\w.\/:@-]++/) != nil && !value.hasSuffix("xx") { return "=" + value }
-        return "==\"" + value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
+        return "==" + phrase(value)
+    }
+
+    /// The value in the quotes of a plain search.
+    static func phrase(_ value: String) -> String {
+        "\"" + value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
     }
 }
 

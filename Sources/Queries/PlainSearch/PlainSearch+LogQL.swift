@@ -30,10 +30,14 @@ extension PlainSearch {
         testing tested: [String] = [], extractsFields: Bool = false
     ) throws(SyntaxError) -> String {
         var draft = Draft(in: self, extractsFields: extractsFields)
+        if terms.contains(where: \.requiresOutcome) { draft.addOutcomes() }
         let fields = names.flatMap(\.parsedLabels) + tested
         for term in terms { try draft.add(term.content) }
         let errorLabels = draft.addErrorLabels(among: fields + draft.fields)
         draft.fields += fields.filter { !errorLabels.contains($0) }
+        if terms.contains(where: \.givesOutcomeLabels) {
+            draft.fields.removeAll(where: OutcomeLabel.all.contains)
+        }
         if draft.fields.contains(Self.patternField) {
             draft.fields.removeAll { $0 == Self.patternField }
             draft.errorStages.append(Self.patternStages)
@@ -46,8 +50,10 @@ extension PlainSearch {
             draft.extractsFields
             || !Set(draft.fields).isSubset(of: terms.flatMap(\.extractedFields))
         var parsing = (autoparses ? [Stage.autoparse.description] : []) + draft.fieldFilters
+        parsing += draft.outcomeStages
         // Directly after the stage's name, `!= "text"` would be a label filter.
-        if autoparses && parsing.count == 1 && draft.stages.first?.prefixMatch(of: /![=~]/) != nil {
+        let endsInName = [Stage.autoparse, .outcomes].contains { $0.description == parsing.last }
+        if endsInName && draft.stages.first?.prefixMatch(of: /![=~]/) != nil {
             parsing.append(#"|= """#)
         }
         let selector = LogQuery(matchers: draft.matchers).description
@@ -66,14 +72,19 @@ extension PlainSearch {
     }
 
     /// Returns it as filters that can follow another query, and the fields that these read.
-    func filters() throws(SyntaxError) -> (stages: [Stage], fields: [String]) {
+    ///
+    /// - Parameter followsOutcomes: whether that query has the stage `outcomes`.
+    func filters(followsOutcomes: Bool) throws(SyntaxError) -> (stages: [Stage], fields: [String]) {
         var draft = Draft(in: self, extractsFields: false)
+        draft.hasOutcomeLabels = followsOutcomes
+        if !followsOutcomes && terms.contains(where: \.requiresOutcome) { draft.addOutcomes() }
         for term in terms { try draft.add(term.content) }
         guard draft.stages.isEmpty && draft.patterns.isEmpty else {
             throw SyntaxError(
                 .query, "invalid condition of a measure: stages and `extract:` go before `| stats`")
         }
-        let texts = draft.storedFilters + draft.errorStages + draft.fieldFilters
+        let texts =
+            draft.storedFilters + draft.errorStages + draft.fieldFilters + draft.outcomeStages
         let services = draft.matchers.map { Stage.labelFilter(.string($0)) }
         return (services + (try Self.stages(texts.joined(separator: " "))), draft.fields)
     }
@@ -111,6 +122,10 @@ private struct Draft {
     /// The parsers of ``ExtractTerm``s.
     var patterns: [String] = []
     var fieldFilters: [String] = []
+    /// `outcomes` and the filters on its labels. It follows the parser, so that it replaces a
+    /// line's own fields of those names, and storage can evaluate the filters on the others.
+    var outcomeStages: [String] = []
+    var hasOutcomeLabels = false
     var stages: [String] = []
     /// Whether ``stages`` extract their own fields.
     var hasParser = false
@@ -240,7 +255,26 @@ private struct Draft {
         return stage.errorLabels
     }
 
+    mutating func addOutcomes() {
+        hasOutcomeLabels = true
+        outcomeStages.append(Stage.outcomes.description)
+    }
+
+    private mutating func addOutcomeFilter(anyOf typed: [Condition]) {
+        if typed.contains(where: \.holdsForAllOutcomes) { return }
+        let conditions = typed.map(\.afterOutcomes)
+        let filters = conditions.compactMap(\.labelFilter?.description)
+        fields += conditions.compactMap(\.field)
+        outcomeStages.append(
+            filters.count == conditions.count
+                ? "| " + filters.joined(separator: " or ")
+                : "| search " + conditions.map(\.text).joined(separator: " or "))
+    }
+
     private mutating func addStage(anyOf conditions: [Condition]) {
+        if hasOutcomeLabels && conditions.contains(where: \.concernsOutcomes) {
+            return addOutcomeFilter(anyOf: conditions)
+        }
         if let matcher = Self.serviceMatcher(conditions) { return matchers.append(matcher) }
         if conditions.count == 1 && conditions[0].isStage {
             return storedFilters.append("| " + conditions[0].text)
@@ -291,9 +325,9 @@ extension Stage {
 
     fileprivate var readsFields: Bool {
         switch self {
-        case .lineFilter, .headline, .decolorize, .drop: false
+        case .lineFilter, .headline, .decolorize, .drop, .outcomes: false
         case .search(let search):
-            search.alternatives.contains { $0.lineFilter == nil && $0.test != .errors }
+            search.alternatives.contains { if case .field = $0.test { true } else { false } }
         default: true
         }
     }

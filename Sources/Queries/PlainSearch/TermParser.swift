@@ -167,7 +167,7 @@ struct TermParser {
 extension Stage {
     fileprivate var isFilter: Bool {
         switch self {
-        case .lineFilter, .labelFilter, .headline, .search, .fingerprintVariant: true
+        case .lineFilter, .labelFilter, .headline, .search, .fingerprintVariant, .outcomes: true
         default: false
         }
     }

@@ -46,7 +46,7 @@ extension TextSearch.Alternative {
             switch test {
             case .text: steps.contains(where: \.effects.writesLine) ? nil : lineFilter.flatMap(SearchedText.init)?.predicate
             case .field(let name, let filter): Self.predicate(name, filter, after: steps)
-            case .errors: nil
+            case .errors, .outcome: nil
             }
         return positive.map { isNegative ? .not($0) : $0 }
     }

@@ -23,5 +23,6 @@ extension ParserStage {
 }
 
 extension TextSearchStage {
-    var lineage: Lineage { .unchanged }
+    /// An outcome is read from the whole line.
+    var lineage: Lineage { testsOutcomes ? .unknown : .unchanged }
 }

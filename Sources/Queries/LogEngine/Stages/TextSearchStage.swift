@@ -81,7 +81,11 @@ struct TextSearchStage: PipelineStage {
 
     private var fields: [(test: FieldTest, isNegative: Bool)] = []
     private var texts: [(test: TextTest, isNegative: Bool)] = []
+    private var outcomes: [(term: OutcomeTerm, isNegative: Bool)] = []
+    private var outcomeSource: OutcomeSource?
     private(set) var effects = StageEffects(filters: true)
+
+    var testsOutcomes: Bool { !outcomes.isEmpty }
 
     init(_ search: TextSearch, names: inout RowNames) throws(QueryError) {
         for alternative in search.alternatives {
@@ -92,6 +96,10 @@ struct TextSearchStage: PipelineStage {
             } else if let filter = alternative.lineFilter {
                 texts.append((try TextTest(filter, names: &names), alternative.isNegative))
                 effects.formUnion(StageEffects(reads: .all, readsLine: true))
+            } else if case .outcome(let term) = alternative.test {
+                outcomes.append((term, alternative.isNegative))
+                outcomeSource = OutcomeSource(names: &names)
+                effects.formUnion(OutcomeSource.effects)
             }
         }
     }
@@ -99,6 +107,8 @@ struct TextSearchStage: PipelineStage {
     func run(_ row: inout PipelineRow, _ names: inout RowNames) -> Bool {
         for (test, isNegative) in fields where test.holds(&row) != isNegative { return true }
         for (test, isNegative) in texts where test.holds(&row) != isNegative { return true }
-        return false
+        guard let outcomeSource else { return false }
+        let outcome = outcomeSource.read(&row)
+        return outcomes.contains { (outcome.map($0.term.includes) ?? false) != $0.isNegative }
     }
 }

@@ -9,6 +9,8 @@ public struct TextSearch: Equatable, Sendable {
         case field(name: String, LabelFilter)
         /// Whether the line is an error, by its level or else by its words. By itself it is the stage `errors`.
         case errors
+        /// Whether the line ends a request or a job of this class. It sets no label.
+        case outcome(OutcomeTerm)
     }
 
     public struct Alternative: Equatable, Sendable {
@@ -60,6 +62,7 @@ extension TextSearch: CustomStringConvertible {
         switch test {
         case .text(let pattern): GoQuote.quoted(pattern)
         case .errors: "errors"
+        case .outcome(let term): term.test
         case .field(let name, .and(let lower, let upper)): text(.field(name: name, lower)) + " and " + text(.field(name: name, upper))
         case .field(let name, let filter): spelling(ofName: name) + String(filter.description.dropFirst(name.count))
         }
@@ -83,6 +86,7 @@ extension Parser {
         var isNegative = take(name: "not")
         if case .string = current { return TextSearch.Alternative(test: .text(try string()), isNegative: isNegative) }
         if takeStage(named: "errors") { return TextSearch.Alternative(test: .errors, isNegative: isNegative) }
+        if let term = try outcomeTerm() { return TextSearch.Alternative(test: .outcome(term), isNegative: isNegative) }
         let name = try fieldName()
         var filter = try comparison(of: name)
         switch filter {

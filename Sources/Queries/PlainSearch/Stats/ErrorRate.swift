@@ -1,31 +1,51 @@
 import LogModel
 import LogQL
 
-/// The error rate of a search. Terms that select failures belong in its numerator, or it would
-/// always be 100 %.
+/// The error rate or the failure rate of a search. Terms that select failures belong in its
+/// numerator, or it would always be 100 %.
 public struct ErrorRate {
-    public static let name = "error_rate"
-    /// Many access logs have a failed request at level `info`.
-    private static let usualFailures = "is:error or is:5xx"
+    /// The name of the measure.
+    public enum Kind: String, CaseIterable, Sendable {
+        case ofLines = "error_rate"
+        case ofOutcomes = "failure_rate"
 
+        /// Many access logs have a failed request at level `info`.
+        fileprivate var usualFailures: String {
+            self == .ofLines ? "is:error or is:5xx" : "is:failed OR is:abandoned"
+        }
+    }
+
+    private let kind: Kind
     /// The search without those terms.
     public private(set) var lines: String
     fileprivate var failures: [String] = []
 
     public var measure: TypedExpression {
-        let condition = failures.isEmpty ? Self.usualFailures : failures.joined(separator: " ")
-        return TypedExpression(body: "count(\(condition)) / count()", alias: Self.name)
+        let condition = failures.isEmpty ? kind.usualFailures : failures.joined(separator: " ")
+        return TypedExpression(body: "count(\(condition)) / count()", alias: kind.rawValue)
     }
 
     /// An invalid search stays as it is.
-    public init(of search: String) {
+    public init(_ kind: Kind = .ofLines, of search: String) {
+        self.kind = kind
         lines = search
-        if PlainSearch.isPlain(search) {
+        separateFailures()
+        let needsOutcomes = kind == .ofOutcomes || PlainSearch.hasOutcomeLabels(search)
+        guard needsOutcomes, !PlainSearch.hasOutcomeLabels(lines) else { return }
+        let takesTerm = PlainSearch.isPlain(lines) && !PlainSearch.startsWithStage(lines)
+        lines =
+            takesTerm
+            ? PlainSearch.appending(lines, to: "is:outcome")
+            : PlainSearch.appending(Stage.outcomes.description, to: lines)
+    }
+
+    private mutating func separateFailures() {
+        if PlainSearch.isPlain(lines) {
             while let term = Self.firstFailure(in: lines) {
                 failures.append(term.grouped)
                 lines = term.remainder
             }
-        } else if case .log(var log)? = try? Query(parsing: search), log.stages.contains(.errors) {
+        } else if case .log(var log)? = try? Query(parsing: lines), log.stages.contains(.errors) {
             if log.stages.contains(where: [Stage.fingerprint, .fingerprintVariant].contains) {
                 return
             }
@@ -44,7 +64,7 @@ public struct ErrorRate {
         let status = #"@?[\w.]*(?:status|status_?code|response_?code)"#
         let level = "@?(?:level|detected_level|severity|status)"
         let starts = [
-            #"is:(?:error|5xx)|error:[\da-f]{16}"#,
+            #"is:\(?(?:error|5xx|failed|abandoned|rejected)|error:[\da-f]{16}"#,
             #"\#(level)[:=>~"'(]+(?:warn|err|fatal|crit|panic|alert|emerg)"#,
             #"\#(status)[:=>~"'(\[{]+(?:[45]|399)"#,
             #"\#(status)![=~]"?2"#,
@@ -58,10 +78,14 @@ public struct ErrorRate {
 }
 
 extension TypedClause {
-    /// Adds the error rate, so that the other measures keep their values. Nil if it has one.
+    /// Adds the error rate, or for outcomes the failure rate, so that the other measures keep their
+    /// values. Nil if it has one.
     public var withErrorRate: TypedClause? {
-        if measures.contains(where: { $0.alias == ErrorRate.name }) { return nil }
-        let rate = ErrorRate(of: lines)
+        if measures.contains(where: { ErrorRate.Kind(rawValue: $0.alias ?? "") != nil }) {
+            return nil
+        }
+        let rate = ErrorRate(
+            PlainSearch.hasOutcomeLabels(lines) ? .ofOutcomes : .ofLines, of: lines)
         var clause = self
         if !rate.failures.isEmpty {
             let condition = rate.failures.joined(separator: " ")

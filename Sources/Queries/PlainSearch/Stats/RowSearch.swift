@@ -55,9 +55,8 @@ public struct RowSearch {
         let needsLabel =
             field == LevelClass.label
             && respelledLevels.contains(LevelClass(named: value) ?? .unknown)
-        let escaped = value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"")
         let name = key(of: field) ?? (needsLabel ? field : PlainSearch.termName(ofLabel: field))
-        return "\(name)==\"\(escaped)\""
+        return "\(name)==\(LogQLText.phrase(value))"
     }
 
     /// The name as it was typed, if its values can also come from other labels.
@@ -66,7 +65,7 @@ public struct RowSearch {
         return key?.wholeMatch(of: /[\w.@-]++/) == nil ? nil : key
     }
 
-    private static func isPrintable(_ value: String) -> Bool {
+    fileprivate static func isPrintable(_ value: String) -> Bool {
         !value.isEmpty
             && value.unicodeScalars.allSatisfy {
                 $0.properties.generalCategory != .control && $0 != "\u{FFFD}"
@@ -75,6 +74,14 @@ public struct RowSearch {
 }
 
 extension PlainSearch {
+    /// The term for the lines with this value of a label, which they lack if it is empty. Nil if no
+    /// term can state that.
+    public static func term(label: String, equals value: String) -> String? {
+        let name = termName(ofLabel: label)
+        if value.isEmpty { return name == label ? "-\(name)=*" : nil }
+        return RowSearch.isPrintable(value) ? "\(name)==\(LogQLText.phrase(value))" : nil
+    }
+
     /// The name that a search has for a label.
     public static func termName(ofLabel label: String) -> String {
         switch label {

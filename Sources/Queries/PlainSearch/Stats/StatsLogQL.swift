@@ -155,7 +155,19 @@ extension StatsExpression {
 extension Stage {
     fileprivate var maySetError: Bool {
         switch self {
-        case .lineFilter, .search, .labelFilter(.string): false
+        case .lineFilter, .search, .outcomes: false
+        case .labelFilter(let filter): filter.maySetError
+        default: true
+        }
+    }
+}
+
+extension LabelFilter {
+    fileprivate var maySetError: Bool {
+        switch self {
+        case .string: false
+        case .and(let left, let right), .or(let left, let right):
+            left.maySetError || right.maySetError
         default: true
         }
     }

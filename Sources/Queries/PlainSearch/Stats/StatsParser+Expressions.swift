@@ -150,7 +150,7 @@ extension StatsParser {
             if StatsScanner(argument[...]).word == argument {
                 key = argument
             } else if argument != "*" {
-                aggregate.condition = try stages(of: argument)
+                aggregate.condition = try stages(of: argument, after: [])
             }
         }
         let isInEveryLine = key == InsightsName.line || InsightsName.times.contains(key)
@@ -159,7 +159,7 @@ extension StatsParser {
         if scanner.take("if") {
             try scanner.require("(")
             marks.append(.condition(start: scanner.rest.startIndex))
-            aggregate.condition += try stages(of: try enclosed())
+            aggregate.condition += try stages(of: try enclosed(), after: aggregate.condition)
         } else {
             marks.append(.call(end: scanner.slice(since: start).endIndex))
         }
@@ -194,9 +194,12 @@ extension StatsParser {
         return text
     }
 
-    private mutating func stages(of condition: String) throws(SyntaxError) -> [Stage] {
+    private mutating func stages(
+        of condition: String, after earlier: [Stage]
+    ) throws(SyntaxError) -> [Stage] {
         let search = try PlainSearch(parsing: condition, hasServiceNames: hasServiceNames)
-        let (stages, fields) = try search.filters()
+        let (stages, fields) = try search.filters(
+            followsOutcomes: followsOutcomes || earlier.contains(.outcomes))
         testedFields += fields
         warnings += search.warnings
         return stages

@@ -11,6 +11,8 @@ struct StatsParser {
     private static let widthMin = 1e-6
 
     let hasServiceNames: Bool
+    /// Whether the lines have the labels of the stage `outcomes`.
+    var followsOutcomes = false
     var scanner: StatsScanner
     var result = StatsClause()
     var typed = TypedClause()

@@ -68,8 +68,14 @@ public struct StatsSearch: Sendable {
             ? try PlainSearch(parsing: lines, hasServiceNames: hasServiceNames) : nil
         let extracted = search?.terms.flatMap(\.extractedFields) ?? []
         var parser = StatsParser(rest, extractedFields: extracted, hasServiceNames: hasServiceNames)
+        parser.followsOutcomes = PlainSearch.hasOutcomeLabels(lines)
         var clause = try parser.clause()
         var names = parser.typed.fields
+        if parser.followsOutcomes {
+            names.removeAll { OutcomeLabel.all.contains($0.key) }
+        } else if let warning = clause.warningOfMixedGroups {
+            parser.warnings.append(warning)
+        }
         guard let search else {
             return (logQL(reading: names, testing: parser.testedFields), clause, parser.warnings)
         }
@@ -99,5 +105,17 @@ public struct StatsSearch: Sendable {
         parts += FieldName.reportParsers(for: parsed).map(\.description)
         if parsed.contains(PlainSearch.patternField) { parts.append(PlainSearch.patternStages) }
         return (parts + names.stages.map(\.description)).joined(separator: "\n")
+    }
+}
+
+extension StatsClause {
+    /// For a search of all lines, in which only some measures give a group field its outcome's value.
+    fileprivate var warningOfMixedGroups: String? {
+        let kinds = Set(aggregates.map { $0.condition.contains(.outcomes) })
+        guard kinds.count > 1,
+            let name = groups.map(\.field).first(where: OutcomeLabel.all.contains)
+        else { return nil }
+        return "only some measures have the `\(name)` of a request or job: "
+            + "add `is:outcome` before `| stats`"
     }
 }

@@ -37,16 +37,15 @@ extension AlertLines {
 }
 
 extension [Matcher] {
-    /// The same as terms of a plain search; nil unless all are equalities with simple values.
+    /// The same as terms of a plain search; nil unless all are equalities that a term can state.
     var searchText: String? {
         let needed = filter { matcher in
             matcher.operation == .equal
                 || !contains { $0.name == matcher.name && $0.operation == .equal }
         }
-        let areSimple = needed.allSatisfy {
-            $0.operation == .equal && $0.value.wholeMatch(of: /[\w.:\/ -]+/) != nil
+        let terms = needed.filter { $0.operation == .equal }.compactMap {
+            PlainSearch.term(label: $0.name, equals: $0.value)
         }
-        let terms = needed.map { "\(PlainSearch.termName(ofLabel: $0.name))==\"\($0.value)\"" }
-        return areSimple ? terms.joined(separator: " ") : nil
+        return terms.count == needed.count ? terms.joined(separator: " ") : nil
     }
 }

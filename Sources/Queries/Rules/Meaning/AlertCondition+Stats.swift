@@ -28,8 +28,8 @@ extension AlertCondition {
             take(clause, typed)
         }
         if measure.isEmpty { measure = "count()" }
-        guard measure == ErrorRate.name else { return }
-        let rate = ErrorRate(of: search)
+        guard let kind = ErrorRate.Kind(rawValue: measure) else { return }
+        let rate = ErrorRate(kind, of: search)
         search = rate.lines
         measure = rate.measure.text
     }

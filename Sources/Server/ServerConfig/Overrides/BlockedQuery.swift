@@ -49,7 +49,7 @@ public struct BlockedQuery: Sendable, Equatable {
         guard case .log(let log) = query else { return .metric }
         let hasFilter = log.stages.contains { stage in
             switch stage {
-            case .lineFilter, .labelFilter, .headline, .search: true
+            case .lineFilter, .labelFilter, .headline, .search, .outcomes: true
             default: false
             }
         }

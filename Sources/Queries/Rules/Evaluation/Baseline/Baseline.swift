@@ -12,12 +12,9 @@ struct Baseline: Sendable {
     }
 
     /// After this time, a service counts as retired, and its errors as chronic.
-    private static let alertAgeMax = 7 * SeriesCounts.Span.day
-    /// In a longer window, the times of day that are compared would overlap.
-    private static let windowMax = 2 * SeriesCounts.Span.hour
+    private static let alertAgeMax = SeriesCounts.Span.week
 
-    private let queries: CandidateCounts.Queries
-    private let isShare: Bool
+    private let measure: UnusualMeasure
     private let threshold: Double
     private let window: Int64
     private let minimumCount: Double
@@ -29,20 +26,21 @@ struct Baseline: Sendable {
     init?(_ meaning: RuleMeaning) throws(RuleMistake) {
         guard let condition = meaning.condition, condition.isUnusual else { return nil }
         guard let value = meaning.value, let limit = meaning.threshold,
-            let queries = Self.queries(of: value, isShare: limit.isAbove)
+            let measure = UnusualMeasure(value, isAbove: limit.isAbove)
         else {
             throw RuleMistake(
-                "'unusual' needs a share of counts with 'above', or a count with 'below'")
+                "'unusual' needs a count, or with 'above' a share of counts, a mean or a percentile"
+            )
         }
-        guard (Int64.nanosecondsPerSecond...Self.windowMax).contains(condition.window) else {
+        guard (Int64.nanosecondsPerSecond...SeriesCounts.Span.windowMax).contains(condition.window)
+        else {
             throw RuleMistake("invalid window for 'unusual': expected 1s to 2h")
         }
-        self.queries = queries
-        counts = CandidateCounts(queries, of: [], tooWide: [])
-        isShare = limit.isAbove
+        self.measure = measure
+        counts = CandidateCounts(measure, of: [], tooWide: [])
         threshold = limit.value
         window = condition.window
-        minimumCount = Double(max(1, condition.minimumCount))
+        minimumCount = condition.minimumCount > 0 ? Double(condition.minimumCount) : Excess.countMin
     }
 
     /// Returns the series that are unusual at a time, given the query's result and the rule's alerts.
@@ -61,9 +59,9 @@ struct Baseline: Sendable {
         defer { forgetPresent() }
         var samples: [RuleSample] = []
         for series in candidates.sorted() {
-            let result = try await value(
-                of: series, sample: values[series], at: time, open: open[series], evaluation)
-            if let result { samples.append(RuleSample(series, result)) }
+            let sample = try await sample(
+                of: series, value: values[series], at: time, open: open[series], evaluation)
+            if let sample { samples.append(sample) }
         }
         return samples
     }
@@ -71,59 +69,53 @@ struct Baseline: Sendable {
     /// Begins an evaluation of these series, and forgets the counts of all others.
     mutating func keep(_ series: Set<Labels>) {
         beforeAlerts = beforeAlerts.filter { series.contains($0.key) }
-        counts = CandidateCounts(queries, of: series, tooWide: counts.tooWide)
+        counts = CandidateCounts(measure, of: series, tooWide: counts.tooWide)
     }
 
     /// Ends an evaluation, and frees the counts that only it needed.
     mutating func forgetPresent() {
-        counts = CandidateCounts(queries, of: [], tooWide: counts.tooWide)
+        counts = CandidateCounts(measure, of: [], tooWide: counts.tooWide)
     }
 
-    /// Returns the value of one series, if it is unusual at a query time.
+    /// Returns the sample of one series, if it is unusual at a query time.
     ///
-    /// - Parameter sample: its value in the query's result.
-    mutating func value(
-        of series: Labels, sample: Double?, at time: Timestamp, open: Open?,
+    /// - Parameter value: the one in the query's result.
+    mutating func sample(
+        of series: Labels, value: Double?, at time: Timestamp, open: Open?,
         _ evaluation: RuleEvaluation
-    ) async throws(RuleRun.Failure) -> Double? {
+    ) async throws(RuleRun.Failure) -> RuleSample? {
         var now = SeriesCounts(series, at: time, counts, evaluation)
         let silence = UnusualSilence(threshold: threshold, window: window)
         guard let open, time.saturatingSubtract(open.since) < Self.alertAgeMax else {
-            guard let sample else { return nil }
-            guard isShare else { return try await silence.begins(&now) ? sample : nil }
-            var share = unusualShare(before: now)
-            return try await share.begins(share: sample) ? sample : nil
+            guard let value else { return nil }
+            var rise = unusualRise(before: now)
+            let finding =
+                measure.form == .silence
+                ? try await silence.begins(&now).map { UnusualRise.Finding(value: value, age: $0) }
+                : try await rise.begins()
+            guard let finding else { return nil }
+            var begun = RuleSample(series, finding.value)
+            begun.onset = time.saturatingSubtract(finding.age)
+            return begun
         }
-        guard isShare else { return try await silence.continues(&now) }
-        var share = unusualShare(before: SeriesCounts(series, at: open.since, counts, evaluation))
-        share.before.adopt(beforeAlerts[series])
-        defer { beforeAlerts[series] = share.before.known }
-        return try await share.continues(&now, last: open.value)
+        if measure.form == .silence {
+            return try await silence.continues(&now, since: open.since).map {
+                RuleSample(series, $0)
+            }
+        }
+        var rise = unusualRise(before: SeriesCounts(series, at: open.since, counts, evaluation))
+        rise.before.adopt(beforeAlerts[series])
+        defer { beforeAlerts[series] = rise.before.known }
+        // A route or a job that nobody calls any more is no dead service.
+        let current = try await rise.continues(
+            &now, last: open.value, outlastsSilence: !series.has(OutcomeLabel.name))
+        return current.map { RuleSample(series, $0) }
     }
 
-    private func unusualShare(before: SeriesCounts) -> UnusualShare {
-        UnusualShare(
-            threshold: threshold, window: window, minimumCount: minimumCount, before: before)
-    }
-
-    private static func queries(of value: MetricQuery, isShare: Bool) -> CandidateCounts.Queries? {
-        guard isShare else { return count(in: value).map { .init(all: $0, failed: $0) } }
-        guard let share = value.share else { return nil }
-        guard let failed = count(in: share.part), let all = count(in: share.whole) else {
-            return nil
-        }
-        return CandidateCounts.Queries(all: all, failed: failed)
-    }
-
-    /// Returns a sum of line counts, without the `or` and `> 0` that handle an empty window.
-    private static func count(in query: MetricQuery) -> MetricQuery? {
-        switch query {
-        case .binary(let operation) where operation.op == .or || operation.op.isComparison:
-            return count(in: operation.left)
-        case .vector(let sum) where sum.operation == .sum:
-            return query.rangeAggregations.map(\.operation) == [.countOverTime] ? query : nil
-        default: return nil
-        }
+    private func unusualRise(before: SeriesCounts) -> UnusualRise {
+        UnusualRise(
+            form: measure.form, threshold: threshold, window: window, minimumCount: minimumCount,
+            before: before)
     }
 }
 

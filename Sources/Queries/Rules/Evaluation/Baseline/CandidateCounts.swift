@@ -7,11 +7,6 @@ import Synchronization
 final class CandidateCounts: Sendable {
     typealias Key = SeriesCounts.Key
 
-    struct Queries: Sendable {
-        var all: MetricQuery
-        var failed: MetricQuery
-    }
-
     private struct Request: Hashable {
         var key: Key
         var time: Timestamp
@@ -30,17 +25,17 @@ final class CandidateCounts: Sendable {
     private static let batchSizeMax = 250
     private static let countsHeldMax = 200_000
 
-    private let queries: Queries
+    private let measure: UnusualMeasure
     private let candidates: [Labels]
     private let positions: [Labels: Int]
     private let state: Mutex<State>
 
     /// - Parameter tooWide: the counts whose query for all series has failed before.
-    init(_ queries: Queries, of series: Set<Labels>, tooWide: Set<Key>) {
-        self.queries = queries
+    init(_ measure: UnusualMeasure, of series: Set<Labels>, tooWide: Set<Key>) {
+        self.measure = measure
         candidates = series.sorted()
         positions = Dictionary(uniqueKeysWithValues: zip(candidates, candidates.indices))
-        let isSeparate = queries.all.selectsServices && series.count <= Self.separateServicesMax
+        let isSeparate = measure.selectsServices && series.count <= Self.separateServicesMax
         state = Mutex(State(tooWide: tooWide, batchSize: isSeparate ? 1 : Self.batchSizeMax))
     }
 
@@ -50,7 +45,7 @@ final class CandidateCounts: Sendable {
         _ key: Key, of series: Labels, at time: Timestamp, _ evaluation: RuleEvaluation
     ) async throws(RuleRun.Failure) -> Double {
         let request = Request(key: key, time: time)
-        let series = key.lines == .ofEverySeries ? Labels() : series
+        let series = key.kind == .ofEverySeries ? Labels() : series
         if let count = state.withLock({ $0.counts[request]?[series] }) { return count }
         let query = query(for: key)
         while true {
@@ -58,12 +53,12 @@ final class CandidateCounts: Sendable {
             let narrowed = batch.map { query.narrowed(to: $0, derived: query.derivedLabels) }
             switch await evaluation.query(narrowed ?? query, time) {
             case .samples(let samples):
-                let covered = key.lines == .ofEverySeries ? [] : batch ?? candidates
+                let covered = key.kind == .ofEverySeries ? [] : batch ?? candidates
                 return remember(samples, of: covered + [series], for: request)[series] ?? 0
             case .unavailable(let reason):
                 throw RuleRun.Failure(query: reason, isUnavailable: true)
             case .failed(let reason):
-                guard key.lines != .ofEverySeries, batch?.count != 1 else {
+                guard key.kind != .ofEverySeries, batch?.count != 1 else {
                     throw RuleRun.Failure(query: reason)
                 }
                 // The result may have too many series, or the query may be too long.
@@ -78,7 +73,7 @@ final class CandidateCounts: Sendable {
     /// Returns the series to query together; nil for all that exist.
     private func batch(with series: Labels, _ key: Key, _ query: MetricQuery) -> [Labels]? {
         let (isTooWide, size) = state.withLock { ($0.tooWide.contains(key), $0.batchSize) }
-        guard key.lines != .ofEverySeries, isTooWide || query.selectsServices else { return nil }
+        guard key.kind != .ofEverySeries, isTooWide || query.selectsServices else { return nil }
         guard let position = positions[series] else { return [series] }
         return Array(candidates[(position / size * size)...].prefix(size))
     }
@@ -100,12 +95,9 @@ final class CandidateCounts: Sendable {
     }
 
     private func query(for key: Key) -> MetricQuery {
-        let moved = (key.lines == .failed ? queries.failed : queries.all).mapRanges { range in
+        measure.query(key.kind).mapRanges { range in
             range.range = key.span.length
             range.offset = range.offset.saturatingAdd(key.span.offset)
         }
-        guard key.lines == .ofEverySeries, case .vector(var sum) = moved else { return moved }
-        sum.grouping = nil
-        return .vector(sum)
     }
 }

@@ -9,15 +9,17 @@ struct SeriesCounts: Sendable {
         var offset: Int64 = 0
     }
 
-    enum Lines {
+    enum Kind {
         case all
-        /// Those in the numerator of a share.
-        case failed
+        /// The numerator of a share, or else the rule's measure.
+        case measured
+        /// A high quantile of the values whose level the rule measures.
+        case highLevel
         case ofEverySeries
     }
 
     struct Key: Hashable {
-        var lines: Lines
+        var kind: Kind
         var span: Span
     }
 
@@ -47,8 +49,8 @@ struct SeriesCounts: Sendable {
         if let other, other.time == known.time { known = other }
     }
 
-    mutating func count(_ lines: Lines, in span: Span) async throws(RuleRun.Failure) -> Double {
-        let key = Key(lines: lines, span: span)
+    mutating func count(_ kind: Kind, in span: Span) async throws(RuleRun.Failure) -> Double {
+        let key = Key(kind: kind, span: span)
         if let count = known.counts[key] { return count }
         let count = try await source.count(key, of: series, at: known.time, evaluation)
         known.counts[key] = count
@@ -60,4 +62,12 @@ extension SeriesCounts.Span {
     static let minute = 60 * Int64.nanosecondsPerSecond
     static let hour = 60 * minute
     static let day = 24 * hour
+    static let week = 7 * day
+    /// In a longer window, the times of day that are compared would overlap.
+    static let windowMax = 2 * hour
+
+    /// Returns the lengths through which a window grows.
+    static func lengths(from window: Int64) -> [Int64] {
+        Array(sequence(first: window) { 2 * $0 }.prefix { $0 <= windowMax })
+    }
 }

@@ -9,8 +9,6 @@ struct ErrorSurge: Equatable, Sendable {
     static let historyMinutes = 100
     private static let windows = [1, 2, 5, 10, 30]
     private static let countMin = 20
-    private static let meanFactor = 5.0
-    private static let peakFactor = 3
 
     var minutes: Int
     var count: Int
@@ -32,7 +30,7 @@ struct ErrorSurge: Equatable, Sendable {
             let usual = Double(before.reduce(0, +)) * scale
             let surge = ErrorSurge(minutes: minutes, count: count, usualCount: usual)
             // A short baseline may have had few occurrences by chance.
-            let isAboveMean = Double(count) >= meanFactor * (usual + 2 * scale)
+            let isAboveMean = Excess.isSignificant(Double(count), expected: usual + scale)
             return isAboveMean && surge.exceedsPeaks(of: before) ? surge : nil
         }
     }
@@ -43,9 +41,8 @@ struct ErrorSurge: Equatable, Sendable {
     }
 
     func exceedsPeaks(of counts: ArraySlice<Int>) -> Bool {
-        counts.indices.allSatisfy {
-            count >= Self.peakFactor * counts[$0...].prefix(minutes).reduce(0, +)
-        }
+        let peak = counts.indices.lazy.map { counts[$0...].prefix(minutes).reduce(0, +) }.max()
+        return Excess.isSignificant(Double(count), expected: Double(peak ?? 0))
     }
 }
 

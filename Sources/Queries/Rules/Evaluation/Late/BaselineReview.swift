@@ -64,8 +64,8 @@ struct BaselineReview: Sendable {
             let evaluation =
                 (last - step) / tick.interval < Self.instantStepsMax ? tick.evaluation : batched
             let time = step.saturatingSubtract(offset)
-            if let found = try await baseline.value(
-                of: labels, sample: samples[step], at: time, open: open, evaluation)
+            if let found = try await baseline.sample(
+                of: labels, value: samples[step], at: time, open: open, evaluation)?.value
             {
                 value = found
                 current = Period(first: current?.first ?? step, last: step)

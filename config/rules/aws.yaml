@@ -4,6 +4,7 @@ groups:
     interval: 1m
     # AWS delivers some files hours late.
     max_lateness: 24h
+    incidents: true
     rules:
       - alert: LoadBalancerErrors
         search: '{job="aws_alb"}'
@@ -27,6 +28,7 @@ groups:
   - name: cloudfront
     interval: 1m
     max_lateness: 24h
+    incidents: true
     rules:
       - alert: CloudFrontErrors
         search: '{job="aws_cloudfront"}'
@@ -41,6 +43,7 @@ groups:
 
   - name: aws delivery
     interval: 5m
+    incidents: true
     rules:
       # CloudFront is up to an hour late, and load balancers, CloudWatch, CloudTrail and flow logs less. S3 access logs take hours.
       - alert: LogsStopped

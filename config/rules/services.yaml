@@ -1,39 +1,79 @@
 # Alerts for any service. docs/start/production.md explains them.
+# aws.yaml has the rules for AWS's own logs, which arrive late.
 groups:
   - name: outages
     interval: 20s
+    incidents: true
     rules:
+      # Requests or jobs fail, or callers give up on them.
       - alert: ServiceOutage
-        # Leaves out the errors that any visitor can cause. aws.yaml covers AWS's access logs.
-        search: |
-          {service_name=~".+", service_name!~"ssh|sshd.*", job!~"aws_(alb|cloudfront|s3_access)"}
-            != `" failed (2: ` != `" failed (20: ` != `" failed (36: ` != `" is not found (2: ` != `" is forbidden`
-            != "forbidden by rule" != "while SSL handshaking, " != "limiting requests, " != "Primary script unknown"
-            != "File does not exist: " != "client denied by server" != "TLS handshake error from "
-            != "Invalid HTTP_HOST" != "RoutingError" != "NotFoundHttpException" != "NoResourceFoundException"
-            | detected_level != "debug"
-        # Failed requests and errors, but neither warnings nor requests with another status.
-        measure: count((is:5xx OR is:error) (status=5xx OR -level=warn) status!~"[234]..") / count() as error_rate
+        search: is:outcome -is:probe service!~"aws_(alb|cloudfront|s3_access)"
+        measure: failure_rate
         by: service
         above: 5%
         window: 2m
-        min_count: 5
+        unusual: true
+        keep_firing_for: 5m
+        labels: {severity: page}
+
+      # A route or a job that used to work mostly fails, however small its share of the traffic.
+      - alert: OperationFailing
+        search: is:outcome operation=* service!~"aws_(alb|cloudfront|s3_access)"
+        measure: failure_rate
+        by: service, operation
+        above: 50%
+        window: 2m
+        unusual: true
+        keep_firing_for: 5m
+        labels: {severity: page}
+
+      # A service logs errors but ends no request or job: it never logs any, or it cannot start.
+      - alert: ServiceOutage
+        search: service=*
+        measure: count(is:error)
+        by: service
+        above: 4
+        window: 2m
+        filter: count(is:outcome -is:probe) == 0
+        unusual: true
+        keep_firing_for: 5m
+        labels: {severity: page}
+
+      # The same for a service that is too quiet for that many errors.
+      - alert: ErrorsInARow
+        search: service=*
+        measure: count(is:error) / count() as error_rate
+        by: service
+        above: 40%
+        window: 2m
+        filter: count(is:outcome) == 0 and count(is:error) <= 4
         unusual: true
         keep_firing_for: 5m
         labels: {severity: page}
 
   - name: services
     interval: 1m
+    incidents: true
     rules:
-      - alert: LogsStopped
-        # AWS delivers its files late: aws.yaml has the rule for them.
-        search: '{service_name=~".+", job!~"aws_.+"}'
-        by: service
-        below: 1
-        window: 10m
-        filter: count() offset 15m >= 10
+      - alert: ServiceSlow
+        search: is:outcome operation_kind=request service!~"aws_(alb|cloudfront|s3_access)"
+        measure: median(operation_seconds)
+        by: service, operation
+        above: 1s
+        window: 2m
         unusual: true
         keep_firing_for: 5m
         labels: {severity: warning}
+
+      - alert: LogsStopped
+        search: '{service_name=~".+", job!~"aws_.+"}'
+        by: service
+        below: 1
+        window: 3m
+        filter: count() offset 10m >= 1
+        unusual: true
+        keep_firing_for: 5m
+        labels: {severity: warning}
+
       - record: service:errors:rate5m
         expr: sum by (service_name) (rate({service_name=~".+"} | errors [5m]))

@@ -120,14 +120,12 @@ struct UnusualRise {
         guard isFailing(older, of: whole, usual) else { return false }
         let middle = try await Self.tally(
             Span(length: half - step, offset: step), form, usual.levelMax, &before)
+        guard isFailing(middle, of: whole, usual) else { return false }
         let newest = try await Self.tally(Span(length: step), form, usual.levelMax, &before)
-        if isFailing(newest, of: whole, usual) {
-            return middle.all == 0 || isFailing(middle, of: whole, usual)
-        }
         // A service that hangs or has died almost stops logging.
         let usualEvents = usual.scaled(usual.past.good, to: newest)
-        return isFailing(middle, of: whole, usual)
-            && Excess.isSignificant(usualEvents, expected: newest.all)
+        return isFailing(newest, of: whole, usual)
+            || Excess.isSignificant(usualEvents, expected: newest.all)
     }
 
     /// The whole window has given the evidence, so a part needs only a step's share of it.

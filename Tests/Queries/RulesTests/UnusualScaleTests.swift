@@ -106,7 +106,7 @@ import Testing
 
     @Test(arguments: [(#"{job="shop"}"#, "route"), (#"{service_name=~".+"}"#, "service")])
     func `only the groups that have stopped fire`(search: String, by: String) async throws {
-        let logs = Logs(groups: 60, halfMinutes: Array(0..<42) + [361]) { group, age in
+        let logs = Logs(groups: 60, halfMinutes: Array(0..<44)) { group, age in
             group < 20 && age < 12 ? nil : "200"
         }
         let keys = "below: 1, window: 5m, filter: count() offset 10m >= 10, unusual: true"

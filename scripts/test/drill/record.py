@@ -21,6 +21,8 @@ class Phase:
     start: float = field(default_factory=time.time)
     repaired: float = math.inf
     end: float = math.inf
+    # When the alert on the load balancer's logs was first listed.
+    late_alert_fired: float = -math.inf
 
     @property
     def messages(self) -> list[Message]:

@@ -121,11 +121,14 @@ class Run:
             raise ServerError(f"the shop does not recover from {outage.name}")
         return phase
 
-    def await_page(self, phase: Phase, service: str, delay_seconds: float) -> None:
-        def is_paged() -> bool:
-            return any(page.service == service for page in phase.pages)
+    def await_late_alert(self, phase: Phase, name: str, delay_seconds: float) -> None:
+        def is_firing() -> bool:
+            alerts = self._second_user.get("/prometheus/api/v1/alerts")["data"]["alerts"]
+            firing = (alert for alert in alerts if alert["state"] == "firing")
+            return any(alert["labels"]["alertname"] == name for alert in firing)
 
-        self._wait(is_paged, delay_seconds + PAGE_SECONDS_MAX)
+        if self._wait(is_firing, delay_seconds + PAGE_SECONDS_MAX):
+            phase.late_alert_fired = time.time()
 
     def await_closing(self, phase: Phase, delay_seconds: float = 0) -> None:
         # Most of the drill is this wait, and fewer visitors save its CPU time.

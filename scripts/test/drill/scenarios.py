@@ -59,7 +59,7 @@ def on_the_stack(run: Run) -> None:
     run.live_a_day()
     run.settle()
     phase = run.suffer(OUTAGES[0], seconds_to_repair=180)
-    run.await_page(phase, load_balancer.NAME, load_balancer.DELIVERY_SECONDS)
+    run.await_late_alert(phase, "LoadBalancerErrors", load_balancer.DELIVERY_SECONDS)
     run.await_closing(phase, load_balancer.DELIVERY_SECONDS)
 
 

@@ -1,11 +1,9 @@
 """What a team gets from Sigyn as installed (docs/design/testing.md#the-drill)."""
 
 import re
-from collections import Counter
 
 import pytest
 
-from drill import load_balancer
 from drill.ecs_task import EcsTask
 from drill.incidents import BUGS, INCIDENTS, OUTAGES, Bug, Outage, wrong_causes
 from drill.installation import manual_blocks, manual_commands
@@ -109,17 +107,22 @@ class TestOutage:
     def test_page_has_value_unit_and_limit(self, record: Record, outage: Outage) -> None:
         when = r"(since \d|from [\d:]+ to [\d:]+ UTC, found late)"
         for page in record.phases[outage.name].pages:
-            assert re.search(rf"{page.service}: .*\d %.*\(limit \d+ %\) {when}", page.summary)
+            assert re.search(rf"{page.service}\b.*: .*\d.*\(limit \d+( %)?\) {when}", page.summary)
 
     @each_paged_outage
     def test_pages_within_two_minutes(self, record: Record, outage: Outage) -> None:
         assert record.phases[outage.name].seconds_until_paged <= 120
 
     @each_outage
-    def test_pages_at_most_once_per_affected_service(self, record: Record, outage: Outage) -> None:
-        pages = Counter(page.service for page in record.phases[outage.name].pages)
-        assert set(pages.values()) == {1}
-        assert pages.keys().isdisjoint(["export", *outage.healthy_services])
+    def test_pages_once_for_an_affected_service(self, record: Record, outage: Outage) -> None:
+        [page] = record.phases[outage.name].pages
+        assert page.service not in ("export", *outage.healthy_services)
+
+    @each_outage
+    def test_gives_one_chat_message(self, record: Record, outage: Outage) -> None:
+        messages = record.phases[outage.name].messages
+        alarms = [message.visible_text for message in messages if not message.is_resolution]
+        assert len(alarms) == 1, alarms
 
     @each_outage
     def test_closes_after_the_repair(self, record: Record, outage: Outage) -> None:
@@ -129,10 +132,10 @@ class TestOutage:
             assert page.closed and page.closed > phase.repaired
 
     @on(ON_STACK)
-    def test_names_the_cause_before_the_load_balancer_pages(self, record: Record) -> None:
+    def test_names_the_cause_before_the_load_balancer_fires(self, record: Record) -> None:
         phase = record.phases[OUTAGES[0].name]
         assert phase.names_cause and phase.page_names_cause
-        assert load_balancer.NAME in [page.service for page in phase.pages[1:]]
+        assert phase.late_alert_fired > phase.pages[0].time
 
 
 class TestFirstMessage:

@@ -12,7 +12,7 @@ CLOSE_SECONDS_MAX = 9 * MINUTE
 SILENCE_SECONDS_MAX = 15 * MINUTE
 # For the load balancer, whose files are late.
 LATE_SECONDS_MAX = 60 * MINUTE
-PAGING_RULES = ("ServiceOutage", "LoadBalancer")
+PAGING_RULES = ("ServiceOutage", "OperationFailing", "ErrorsInARow", "LoadBalancer")
 
 
 class Verdict:
@@ -31,8 +31,7 @@ class Verdict:
             if outage.fault.dies_after == 0:
                 yield self._judge_silence(outage)
                 continue
-            for service in _affected(outage):
-                yield _judge_page(outage, service, pages)
+            yield _judge_page(outage, pages)
         warnings = list(filter(self._is_false_warning, self._recipient.messages))
         for page in pages:
             yield f"false page at {page.time:.0f} s: {page.summary}", False
@@ -70,18 +69,18 @@ def _concerns(message: Message, outage: Outage) -> bool:
     return is_during and any(name in text for name in _affected(outage))
 
 
-def _judge_page(outage: Outage, service: str, pages: list[Page]) -> tuple[str, bool]:
+def _judge_page(outage: Outage, pages: list[Page]) -> tuple[str, bool]:
     """Takes the outage's first page out of `pages`. Any other then counts as false."""
-    name = f"{outage.fault.name} ({service}, at {outage.start:.0f} s)"
-    slack = LATE_SECONDS_MAX if service == LOAD_BALANCER else 0
-    own = (page for page in pages if page.service == service)
-    page = next((page for page in own if outage.start < page.time < outage.end + slack), None)
+    name = f"{outage.fault.name} ({outage.service.name}, at {outage.start:.0f} s)"
+    own = (page for page in pages if page.service in _affected(outage))
+    page = next((page for page in own if outage.start < page.time < outage.end), None)
     if not page:
         return f"{name}: no page", False
     pages.remove(page)
     if page.closed is None:
         return f"{name}: never closes", False
     paged, closed = page.time - outage.start, page.closed - outage.end
-    is_timely = paged <= PAGE_SECONDS_MAX + slack and 0 < closed <= CLOSE_SECONDS_MAX + slack
+    slack = LATE_SECONDS_MAX if LOAD_BALANCER in _affected(outage) else 0
+    is_timely = paged <= PAGE_SECONDS_MAX and 0 < closed <= CLOSE_SECONDS_MAX + slack
     text = f"{name}: pages after {paged:.0f} s, closes after {closed:.0f} s: {page.summary}"
-    return text, is_timely and "(limit 5 %)" in page.summary
+    return text, is_timely and "(limit " in page.summary

@@ -100,7 +100,8 @@ struct UnusualRise {
         let usual = try await usual(in: past)
         let expected = usual.expected(in: whole)
         guard Excess.isSignificant(whole.bad, expected: expected, minimum: minimumCount) else {
-            return whole.bad < Self.enoughBadEvents ? .undecided : .ordinary
+            let isRaised = whole.bad > Excess.tolerance * expected
+            return isRaised && whole.bad < Self.enoughBadEvents ? .undecided : .ordinary
         }
         guard try await lasts(whole, usual) else { return .undecided }
         if try await isScheduled(whole, usual) { return .ordinary }

@@ -59,7 +59,8 @@ import Testing
                 let time = Timestamp(seconds * 1e9)
                 baseline.keep([Labels()])
                 let sample = try await baseline.sample(
-                    of: Labels(), value: share > 0.05 ? share : nil, at: time, open: open, evaluation)
+                    of: Labels(), value: share > 0.05 ? share : nil, at: time, open: open,
+                    evaluation)
                 open = sample.map { Baseline.Open(since: open?.since ?? time, value: $0.value) }
                 if let sample { firing.append((seconds, sample)) }
             }
@@ -111,6 +112,7 @@ import Testing
             failures.append(traffic.failed.count { (begin...time).contains($0) })
         }
         failures.sort()
-        #expect(failures[failures.count / 2] <= 6 && failures[failures.count - 1] <= 10, "\(failures)")
+        #expect(
+            failures[failures.count / 2] <= 6 && failures[failures.count - 1] <= 10, "\(failures)")
     }
 }

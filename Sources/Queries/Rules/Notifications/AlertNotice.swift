@@ -127,7 +127,7 @@ public struct Notification: Equatable, Sendable {
 
     public var byteCount: Int {
         (notices + context).reduce(0) { sum, notice in
-            let links = notice.link.utf8.count + notice.silenceURL.utf8.count + (notice.causeQuery?.expression.utf8.count ?? 0)
+            let links = notice.link.utf8.count + notice.silenceURL.utf8.count + (notice.causeQuery?.byteCount ?? 0)
             return notice.annotations.reduce(sum + 256 + notice.labels.memoryBytes + links) { $0 + $1.value.utf8.count }
         }
     }

@@ -208,10 +208,15 @@ public final class QueryContext: Sendable {
     var traces: [PipelineTrace] { pipelines.withLock { $0 } }
 
     /// Cuts `time` into the parts that are distributed one after the other; each has about four slices for every node.
-    func rounds(of time: TimeRange, order: ScanRequest.Order = .oldestFirst, mayStopEarly: Bool = false) -> [TimeRange] {
+    func rounds(
+        of time: TimeRange, order: ScanRequest.Order = .oldestFirst, mayStopEarly: Bool = false,
+        grain: Int64 = 1
+    ) -> [TimeRange] {
         guard let distributor else { return [time] }
-        return limits.slicing(mayStopEarly: mayStopEarly).scaled(by: 4 * distributor.nodeCount).slices(
-            of: time, snapshot.extents(in: time), order: order)
+        var slicing = limits.slicing(mayStopEarly: mayStopEarly)
+        slicing.grain = grain
+        return slicing.scaled(by: 4 * distributor.nodeCount)
+            .slices(of: time, snapshot.extents(in: time), order: order)
     }
 
     /// Nil if the query's text and the values of its subqueries would not give a peer the same plan.

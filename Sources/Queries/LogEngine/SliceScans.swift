@@ -9,15 +9,19 @@ package struct SliceScans {
     private let context: QueryContext
     private let snapshot: any LogSnapshot
     private let order: ScanRequest.Order
+    private let grain: Int64
     /// The next one is last.
     private var pending: [TimeRange]
 
     package init(
         _ time: TimeRange, of snapshot: any LogSnapshot, _ context: QueryContext, order: ScanRequest.Order = .oldestFirst,
-        mayStopEarly: Bool = false
+        mayStopEarly: Bool = false, grain: Int64 = 1
     ) {
         (self.context, self.snapshot, self.order) = (context, snapshot, order)
-        pending = context.limits.slicing(mayStopEarly: mayStopEarly).slices(of: time, snapshot.extents(in: time), order: order).reversed()
+        self.grain = grain
+        var slicing = context.limits.slicing(mayStopEarly: mayStopEarly)
+        slicing.grain = grain
+        pending = slicing.slices(of: time, snapshot.extents(in: time), order: order).reversed()
     }
 
     /// The slices that are left.
@@ -44,7 +48,8 @@ package struct SliceScans {
 
     /// Returns false if the slice cannot be cut.
     private mutating func cutSmaller(_ slice: TimeRange) -> Bool {
-        let slicing = TimeSlicing(segments: max(1, snapshot.extents(in: slice).count / 4))
+        var slicing = TimeSlicing(segments: max(1, snapshot.extents(in: slice).count / 4))
+        slicing.grain = grain
         let cut = pending.map { [snapshot, order] in slicing.slices(of: $0, snapshot.extents(in: $0), order: order) }
         pending = cut.flatMap { $0.reversed() }
         return cut.last?.count != 1

@@ -168,7 +168,7 @@ final class Services: Sendable {
     private static func openStore(_ context: ServerContext, clock: WallClock) throws(StorageError) -> (LogStore, Cluster?) {
         let (config, address, log) = (context.loaded.config, context.clusterAddress, context.log)
         var options = config.storageOptions
-        options.enableErrorIndex()
+        options.enableDerivedObjects()
         options.readTagKeys = RewriteLedger.tagKeys
         (options.readMemory, options.maintenanceMemory) = (context.scheduler.pools.reads, context.scheduler.pools.maintenance)
         (options.openSegmentsMax, options.readRequestsMax) = (context.descriptors.segments, context.descriptors.bucketReads)

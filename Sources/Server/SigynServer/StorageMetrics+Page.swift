@@ -36,7 +36,13 @@ extension StorageMetrics {
         for task in MaintenanceTask.allCases {
             page.sample("sigyn_maintenance_failing", failingTasks.contains(task) ? 1 : 0, ["task": task.rawValue])
         }
-        page.gauge("sigyn_error_index_pending_segments", "Segments whose errors this node has yet to index.", Double(errorIndexBacklog))
+        page.gauge(
+            "sigyn_error_index_pending_segments",
+            "Segments whose errors or outcomes this node has yet to index.",
+            Double(errorIndexBacklog))
+        let summarizing = "sigyn_outcome_summary_cpu_seconds_total"
+        page.family(summarizing, .counter, "CPU time of flushes and merges for outcome summaries.")
+        page.sample(summarizing, outcomeSummarySeconds)
         page.gauge("sigyn_head_bytes", "Bytes of unflushed lines, metadata and labels.", Double(headBytes))
         page.gauge("sigyn_head_entries", "Unflushed entries.", Double(headEntries))
         page.gauge("sigyn_head_streams", "Streams with unflushed entries.", Double(headStreams))

@@ -90,6 +90,8 @@ public struct ScanHints: Sendable {
     public var errorStepEnd: (@Sendable (Timestamp) -> Timestamp)?
     /// Set if no other rows pass the caller's filters.
     public var errors: WantedErrors?
+    /// Set if the caller reads ``LogScan/summarizedOutcomes``. Their rows are then in no unit.
+    public var outcomes: WantedOutcomes?
 
     public init(columns: ScanColumns = .all, rowsMax: Int? = nil) {
         self.columns = columns
@@ -105,6 +107,7 @@ public struct ScanHints: Sendable {
         hints.rowsMax = nil
         hints.stepEnd = nil
         hints.usesErrorIndex = nil
+        hints.outcomes = nil
         return hints
     }
 
@@ -154,6 +157,8 @@ public protocol LogScan: Sendable {
     var planning: QueryStatistics { get }
     /// The errors among the rows that ``ScanHints/usesErrorIndex`` has left out, with the stream numbers of this scan.
     var indexedErrors: [ErrorIndex] { get }
+    /// The same for ``ScanHints/outcomes``. Each cell has the rows of one step, in which its slot lies.
+    var summarizedOutcomes: [OutcomeSummary] { get }
 
     /// For limit pushdown: returns a timestamp that bounds the first `rows` rows, unfiltered and in the order of the request, without
     /// reading lines. Nil if it is unknown, or there are fewer rows.

@@ -30,6 +30,8 @@ public struct TimeSlicing: Sendable {
     public var segments: Int
     /// For a query that may stop at its limit: the first slice has so many segments, and each next one four times as many.
     public var firstSegments: Int?
+    /// Slices are cut at multiples of so many nanoseconds.
+    public var grain: Int64 = 1
 
     /// An eighth of the memory for reads.
     public static var memoryBytesDefault: Int { Budget.current?.overhead.root.share(1.0 / 8, atMost: 256 << 20) ?? 256 << 20 }
@@ -41,8 +43,11 @@ public struct TimeSlicing: Sendable {
     /// The same for slices that so many nodes share.
     public func scaled(by nodes: Int) -> TimeSlicing {
         func scale(_ value: Int) -> Int { Int(Int64(value).saturatingMultiply(by: Int64(nodes))) }
-        return TimeSlicing(
-            rawBytes: scale(rawBytes), memoryBytes: scale(memoryBytes), segments: scale(segments), firstSegments: firstSegments)
+        var scaled = self
+        scaled.rawBytes = scale(rawBytes)
+        scaled.memoryBytes = scale(memoryBytes)
+        scaled.segments = scale(segments)
+        return scaled
     }
 
     /// Returns disjoint slices that cover `time`, in the order of the scan.
@@ -55,7 +60,7 @@ public struct TimeSlicing: Sendable {
         spans.sort { $0.first < $1.first }
         var (rest, slices) = (time, [TimeRange]())
         for cut in cuts(spans) {
-            let border = order == .oldestFirst ? cut : ~cut + 1
+            let border = (order == .oldestFirst ? cut : ~cut + 1) / grain * grain
             guard border > rest.start && border < rest.end else { continue }
             let (before, after) = (TimeRange(start: rest.start, end: border), TimeRange(start: border, end: rest.end))
             slices.append(order == .oldestFirst ? before : after)

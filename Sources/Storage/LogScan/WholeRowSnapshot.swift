@@ -27,6 +27,7 @@ public protocol UnindexedScan: LogScan {}
 extension UnindexedScan {
     public var planning: QueryStatistics { QueryStatistics() }
     public var indexedErrors: [ErrorIndex] { [] }
+    public var summarizedOutcomes: [OutcomeSummary] { [] }
 
     public func count(_ demand: CountRequest, _ take: (CountedRows) throws -> Void) throws -> [Bool] {
         units.map { _ in false }

@@ -28,7 +28,7 @@ public enum ErrorIndexObject {
     }
 
     /// A store that was rolled back uses the id of a segment again.
-    private static func identity(_ record: SegmentRecord) -> [UInt8] {
+    static func identity(_ record: SegmentRecord, edition: Int = edition) -> [UInt8] {
         var out: [UInt8] = []
         out.append(varint: edition)
         out.append(string: record.tenant)

@@ -45,24 +45,37 @@ extension StoreScan {
         indexedErrors = withExtendedLifetime(copy) { [joined.finish()] }
     }
 
-    /// Removes streams of a segment from the scan, and returns their errors. A stream stays if some
-    /// of its rows may be copies of an earlier segment's.
+    /// Removes streams of a segment from the scan, and returns their errors.
     private mutating func takeStreams(
         of source: Int, _ index: ErrorIndex, where accepts: (Labels, TimeRange) -> Bool
     ) -> ErrorIndex {
+        let covered = coveredStreams(of: source, where: accepts)
+        for local in covered.indices where covered[local] != nil { leaveOut(local, of: source) }
+        return index.selecting { covered[$0] }
+    }
+
+    /// Returns, for each stream of a segment for which a derived object holds, its number in the
+    /// scan and its time. It does not hold if some rows may be copies of an earlier segment's.
+    func coveredStreams(
+        of source: Int, where accepts: (Labels, TimeRange) -> Bool
+    ) -> [(stream: Int, time: TimeRange)?] {
         let table = readers[source].directory.streams
         var covered = [(stream: Int, time: TimeRange)?](repeating: nil, count: table.count)
         for local in 0..<table.count where numbers[source][local] >= 0 {
             let stream = Int(numbers[source][local])
-            let time = time(of: stream).intersection(
-                TimeRange(first: table.firsts[local], last: table.lasts[local]))
-            guard !duplicates.mayRepeat(stream, in: source), accepts(streams[stream], time)
+            let time = time(of: stream)
+            let stored = TimeRange(first: table.firsts[local], last: table.lasts[local])
+            guard !duplicates.mayRepeat(stream, in: source),
+                accepts(streams[stream], time.intersection(stored))
             else { continue }
             covered[local] = (stream, time)
-            numbers[source][local] = -1
-            planning.linesProcessed += Int(table.rows[local])
         }
-        return index.selecting { covered[$0] }
+        return covered
+    }
+
+    mutating func leaveOut(_ local: Int, of source: Int) {
+        numbers[source][local] = -1
+        planning.linesProcessed += Int(readers[source].directory.streams.rows[local])
     }
 
     /// Returns what is left of a request after the error index of a segment.

@@ -11,7 +11,7 @@ extension StoreScan {
         throws(StorageError) -> Bool
     {
         guard let stepEnd = hints.stepEnd, !request.isPlain, hints.times == nil, hints.rowsMax == nil else { return false }
-        if errorTimes[source] != nil { return false }
+        if errorTimes[source] != nil || unsummarizedTimes[source] != nil { return false }
         let block = readers[source].directory.blocks[number]
         for run in block.runs {
             let stream = Int(numbers[source][run.stream])

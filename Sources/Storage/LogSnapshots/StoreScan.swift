@@ -29,8 +29,11 @@ struct StoreScan: LogScan {
     var indexedErrors: [ErrorIndex] = []
     /// By segment with an error index, and by its own stream numbers: the times of ``ScanHints/errors``.
     var errorTimes: [Int: [Int: [Timestamp]]] = [:]
+    var summarizedOutcomes: [OutcomeSummary] = []
+    /// By segment, and by its own stream numbers: all that is left to read of a summarized stream.
+    var unsummarizedTimes: [Int: [Int: [TimeRange]]] = [:]
     let indexMemory = Budget.reservation()
-    /// Those of the plan, without the streams of a segment that `indexedErrors` cover.
+    /// Those of the plan, without the streams of a segment that its index or summary covers.
     var numbers: [[Int32]]
     let heads: [HeadColumns]
     let cache: SegmentCache
@@ -68,12 +71,14 @@ struct StoreScan: LogScan {
         if !hints.readsLines(for: request) { planning.bytesProcessed = 0 }
         planning.warnings = snapshot.view.gaps.warnings(in: request.time)
         try readErrorIndexes()
+        try readOutcomeSummaries()
         editCandidates = try findEditCandidates()
         try listUnits()
     }
 
     private mutating func listUnits() throws(StorageError) {
-        let sources = readers.enumerated().filter { indexedErrors.isEmpty || numbers[$0.offset].contains { $0 >= 0 } }
+        let hasAllStreams = indexedErrors.isEmpty && summarizedOutcomes.isEmpty
+        let sources = readers.enumerated().filter { hasAllStreams || numbers[$0.offset].contains { $0 >= 0 } }
         // By class of streams.
         let usualProbes = sources.isEmpty ? [] : classes.requests.map { SummaryProbe($0) }
         let indexedProbes = errorTimes.keys.first.map { source in classes.requests.map { SummaryProbe(narrowed($0, for: source)) } }
@@ -128,6 +133,7 @@ struct StoreScan: LogScan {
         var (rows, first, last) = (0, Timestamp.max, Timestamp.min)
         for run in block.runs where numbers[run.stream] >= 0 && request.time.overlaps(first: run.first, last: run.last) {
             guard classes.number(of: Int(numbers[run.stream])) == streamClass else { continue }
+            if isSummarized(run, in: source) { continue }
             rows += run.rows
             first = min(first, run.first)
             last = max(last, run.last)
@@ -265,6 +271,12 @@ struct StoreScan: LogScan {
             guard stream >= 0, classes.number(of: stream) == streamClass else { continue }
             let rows = batch.timestamps.rows(in: self.time(of: stream).intersection(time), of: start..<start + run.rows)
             if rows.isEmpty { continue }
+            if let parts = unsummarized(rows, of: run.stream, in: source, batch.timestamps) {
+                // A summarized stream has no copies.
+                if !parts.isEmpty { batch.runs.append(LogBatch.Run(stream: stream, rows: rows)) }
+                for part in parts { selection.add(part, without: []) }
+                continue
+            }
             let copies = try duplicates.duplicates(
                 stream: stream, source: source, rows: rows, in: (number, start), timestamps: batch.timestamps)
             statistics.duplicates += copies.count

@@ -116,12 +116,12 @@ public final class LogStore: Sendable {
         let budgets = MaintenanceBudgets(pool: options.maintenanceMemory)
         let indexer = HeadIndexer(state, cache: cache, budgets: budgets, options: options, clock: clock)
         let derived = DerivedWriter(catalog: catalog, stored: stored, budgets: budgets, options: options, report: report)
-        let errorIndexer = ErrorIndexer(catalog: catalog, derived: derived, options: options)
+        let segmentIndexer = SegmentIndexer(catalog: catalog, derived: derived, options: options)
         flusher = Flusher(
             state: state, catalog: catalog, repair: repair, budgets: budgets, failures: failures, options: options,
-            errorIndexer: errorIndexer, report: report)
+            indexer: segmentIndexer, report: report)
         merger = Merger(
-            state: state, catalog: catalog, repair: repair, cache: cache, errorIndexer: errorIndexer, budgets: budgets, options: options,
+            state: state, catalog: catalog, repair: repair, cache: cache, indexer: segmentIndexer, budgets: budgets, options: options,
             clock: clock, report: report)
         let failover = Failover(
             walObjects: SegmentStore(neighbours.logs), flusher: flusher, following: following,
@@ -271,7 +271,7 @@ public final class LogStore: Sendable {
     public var metrics: StorageMetrics {
         let (queued, reads) = (committer.queuedBytes, catalog.segmentObjects.scheduler?.counts ?? (running: 0, waiting: 0))
         let damagedSegments = damage.damagedSegments.count
-        let errorIndexBacklog = background.derived.pendingErrorIndexes
+        let errorIndexBacklog = background.derived.pendingSegments
         return state.withLock { state in
             var metrics = state.metrics
             let heads = state.wal.heads

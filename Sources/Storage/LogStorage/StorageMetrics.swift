@@ -38,6 +38,8 @@ public struct StorageMetrics: Sendable, Equatable {
     /// Those whose last pass has failed.
     public var failingTasks: [MaintenanceTask] = []
     public var errorIndexBacklog = 0
+    /// The CPU time of flushes and merges that has gone into outcome summaries.
+    public var outcomeSummarySeconds = 0.0
     public var headBytes = 0
     public var headEntries = 0
     public var headStreams = 0

@@ -82,6 +82,8 @@ public struct StorageOptions: Sendable {
     public var retentionGrace: Int64 = 24 * 3600 * Timestamp.nanosecondsPerSecond
     /// Finds the errors of a view with one segment or head, or returns nil if they are too many. Without it, segments get no error index.
     public var indexErrors: (@Sendable (TenantView) throws -> ErrorIndex?)?
+    /// The same for the outcome summary.
+    public var summarizeOutcomes: (@Sendable (TenantView) throws -> OutcomeSummary?)?
     /// Called before the first flush or merge, which without the keys would keep the unmasked retry of a masked entry.
     public var readTagKeys: TagKeyReader?
     /// Background flush, merge and retention; tests that turn the clock call them by hand.

@@ -23,7 +23,7 @@ public struct FuzzTarget: Sendable, CustomStringConvertible {
         .logql, .template, .pattern, .jsonPath, .regex, .pipeline, .pushJSON, .pushProtobuf, .snappy, .compressed, .otlp, .otlpJSON, .form,
         .timeParameters, .webSocket, .alb, .w3c, .event, .syslog, .cri, .segment, .storeQuery, .rules, .alloy, .applicationLine,
         .grpc,
-        .bulk, .lines, .plainSearch, .lineReader, .joiner, .export,
+        .bulk, .lines, .plainSearch, .lineReader, .joiner, .export, .outcomeSummary,
     ]
 
     public static func named(_ name: String) -> FuzzTarget? { all.first { $0.name == name } }

@@ -17,8 +17,8 @@ import Testing
         var parts = [Distribution(), Distribution()]
         for index in 0..<20_000 {
             let value = index % 10 == 0 ? 0 : Double(Int.random(in: -100...1000, using: &random))
-            exact.add(value)
-            parts[index % 2].add(value)
+            exact.add(value, times: 1)
+            parts[index % 2].add(value, times: 1)
             if index % 5000 == 0 { parts[0].compact() }
         }
         var whole = exact

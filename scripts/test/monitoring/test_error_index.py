@@ -184,7 +184,11 @@ class ErrorIndexTest(SharingTest):
     def indexes(self, node):
         directory = node.data / "error-index"
         files = files_below(directory).items()
-        return {directory / name: content for name, content in files if name.endswith(".eix")}
+        return {
+            directory / name: content
+            for name, content in files
+            if name.endswith(".eix") and not name.startswith("outcomes.")
+        }
 
     def indexed_node(self):
         node = self.node(**self.settings())

@@ -62,7 +62,9 @@ struct JoinedScans {
     private var exactSamplesPerField: Int {
         let memory = context.budget.memoryLimit
         let fitting = memory > 0 ? memory / (4 * QuantileSamples.sampleBytes) : .max
-        let sampledFields = list.items.flatMap(\.scan.fields).count { $0.detail == .samples }
+        let sampledFields = list.items.flatMap(\.scan.fields).count {
+            $0.detail == .samples || $0.detail == .percentiles
+        }
         return min(Self.exactSamplesMax, fitting) / max(1, sampledFields)
     }
 

@@ -48,6 +48,19 @@ struct ScanList {
             items[shared ?? items.count - 1].scan.fields.append(StatsScan.Field(name, detail))
         }
         items.swapAt(0, place(of: allLines).scan)
+        markPercentiles(among: clause.aggregates)
+    }
+
+    /// Lets the outcome summary serve the durations of which only counts and percentiles are read.
+    private mutating func markPercentiles(among aggregates: [StatsAggregate]) {
+        let ofDurations = aggregates.filter { $0.field == OutcomeLabel.seconds }
+        let exact = ofDurations.filter {
+            $0.function != .count && Self.detail(for: $0) != .samples
+        }
+        for (scan, field) in ofDurations.map(place)
+        where !exact.contains(where: { place(of: $0) == (scan, field) }) {
+            items[scan].scan.fields[field] = StatsScan.Field(OutcomeLabel.seconds, .percentiles)
+        }
     }
 
     func place(of aggregate: StatsAggregate) -> (scan: Int, field: Int) {

@@ -6,13 +6,17 @@ extension Tombstone {
     /// Of one stream; further ones extend the last.
     private static let periodsMax = 64
 
+    func mayCover(_ stream: Labels, in period: TimeRange) -> Bool {
+        !time.intersection(period).isEmpty && matching.matches(stream)
+    }
+
     /// Returns whether it may cover an error of a stream in some time. Its filters usually prune storage, so that this search costs far
     /// less than fingerprinting all errors again.
     func errorTest(for request: ScanRequest, in snapshot: any LogSnapshot) throws(StorageError)
         -> @Sendable (Labels, TimeRange) -> Bool
     {
         guard needsRows, !time.intersection(request.time).isEmpty else {
-            return { !time.intersection($1).isEmpty && matching.matches($0) }
+            return { mayCover($0, in: $1) }
         }
         do {
             let periods = try coveredErrors(within: request, of: snapshot)

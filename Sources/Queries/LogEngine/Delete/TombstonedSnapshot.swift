@@ -77,6 +77,11 @@ public struct TombstonedSnapshot: LogSnapshot {
             let tests = try all.map { (tombstone) throws(StorageError) in try tombstone.errorTest(for: request, in: inner) }
             hints.usesErrorIndex = { stream, time in accepts(stream, time) && !tests.contains { $0(stream, time) } }
         }
+        if let accepts = hints.outcomes?.accepts {
+            hints.outcomes?.accepts = { stream, time in
+                accepts(stream, time) && !all.contains { $0.mayCover(stream, in: time) }
+            }
+        }
         var edited = request
         edited.edits += all.map(\.edit)
         return TombstonedScan(
@@ -134,6 +139,7 @@ struct TombstonedScan: LogScan {
     var units: [ScanUnit] { inner.units }
     var planning: QueryStatistics { inner.planning }
     var indexedErrors: [ErrorIndex] { inner.indexedErrors }
+    var summarizedOutcomes: [OutcomeSummary] { inner.summarizedOutcomes }
 
     func need(ofEditsIn unit: Int) throws(StorageError) -> PendingEdit.Need? { try inner.need(ofEditsIn: unit) }
 

@@ -111,7 +111,7 @@ struct IndexedErrors: Sendable {
 
 extension Stage {
     /// Nil unless it is a label filter, or only drops the errors of such filters.
-    fileprivate var filteredNames: [String]? {
+    var filteredNames: [String]? {
         switch self {
         case .labelFilter(let filter): return filter.names
         case .drop(let labels):

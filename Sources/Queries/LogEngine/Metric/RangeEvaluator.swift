@@ -109,7 +109,7 @@ struct RangeEvaluator: Sendable {
         let kind = ShareTask.Kind.range(
             number: context.pipelineNumber, range: aggregation.range, grid: grid, exactSamplesMax: exact?.countMax ?? 0,
             stats: plan.quantity == nil ? plan.stats : nil)
-        for round in context.rounds(of: times) {
+        for round in context.rounds(of: times, grain: plan.sliceGrain) {
             try await context.evaluate(
                 round, of: plan.pipeline, task: { context.task(kind, of: plan.pipeline, in: round) },
                 local: { snapshot async throws(QueryError) in try await gather(round, of: snapshot, exact, into: &all) },
@@ -126,7 +126,7 @@ struct RangeEvaluator: Sendable {
     func gather(_ time: TimeRange, of snapshot: any LogSnapshot, _ exact: ExactSamples?, into all: inout RangePartial)
         async throws(QueryError)
     {
-        var scans = SliceScans(time, of: snapshot, context)
+        var scans = SliceScans(time, of: snapshot, context, grain: plan.sliceGrain)
         while let (_, scan) = try scans.next(plan.pipeline, scanHints) {
             try await gather(scan, exact, into: &all)
             try compactIfTooMany(&all, exact)
@@ -137,6 +137,10 @@ struct RangeEvaluator: Sendable {
     private var scanHints: ScanHints {
         let pipeline = plan.pipeline
         var hints = pipeline.scanHints
+        hints.outcomes?.readsDurations = plan.summarizedOutcomes?.readsDurations == true
+        hints.outcomes?.stepEnd = { [panes, offset = aggregation.offset] in
+            panes.pane(at: $0, offset: offset).sameTo
+        }
         let ordersSamples = [.firstOverTime, .lastOverTime, .rateCounter].contains(aggregation.operation)
         let readsTime = ordersSamples || pipeline.dependsOnRange || pipeline.steps.contains(where: \.effects.readsTime)
         if readsTime || !pipeline.passes.contains(.pushProjection) { return hints }
@@ -186,6 +190,9 @@ struct RangeEvaluator: Sendable {
             }
             try merge(&worker.sink)
         }
+        if let worker = try takeOutcomes(of: scan, exact, afterEachPart: mergeIfLarge) {
+            workers.append(worker)
+        }
         for index in workers.indices {
             context.add(workers[index].pipeline, passed: workers[index].sink.passed)
             try merge(&workers[index].sink)
@@ -208,6 +215,28 @@ struct RangeEvaluator: Sendable {
             }
             return (worker, units)
         } catch { throw error as? QueryError ?? context.failure(error as? StorageError ?? StorageError(.unavailable, "\(error)")) }
+    }
+
+    /// Returns a worker with the rows that storage has found in outcome summaries.
+    @inline(never)
+    private func takeOutcomes(
+        of scan: any LogScan, _ exact: ExactSamples?,
+        afterEachPart: (inout RangeSink) throws(QueryError) -> Void
+    ) throws(QueryError) -> Worker? {
+        let summaries = scan.summarizedOutcomes
+        guard let outcomes = plan.summarizedOutcomes, !summaries.isEmpty else { return nil }
+        var filtering = self
+        filtering.plan.pipeline = outcomes.filters
+        var worker = try filtering.worker(exact)
+        for summary in summaries {
+            try worker.sink.take(
+                summary, as: outcomes.rows(of: summary), streams: scan.streams,
+                through: &worker.pipeline)
+            try afterEachPart(&worker.sink)
+        }
+        // The counts of its stages do not fit the plan that `explain` prints.
+        worker.pipeline = RowPipeline(plan.pipeline)
+        return worker
     }
 
     private func worker(_ exact: ExactSamples? = nil, sharesStages: Bool = true) throws(QueryError) -> Worker {

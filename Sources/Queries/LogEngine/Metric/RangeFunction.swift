@@ -66,7 +66,8 @@ extension StatsScan.Field {
         switch detail {
         case .sums: RangeFunction(FieldSumStates.self) { state, _ in Double(state.tally.lines) }
         case .distinctValues: RangeFunction(FieldSketchStates.self) { state, _ in Double(state.tally.lines) }
-        case .samples: RangeFunction(FieldSampleStates.self, compaction: .beyondExactSamples) { state, _ in Double(state.tally.lines) }
+        case .samples, .percentiles:
+            RangeFunction(FieldSampleStates.self, compaction: .beyondExactSamples) { state, _ in Double(state.tally.lines) }
         }
     }
 }

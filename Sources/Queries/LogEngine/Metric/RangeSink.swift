@@ -311,15 +311,58 @@ struct RangeSink: RowSink {
 
     /// Takes rows that storage has counted. The stages run on one row of each kind.
     mutating func take(_ counted: CountedRows, streams: StreamList, through pipeline: inout RowPipeline) throws(QueryError) {
-        countedGroups = []
-        try pipeline.run(counted.kinds, streams: streams, into: &self)
-        let groups = countedGroups.take() ?? []
+        let groups = try groups(ofKinds: counted.kinds, streams, &pipeline)
         for total in counted.totals {
             guard let group = groups[total.kind] else { continue }
             passed += total.rows
             try add(countsBytes ? Double(total.bytes) : 0, rows: total.rows, to: group, total.pane)
         }
         try checkSeriesLimit()
+    }
+
+    /// Takes the cells of a summary. The stages run on the row of each series.
+    mutating func take(
+        _ summary: OutcomeSummary, as rows: LogBatch, streams: StreamList,
+        through pipeline: inout RowPipeline
+    ) throws(QueryError) {
+        let groups = try groups(ofKinds: rows, streams, &pipeline)
+        // Rows without a duration are counted, but are no samples.
+        let untimedValue: Double? =
+            switch measure {
+            case .fields: MeasuredValue(.absent).sample
+            case .counts: 0
+            case .samples, .distinct: nil
+            }
+        var bins: [(bucket: Int, rows: Int)] = []
+        for case (let series, let group?) in zip(summary.series, groups) {
+            try tick(series.cells.count)
+            for cell in summary.cells[series.cells] {
+                let pane = panes.pane(at: cell.slot.time.start, offset: offset).number
+                var untimed = Int(cell.rows)
+                bins.removeAll(keepingCapacity: true)
+                DurationHistogram.forEachBin(of: cell.durations, in: summary.bins) {
+                    bins.append(($0, $1))
+                }
+                for (bucket, rows) in bins {
+                    try add(DurationHistogram.seconds(of: bucket), rows: rows, to: group, pane)
+                    untimed -= rows
+                }
+                passed += Int(cell.rows) - (untimedValue == nil ? untimed : 0)
+                if let untimedValue, untimed > 0 {
+                    try add(untimedValue, rows: untimed, to: group, pane)
+                }
+            }
+        }
+        try checkSeriesLimit()
+    }
+
+    /// Returns the group of each run, which has one row; nil if it does not pass.
+    private mutating func groups(
+        ofKinds kinds: LogBatch, _ streams: StreamList, _ pipeline: inout RowPipeline
+    ) throws(QueryError) -> [Int?] {
+        countedGroups = []
+        try pipeline.run(kinds, streams: streams, into: &self)
+        return countedGroups.take() ?? []
     }
 
     @inline(__always)

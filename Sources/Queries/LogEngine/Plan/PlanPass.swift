@@ -20,7 +20,7 @@ public enum PlanPass: String, Sendable, CaseIterable {
     case pushLimit = "push-limit"
     /// Aggregates rows directly into the groups of the result, and drops groups that cannot be in it.
     case pushAggregation = "push-aggregation"
-    /// Takes counts from the indexes of segments.
+    /// Takes counts from the indexes and summaries of segments. Percentiles of outcomes may differ by 2 %.
     case countFromIndex = "count-from-index"
     /// Reuses the parts of an earlier result that cannot have changed.
     case cacheResults = "cache-results"

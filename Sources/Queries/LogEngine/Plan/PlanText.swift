@@ -51,6 +51,7 @@ struct PlanText {
                 aggregation.countedLabel.map { "of \($0)" },
                 aggregation.unwrap.map { "unwrap \($0.label)" }, range.countsFromIndex ? "from stored counts where possible" : nil,
                 range.indexedErrors == nil ? nil : "from the error index where possible",
+                range.summarizedOutcomes == nil ? nil : "from the outcome summary where possible",
                 traces.first?.usedCache == true ? "partly from the result cache" : nil, range.isCacheable ? nil : "not cacheable",
                 traces.first.flatMap { $0.extraPasses > 0 ? "groups in \($0.extraPasses + 1) passes" : nil },
             ]

@@ -18,6 +18,8 @@ struct RangePlan: Sendable {
     var best: (count: Int, greatest: Bool)?
     /// Set if segments need not be read where they have an error index.
     private(set) var indexedErrors: IndexedErrors?
+    /// The same for the outcome summary.
+    private(set) var summarizedOutcomes: SummarizedOutcomes?
     /// `new_errors` is around it, which also depends on all earlier lines.
     var findsNewErrors = false
     /// Supersedes the operation of `aggregation`.
@@ -92,14 +94,20 @@ struct RangePlan: Sendable {
             var names = RowNames()
             _ = try UnwrapStage(unwrap, names: &names)
         }
-        if measured.isEmpty, !aggregation.countsBytes, case .by(let names) = grouping {
-            // A dashboard's empty search box is such a filter.
-            let noOps = pipeline.removed.filter { $0.pass == .removeNoOps }.map(\.stage)
-            var log = aggregation.log
-            log.stages.removeAll(where: noOps.contains)
+        guard !aggregation.countsBytes, case .by(let names) = grouping else { return }
+        // A dashboard's empty search box is such a filter.
+        let noOps = pipeline.removed.filter { $0.pass == .removeNoOps }.map(\.stage)
+        var log = aggregation.log
+        log.stages.removeAll(where: noOps.contains)
+        if measured.isEmpty {
             indexedErrors = try IndexedErrors(log, reading: names, for: demand, passes: passes)
             if indexedErrors?.isCountable == false { indexedErrors = nil }
             pipeline.scanHints.usesErrorIndex = indexedErrors?.accepts
+        }
+        if measured.isEmpty || measuresOnlyDurationRanks {
+            summarizedOutcomes = try SummarizedOutcomes(
+                log, by: names, readsDurations: !measured.isEmpty, for: demand, passes: passes)
+            pipeline.scanHints.outcomes = summarizedOutcomes?.wanted
         }
     }
 

@@ -6,8 +6,10 @@ protocol StatsState: Accumulator {
     var tally: ValueTally { get }
 
     /// Nil without numbers of this unit. Durations are in nanoseconds.
+    ///
+    /// - Parameter context: is warned of an approximation.
     func value(
-        of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext
+        of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext?
     ) -> Double?
 }
 
@@ -19,15 +21,15 @@ extension RowCount: StatsState {
     }
 
     func value(
-        of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext
+        of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext?
     ) -> Double? { nil }
 }
 
 /// The accumulators for the values of one unit.
 protocol UnitState: Accumulator {
-    mutating func add(_ number: Double)
+    mutating func add(_ number: Double, times: Int)
     mutating func addZeros(_ count: Int)
-    func value(of function: StatsAggregate.Function, _ context: QueryContext) -> Double?
+    func value(of function: StatsAggregate.Function, _ context: QueryContext?) -> Double?
 }
 
 /// All aggregates of one field. Durations are kept apart from other numbers, and bare zeros, which
@@ -51,11 +53,11 @@ struct FieldState<Part: UnitState>: StatsState {
     mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
         for sample in samples {
             let value = MeasuredValue(sample: sample.value)
-            tally.add(value)
+            tally.add(value, lines: sample.rows)
             if value.kind == .duration {
-                durations.add(value.number)
+                durations.add(value.number, times: sample.rows)
             } else if value.kind == .size || value.number != 0 {
-                numbers.add(value.number)
+                numbers.add(value.number, times: sample.rows)
             }
         }
     }
@@ -78,7 +80,7 @@ struct FieldState<Part: UnitState>: StatsState {
     }
 
     func value(
-        of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext
+        of function: StatsAggregate.Function, unit: StatsUnit, _ context: QueryContext?
     ) -> Double? {
         let part = part(of: unit)
         return part.isEmpty ? nil : part.value(of: function, context)
@@ -102,12 +104,12 @@ struct SumAndExtremes: UnitState, BitwiseCopyable {
     func clamped(_ value: Double) -> Double { min(extremes.greatest, max(extremes.least, value)) }
 
     mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
-        for sample in samples { add(sample.value) }
+        for sample in samples { add(sample.value, times: sample.rows) }
     }
 
     @inline(__always)
-    mutating func add(_ number: Double) {
-        total.merge(ValueSum(count: 1, sum: number))
+    mutating func add(_ number: Double, times: Int) {
+        total.merge(ValueSum(count: times, sum: number * Double(times)))
         extremes.add(number)
     }
 
@@ -121,7 +123,7 @@ struct SumAndExtremes: UnitState, BitwiseCopyable {
         extremes.merge(other.extremes)
     }
 
-    func value(of function: StatsAggregate.Function, _ context: QueryContext) -> Double? {
+    func value(of function: StatsAggregate.Function, _ context: QueryContext?) -> Double? {
         switch function {
         case .sum: total.sum
         case .mean: total.sum / Double(total.count)
@@ -152,13 +154,13 @@ struct Distribution: UnitState {
     var samplesWithZeros: QuantileSamples { samples.filledWithZeros(to: summary.total.count) }
 
     mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
-        for sample in samples { add(sample.value) }
+        for sample in samples { add(sample.value, times: sample.rows) }
     }
 
     @inline(__always)
-    mutating func add(_ number: Double) {
-        summary.add(number)
-        samples.add(number)
+    mutating func add(_ number: Double, times: Int) {
+        summary.add(number, times: times)
+        samples.add(number, times: times)
     }
 
     /// The samples get them only for a quantile.
@@ -178,12 +180,12 @@ struct Distribution: UnitState {
         samples.encode(&out)
     }
 
-    func value(of function: StatsAggregate.Function, _ context: QueryContext) -> Double? {
+    func value(of function: StatsAggregate.Function, _ context: QueryContext?) -> Double? {
         guard case .quantile(let rank) = function else {
             return summary.value(of: function, context)
         }
         if !samples.weights.isEmpty {
-            context.warn("percentiles of so many lines are approximate, within 1 %")
+            context?.warn("percentiles of so many lines are approximate, within 1 %")
         }
         let all = samplesWithZeros
         if all.isEmpty { return nil }
@@ -194,11 +196,11 @@ struct Distribution: UnitState {
 /// Its numbers are ``ValueHash``es, which are never 0.
 extension DistinctSketch: UnitState {
     @inline(__always)
-    mutating func add(_ number: Double) { insert(UInt32(number)) }
+    mutating func add(_ number: Double, times: Int) { insert(UInt32(number)) }
 
     mutating func addZeros(_ count: Int) {}
 
-    func value(of function: StatsAggregate.Function, _ context: QueryContext) -> Double? {
+    func value(of function: StatsAggregate.Function, _ context: QueryContext?) -> Double? {
         estimate
     }
 }

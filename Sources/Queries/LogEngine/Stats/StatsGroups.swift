@@ -181,7 +181,9 @@ extension StatsState {
         if case .count = aggregate.function {
             return Double(aggregate.field == nil ? tally.lines : tally.values)
         }
-        guard let value = value(of: aggregate.function, unit: unit, context), value.isFinite else {
+        // The percentiles of outcomes are documented as approximate at any number of lines.
+        let warned = aggregate.field == OutcomeLabel.seconds ? nil : context
+        guard let value = value(of: aggregate.function, unit: unit, warned), value.isFinite else {
             return nil
         }
         return unit == .seconds ? value / 1e9 : value

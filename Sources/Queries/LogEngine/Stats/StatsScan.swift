@@ -7,6 +7,8 @@ import LogScan
 package struct StatsScan: Equatable, Sendable {
     package enum Detail: UInt8, Sendable {
         case sums, samples, distinctValues
+        /// Samples of which no sum or extreme is read, so that a histogram can replace them.
+        case percentiles
     }
 
     package struct Field: Equatable, Sendable {

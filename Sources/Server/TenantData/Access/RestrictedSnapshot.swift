@@ -58,6 +58,7 @@ private struct RestrictedScan: LogScan {
     var units: [ScanUnit] { inner.units }
     var planning: QueryStatistics { Self.visiblePart(of: inner.planning) }
     var indexedErrors: [ErrorIndex] { inner.indexedErrors }
+    var summarizedOutcomes: [OutcomeSummary] { inner.summarizedOutcomes }
 
     func time(ofRow rows: Int) throws(StorageError) -> Timestamp? { try inner.time(ofRow: rows) }
 

@@ -4,8 +4,9 @@ import LogSnapshots
 import LogStorage
 
 extension StorageOptions {
-    /// Lets the store build error indexes with the engine's stages.
-    public mutating func enableErrorIndex() {
+    /// Lets the store build error indexes and outcome summaries with the engine.
+    public mutating func enableDerivedObjects() {
         indexErrors = { try ErrorIndex.build(from: StoreSnapshot($0)) }
+        summarizeOutcomes = { try OutcomeSummary.build(from: StoreSnapshot($0)) }
     }
 }

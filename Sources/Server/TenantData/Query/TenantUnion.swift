@@ -98,6 +98,7 @@ private struct TenantUnionScan: LogScan {
     let streams: StreamList
     let units: [ScanUnit]
     let indexedErrors: [ErrorIndex]
+    let summarizedOutcomes: [OutcomeSummary]
     private let scans: [any LogScan]
     private let order: ScanRequest.Order
     var planning: QueryStatistics {
@@ -128,6 +129,9 @@ private struct TenantUnionScan: LogScan {
         units = found.map(\.unit)
         scans = parts.map(\.scan)
         indexedErrors = zip(parts, starts).flatMap { part, start in part.scan.indexedErrors.map { $0.selecting { (start + $0, .all) } } }
+        summarizedOutcomes = zip(parts, starts).flatMap { part, start in
+            part.scan.summarizedOutcomes.map { $0.selecting { (start + $0, .all) } }
+        }
         sources = found.map { ($0.scan, $0.number, $0.firstStream) }
     }
 

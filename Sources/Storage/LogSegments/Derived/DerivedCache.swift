@@ -72,13 +72,23 @@ public final class DerivedCache: Sendable {
     public func forEachErrorIndex(
         of segments: [LiveSegment], _ body: (_ number: Int, ErrorIndex) throws(StorageError) -> Void
     ) throws(StorageError) {
+        try forEach(.errorIndex, of: segments) { (number, contents) throws(StorageError) in
+            if case .errorIndex(let index) = contents { try body(number, index) }
+        }
+    }
+
+    /// Visits the object of this kind of each of the segments that has one.
+    public func forEach(
+        _ kind: DerivedObject.Kind, of segments: [LiveSegment],
+        _ body: (_ number: Int, DerivedObject.Contents) throws(StorageError) -> Void
+    ) throws(StorageError) {
         guard let objects = segments.first?.objects else { return }
         let numbers = segments.indices.filter {
             ErrorIndexObject.isWorthwhile(segments[$0].record, isLocal: !segments[$0].isRemote)
         }
-        let wanted = numbers.map { DerivedObject(errorIndexOf: segments[$0].record) }
+        let wanted = numbers.map { DerivedObject(kind, of: segments[$0].record) }
         try forEach(of: wanted, in: objects) { (place, contents) throws(StorageError) in
-            if case .errorIndex(let index) = contents { try body(numbers[place], index) }
+            if let contents { try body(numbers[place], contents) }
         }
     }
 
@@ -120,7 +130,7 @@ public final class DerivedCache: Sendable {
                     .warning, message, ["object": name, "error": "\(error)"])
                 problem.withLock { $0 = warning }
             }
-            if object.kind != .errorIndex {
+            if !object.kind.isPerSegment {
                 keep(.missing(until: .now + Self.missingInterval), for: name, bytes: 256)
             }
             return nil

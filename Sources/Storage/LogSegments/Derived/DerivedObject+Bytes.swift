@@ -3,7 +3,7 @@ import LogColumns
 import LogModel
 import LogScan
 
-/// The stored forms (docs/format/summary.md and error-index.md).
+/// The stored forms (docs/format/summary.md, outcome-summary.md and error-index.md).
 extension DerivedObject {
     /// The maximum size of a decompressed summary.
     private static let summaryBytesMax = 64 << 20
@@ -20,6 +20,8 @@ extension DerivedObject {
         case .errorIndex(let index): return ErrorIndexObject.encode(index, of: records[0])
         case .omitted where kind == .errorIndex: return ErrorIndexObject.encode(nil, of: records[0])
         case .omitted: break
+        case .outcomeSummary(let summary):
+            OutcomeSummaryObject.encode(summary, of: records[0], &body)
         case .errorSummary(let summary): summary.encode(&body)
         case .labelSummary(let table):
             StreamTableCodec.encode(table, version: SegmentFormat.fieldsVersion, &body)
@@ -27,7 +29,8 @@ extension DerivedObject {
         var raw: [UInt8] = []
         raw.append(counted: summaryIdentity)
         if raw.count + body.count <= Self.summaryBytesMax { raw += body }
-        let packed = Zstd().compress(raw, level: 3)
+        let level = kind == .outcomeSummary ? OutcomeSummaryObject.compressionLevel : 3
+        let packed = Zstd().compress(raw, level: level)
         var out = Self.magic
         out.append(uint32: Self.version)
         out.append(uint32: UInt32(raw.count))
@@ -45,6 +48,10 @@ extension DerivedObject {
             guard try reader.bytes(count: reader.varintCount()).elementsEqual(summaryIdentity)
             else { throw FormatError(.invalid("a summary of other segments"), at: 0) }
             if reader.atEnd { return .omitted }
+            if kind == .outcomeSummary {
+                return .outcomeSummary(
+                    try OutcomeSummaryObject.decode(&reader, of: records[0], memory: memory))
+            }
             if case .errorSummary = kind { return .errorSummary(try ErrorSummary(&reader)) }
             return .labelSummary(
                 try StreamTableCodec.decode(

@@ -10,15 +10,18 @@ import LogScan
 public struct DerivedObject: Sendable {
     public enum Kind: Sendable, Hashable {
         /// For one segment.
-        case errorIndex
+        case errorIndex, outcomeSummary
         /// For the segments that begin on this UTC day.
         case labelSummary(day: Int64)
         /// For the segments that overlap ``ErrorSummary/period(of:length:)``.
         case errorSummary(firstDay: Int64, length: Int64)
+
+        public var isPerSegment: Bool { self == .errorIndex || self == .outcomeSummary }
     }
 
     public enum Contents: Sendable {
         case errorIndex(ErrorIndex)
+        case outcomeSummary(OutcomeSummary)
         case labelSummary(StreamTable)
         case errorSummary(ErrorSummary)
         /// The segments have to be read, for example because they have too many errors.
@@ -27,6 +30,7 @@ public struct DerivedObject: Sendable {
         var memoryBytes: Int {
             switch self {
             case .errorIndex(let index): index.memoryBytes
+            case .outcomeSummary(let summary): summary.memoryBytes
             case .labelSummary(let table): table.memoryBytes
             case .errorSummary(let summary): summary.memoryBytes
             case .omitted: 0
@@ -45,10 +49,17 @@ public struct DerivedObject: Sendable {
     public let records: [SegmentRecord]
     public let name: String
 
-    public init(errorIndexOf record: SegmentRecord) {
-        kind = .errorIndex
+    public init(_ kind: Kind, of record: SegmentRecord) {
+        precondition(kind.isPerSegment)
+        self.kind = kind
         records = [record]
-        name = ErrorIndexObject.name(record)
+        name =
+            kind == .errorIndex ? ErrorIndexObject.name(record) : OutcomeSummaryObject.name(record)
+    }
+
+    /// Returns the objects that describe only this segment.
+    public static func all(of record: SegmentRecord) -> [DerivedObject] {
+        [DerivedObject(.errorIndex, of: record), DerivedObject(.outcomeSummary, of: record)]
     }
 
     /// Returns nil if a summary is not worthwhile.
@@ -78,7 +89,7 @@ public struct DerivedObject: Sendable {
     /// The stored size is unknown until the object has been read.
     var estimatedBytes: Int {
         let streams = records.lazy.map(\.streams).max() ?? 0
-        return 4096 + (kind == .errorIndex ? records[0].rows / 4 : 64 * min(streams, 1 << 20))
+        return 4096 + (kind.isPerSegment ? records[0].rows / 4 : 64 * min(streams, 1 << 20))
     }
 
     // MARK: Names
@@ -115,7 +126,8 @@ public struct DerivedObject: Sendable {
             else { return [] }
             return [object]
         }
-        let file = name.utf8.drop { $0 != UInt8(ascii: "/") }.dropFirst()
+        let separator = UInt8(ascii: name.hasPrefix(OutcomeSummaryObject.prefix) ? "." : "/")
+        let file = name.utf8.drop { $0 != separator }.dropFirst()
         guard let dash = file.lastIndex(of: UInt8(ascii: "-")) else { return [] }
         let number = String(decoding: file[..<dash], as: UTF8.self)
         if name.hasPrefix(labelPrefix), let day = Int64(number) {
@@ -123,12 +135,12 @@ public struct DerivedObject: Sendable {
             return days.compactMap { DerivedObject(labelSummaryOf: $0) }
         }
         guard let id = UInt64(number), let record = index[id: id] else { return [] }
-        return [DerivedObject(errorIndexOf: record)]
+        return all(of: record)
     }
 
     /// Returns all objects that these segments may have.
     public static func all(in index: SegmentIndex) -> [DerivedObject] {
-        var objects = index.map { DerivedObject(errorIndexOf: $0) }
+        var objects = index.flatMap { all(of: $0) }
         for days in index.tenants.values {
             objects += days.compactMap { DerivedObject(labelSummaryOf: $0) }
             for length in ErrorSummary.lengths {

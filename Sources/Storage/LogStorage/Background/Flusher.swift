@@ -16,7 +16,7 @@ struct Flusher: Sendable {
     let budgets: MaintenanceBudgets
     let failures: FailureRecord
     let options: StorageOptions
-    let errorIndexer: ErrorIndexer
+    let indexer: SegmentIndexer
     let report: @Sendable (StorageEvent) -> Void
 
     /// Flushes the oldest sealed head and answers it: log files up to its last one may go. Nil: there was none.
@@ -32,8 +32,8 @@ struct Flusher: Sendable {
                 return head
             }
             var change = CatalogChange(adding: try write(head), flushedLog: head.flushedLog)
-            do { try errorIndexer.index(change.adding, flushedFrom: head) } catch {
-                report(StorageEvent(.debug, "cannot index errors during a flush, the segment is indexed later", ["error": "\(error)"]))
+            do { try indexer.index(change.adding, flushedFrom: head) } catch {
+                report(StorageEvent(.debug, "cannot index errors or outcomes during a flush, the segment is indexed later", ["error": "\(error)"]))
             }
             let storedBytes = change.adding.reduce(0) { $0 + $1.storedBytes }
             change.node = state.withLock { $0.cluster.node }

@@ -11,7 +11,7 @@ struct Merger: Sendable {
     let catalog: CatalogWriter
     let repair: CatalogRepair
     let cache: SegmentCache
-    let errorIndexer: ErrorIndexer
+    let indexer: SegmentIndexer
     let budgets: MaintenanceBudgets
     let options: StorageOptions
     let clock: WallClock
@@ -156,8 +156,8 @@ struct Merger: Sendable {
             guard let merged = try budgets.run(.merge, rawBytes: rawBytes, { try merge(groups) }) else { return nil }
             isWritten = true
             for group in groups {
-                do { try errorIndexer.join(group.sources, into: merged) } catch {
-                    report(StorageEvent(.debug, "cannot join error indexes, the segment is indexed again", ["error": "\(error)"]))
+                do { try indexer.join(group.sources, into: merged) } catch {
+                    report(StorageEvent(.debug, "cannot join indexes or summaries, the segment is indexed again", ["error": "\(error)"]))
                 }
             }
             try commit(merged, replacing: sources, reason, merges: groups.count { $0.sources.count > 1 })

@@ -6,7 +6,7 @@ import LogSegments
 /// The derived objects that may be missing, and the order in which they are built.
 struct DerivedBacklog {
     /// Beyond this, `stored` is dropped, which only costs a request for an object that exists.
-    private static let storedPerSegmentMax = 2
+    private static let storedPerSegmentMax = 4
 
     /// The division of the work when the stored objects were listed.
     let work: SharedWork?
@@ -24,9 +24,11 @@ struct DerivedBacklog {
         self.stored = stored
     }
 
-    var pendingErrorIndexes: Int { pending.count { $0.kind == .errorIndex } }
+    var pendingSegments: Int {
+        Set(pending.lazy.filter(\.kind.isPerSegment).map { $0.records[0].id }).count
+    }
 
-    /// Notes what has changed, and returns the error indexes and label summaries to examine.
+    /// Notes what has changed, and returns the objects of segments and the label summaries to examine.
     ///
     /// - Parameter failures: the objects that queries could not read.
     mutating func follow(
@@ -40,13 +42,13 @@ struct DerivedBacklog {
             let later = days[days.partition { $0.number <= first }...].prefix { $0.number <= last }
             for day in [first] + later.map(\.number) { postpone(day, of: record, until: quietAt) }
         }
-        var due = added.map { DerivedObject(errorIndexOf: $0) }
+        var due = added.flatMap { DerivedObject.all(of: $0) }
         due += finished.compactMap { index.day($0.day, of: $0.tenant) }
             .compactMap { DerivedObject(labelSummaryOf: $0) }
         for object in failures.compactMap({ DerivedObject.named($0, in: index) }) {
             let wasStored = stored.remove(object.name) != nil
             switch object.kind {
-            case .errorIndex: due.append(object)
+            case .errorIndex, .outcomeSummary: due.append(object)
             case .errorSummary(let day, _): postpone(day, of: object.records[0], until: quietAt)
             // Otherwise its day may not be finished.
             case .labelSummary: if wasStored { due.append(object) }
@@ -105,7 +107,7 @@ extension DerivedObject {
 
     fileprivate var days: Int64 {
         switch kind {
-        case .errorIndex: 0
+        case .errorIndex, .outcomeSummary: 0
         case .labelSummary: 1
         case .errorSummary(_, let length): length
         }

@@ -23,6 +23,8 @@ struct DerivedBuilder {
         switch object.kind {
         case .errorIndex:
             return try errorIndex(of: object.records[0]).map { .errorIndex($0) } ?? .omitted
+        case .outcomeSummary:
+            return try build(options.summarizeOutcomes, of: object.records[0])?.contents ?? .omitted
         case .labelSummary:
             return try streams(of: object.records).map { .labelSummary($0) } ?? .omitted
         case .errorSummary(_, let length):
@@ -31,10 +33,16 @@ struct DerivedBuilder {
     }
 
     private func errorIndex(of record: SegmentRecord) throws(StorageError) -> ErrorIndex? {
+        try build(options.indexErrors, of: record)
+    }
+
+    private func build<Contents>(
+        _ read: (@Sendable (TenantView) throws -> Contents?)?, of record: SegmentRecord
+    ) throws(StorageError) -> Contents? {
         var only = segments
         only.days = SegmentIndex([record]).tenants[record.tenant] ?? []
         let view = TenantView(tenant: record.tenant, segments: only, cache: cache)
-        do { return try options.indexErrors?(view) } catch { throw StorageError(wrapping: error) }
+        do { return try read?(view) } catch { throw StorageError(wrapping: error) }
     }
 
     /// Returns nil if there are too many.

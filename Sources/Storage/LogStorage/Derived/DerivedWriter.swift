@@ -31,9 +31,9 @@ final class DerivedWriter: Sendable {
     }
 
     /// All segments count until the stored indexes have been listed.
-    var pendingErrorIndexes: Int {
+    var pendingSegments: Int {
         guard options.indexErrors != nil else { return 0 }
-        return backlog.withLock { $0.work == nil ? nil : $0.pendingErrorIndexes }
+        return backlog.withLock { $0.work == nil ? nil : $0.pendingSegments }
             ?? catalog.state.withLock { $0.segments.index.count }
     }
 
@@ -43,8 +43,11 @@ final class DerivedWriter: Sendable {
         let record = object.records[0]
         let isLocal = catalog.objects.isLocal
         if case .labelSummary = object.kind { return !isLocal }
-        return options.indexErrors != nil && !RetentionPolicy.isInternal(record.tenant)
-            && (object.kind != .errorIndex
+        let isEnabled =
+            object.kind == .outcomeSummary
+            ? options.summarizeOutcomes != nil : options.indexErrors != nil
+        return isEnabled && !RetentionPolicy.isInternal(record.tenant)
+            && (!object.kind.isPerSegment
                 || ErrorIndexObject.isWorthwhile(record, isLocal: isLocal))
     }
 

@@ -256,7 +256,7 @@ public final class SegmentRewriting {
     }
 
     private func copyErrorIndex(to new: SegmentRecord) {
-        do { try erasure.merger.errorIndexer.copyErrors(of: [live], to: new) } catch {
+        do { try erasure.merger.indexer.copy(ErrorIndex.self, of: [live], to: new) } catch {
             let message = "cannot copy an error index, the segment is indexed again"
             erasure.report(StorageEvent(.debug, message, ["error": "\(error)"]))
         }

@@ -67,7 +67,7 @@ struct SegmentSet {
         if !missing.isEmpty { _ = missing.remove(removed.map(\.id)) }
         for record in removed {
             (unreadable[record.id], mergeMemory[record.id]) = (nil, nil)
-            changedObjects.formUnion([record.objectName, ErrorIndexObject.name(record)])
+            changedObjects.formUnion([record.objectName] + DerivedObject.all(of: record).map(\.name))
             countDead(record, times: 1)
             schedule.changed(record, hasNewEntries: false, now: now)
         }

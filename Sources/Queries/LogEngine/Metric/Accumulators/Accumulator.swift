@@ -39,7 +39,7 @@ struct Sample: BitwiseCopyable {
     var pane: Int32
     /// The unwrapped number, the ``ValueHash`` of a counted label, or the bytes of the lines.
     var value: Double
-    /// Above 1 only where nothing is unwrapped.
+    /// Above 1 only for counts and quantiles.
     var rows = 1
     var time: Timestamp = 0
     /// The ``ScanUnit/arrival`` of its block, which orders samples of one time.

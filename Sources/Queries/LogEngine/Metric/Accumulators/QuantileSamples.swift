@@ -28,14 +28,16 @@ package struct QuantileSamples: Accumulator {
     var heapBytes: Int { isEmpty ? 0 : Self.arrayBytes + values.count * Self.sampleBytes }
 
     mutating func add(_ samples: UnsafeBufferPointer<Sample>) {
-        for sample in samples { values.append(sample.value) }
-        if !weights.isEmpty { weights += repeatElement(1, count: samples.count) }
+        for sample in samples { add(sample.value, times: sample.rows) }
     }
 
     @inline(__always)
-    mutating func add(_ value: Double) {
+    mutating func add(_ value: Double, times: Int = 1) {
+        if times != 1 || !weights.isEmpty {
+            if weights.isEmpty { weights = Array(repeating: 1, count: values.count) }
+            weights.append(times)
+        }
         values.append(value)
-        if !weights.isEmpty { weights.append(1) }
     }
 
     /// The same samples, and as many zeros as it takes to have so many.

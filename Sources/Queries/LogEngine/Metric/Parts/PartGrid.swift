@@ -38,7 +38,7 @@ struct PartGrid: Sendable {
         let terms = [time.start / 4, time.end / 4, grid.step, plan.aggregation.offset]
         guard terms.allSatisfy({ $0.magnitude < Self.magnitudeMax }) else { return nil }
         let startsWithMinute = (0...1).contains(time.start % Self.minute)
-        keepsMinutes = plan.countsFromIndex && !isRecurring
+        keepsMinutes = (plan.countsFromIndex || plan.summarizedOutcomes != nil) && !isRecurring
         hasLead = !isRecurring && !(keepsMinutes && startsWithMinute)
         if !plan.countsFromIndex && time.start % Self.second == 0 { clockPhase = 0 }
         if grid.isInstant {

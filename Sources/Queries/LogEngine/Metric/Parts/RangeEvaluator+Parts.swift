@@ -22,8 +22,10 @@ extension RangeEvaluator {
     func cachedPanes(within time: TimeRange? = nil) async throws(QueryError) -> GroupTable? {
         let keepsSamples = compaction == .beyondExactSamples
         guard plan.isCacheable, context.mayAttempt, let cache = context.cache else { return nil }
-        // `stats` says when its percentiles are approximate.
-        guard !keepsSamples || plan.stats != nil && plan.quantity == nil else { return nil }
+        // `stats` says when its percentiles are approximate, and those of outcomes always may be.
+        let mayApproximate =
+            plan.stats != nil && plan.quantity == nil || plan.summarizedOutcomes != nil
+        guard !keepsSamples || mayApproximate else { return nil }
         guard let cuts = PartGrid(plan, on: grid, within: time, isRecurring: cache.isRecurring)
         else { return nil }
         let parts = cache.parts

@@ -50,6 +50,11 @@ final class GroupLoop: Sendable {
             let planner = state.planner(at: clock.now(), interval: interval)
             return planner.routes.testedLabels(silences: planner.silences, at: planner.now)
         }
+        evaluation.incidentOutlook = { [state, clock = dependencies.clock] in
+            let routes = state.planner(at: clock.now(), interval: interval).routes
+            let runs = state.context.runs(state.key.tenant).map(\.run)
+            return IncidentOutlook(runs, routes, at: clock.now())
+        }
         self.evaluation = evaluation
         sources = SourceCheck(data, evaluation, clock: dependencies.clock, log: dependencies.log)
         blindness = BlindnessWatch(
@@ -183,13 +188,18 @@ final class GroupLoop: Sendable {
         logChanges(from: state.run, to: draft.run)
         draft.run.watchRules(namespace: state.key.namespace, at: time, interval: interval)
         blindness.update(&draft.run)
-        // Another node may have accepted a silence, or fired an alert with the same labels, a moment ago.
-        if state.planner(at: time, interval: interval).hasNews(in: draft.run) {
-            _ = await dependencies.follow()
-        }
+        let hasNews =
+            IncidentAssignment.isNeeded(for: draft.run)
+            || state.planner(at: time, interval: interval).hasNews(in: draft.run)
+        // Another node may have accepted a silence, or fired an alert of the same incident, a moment ago.
+        if hasNews { _ = await dependencies.follow() }
+        let turns = hasNews && draft.run.group.formsIncidents ? state.context.incidentTurns : nil
+        await turns?.begin(for: state.key.tenant)
+        defer { turns?.end(for: state.key.tenant) }
+        await state.assignIncidents(in: &draft, at: time, interval: interval)
         draft.notifications = state.planner(at: time, interval: interval).plan(&draft.run)
         draft.notifications += state.planner(at: time, interval: interval).plan(
-            events: draft.output.events)
+            events: draft.output.events, members: draft.run.incidentMembers)
         draft.storedNames = draft.run.storedNames
         await state.quotes?.addQuotes(to: &draft.notifications)
         if Task.isCancelled { return }

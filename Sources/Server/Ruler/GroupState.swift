@@ -20,8 +20,11 @@ struct DeliveryContext: Sendable {
     var silences: @Sendable (_ tenant: String) -> [Silence] = { _ in [] }
     /// Returns the alerts of the tenant's groups and reports, except those of this one.
     var otherAlerts: @Sendable (RuleGroupRecord.Key) -> [Alert] = { _ in [] }
+    /// Returns the tenant's groups.
+    var runs: @Sendable (_ tenant: String) -> [(key: RuleGroupRecord.Key, run: GroupRun)] = { _ in [] }
     var logs: (@Sendable (_ tenant: String) -> any CauseLogs)?
     let quoteAllowances = QuoteReader.Allowances()
+    let incidentTurns = IncidentTurns()
 }
 
 /// The alerts of one owner and its notifications on their way. It outlives changes of a group, and its removal until all is sent.
@@ -69,7 +72,7 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
     /// In a cluster, reads who its nodes are at this moment; blocks briefly.
     private let refreshOwner: (@Sendable () -> Void)?
 
-    private let context: DeliveryContext
+    let context: DeliveryContext
     private let notifier: Notifier
     private let writer: RuleStateWriter
     private let clock: WallClock
@@ -163,6 +166,9 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
         planner.silences = context.silences(key.tenant)
         planner.now = clock.now()
         planner.otherAlerts = { [context, key] in context.otherAlerts(key) }
+        planner.otherMembers = { [context, key] in
+            context.runs(key.tenant).filter { $0.key != key }.flatMap(\.run.incidentMembers)
+        }
         return planner
     }
 

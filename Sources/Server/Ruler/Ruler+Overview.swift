@@ -52,6 +52,10 @@ extension Ruler {
         return states(of: view.tenant).first { $0.key == key }.map { view.visible($0.run) }
     }
 
+    public func visibleGroups(_ view: RuleView) -> IncidentReport.Groups {
+        states(of: view.tenant).map { (namespace: $0.key.namespace, group: view.visible($0.run)) }
+    }
+
     /// Applies the edit to the group as it is stored at that moment, whichever node has stored it. A group without rules is removed.
     ///
     /// - Throws: ``APIError`` 409 if the rule has changed since it was read, or if its new name is taken.

@@ -91,7 +91,10 @@ public final class Ruler: Service {
         receivers = ReceiverTable(store: documents, notifier: notifier, log: log)
         // The context is needed before the ruler, whose alerts it reads, exists.
         let otherAlerts = Monitor(DeliveryContext().otherAlerts)
-        context = DeliveryContext(silences: { silences.all(of: $0) }, otherAlerts: { otherAlerts.withLock { $0 }($0) }, logs: logs)
+        let runs = Monitor(DeliveryContext().runs)
+        context = DeliveryContext(
+            silences: { silences.all(of: $0) }, otherAlerts: { otherAlerts.withLock { $0 }($0) }, runs: { runs.withLock { $0 }($0) },
+            logs: logs)
         stateWriter = RuleStateWriter(notifier.writers, interval: config.ruler.batchSendDeadline, log: log, store: results) {
             change throws(CatalogError) in
             try documents.commit(change)
@@ -104,6 +107,7 @@ public final class Ruler: Service {
         imports = ImportTable(store: documents, log: log)
         folder = Mutex(RuleFolder(config, log: log))
         otherAlerts.withLock { $0 = { [weak self] in self?.alerts(beside: $0) ?? [] } }
+        runs.withLock { $0 = { [weak self] tenant in self?.states(of: tenant).map { (key: $0.key, run: $0.run) } ?? [] } }
     }
 
     // MARK: life

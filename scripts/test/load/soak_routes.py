@@ -164,6 +164,8 @@ def requests() -> list[Request]:
         Request("/sigyn/api/v1/alerts"),
         Request("/sigyn/api/v1/alerts/count"),
         Request("/sigyn/api/v1/alerts/cause", {"namespace": "soak", "group": "none", "name": "None"}, statuses=(404,)),
+        Request("/sigyn/api/v1/incidents"),
+        Request("/sigyn/api/v1/incidents/*", names=("none",), statuses=(404,)),
         Request("/sigyn/api/v1/alerts/rule", {"action": "pause", "namespace": "soak", "group": "soak", "revision": "0"},
                 method="POST", statuses=(409,)),
         Request("/sigyn/api/v1/recommended_rules"),

@@ -70,6 +70,8 @@ SEARCHED = [
     SIGYN + "alerts",
     SIGYN + "alerts/cause",
     SIGYN + "alerts/count",
+    SIGYN + "incidents",
+    SIGYN + "incidents/*",
     SIGYN + "rules/blindness",
     SIGYN + "receivers/route",
     SIGYN + "silences",

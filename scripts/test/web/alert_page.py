@@ -181,3 +181,26 @@ def silence_is_dated_from_its_last_line(web):
     until(server.alerts, "the alert fires")
     page = web.view(f"{server.url}/#/alerts/Gone").page
     expect(page.locator(".now")).to_contain_text(re.compile(r"since .* \(2[5-9] ?m"))
+
+
+@test
+def incident_page(web):
+    """an incident's link shows its first alert, all members and their cause"""
+    receiver = Receiver()
+    chats = {"chats": [{"name": "chat", "url": receiver.url}]}
+    server = web.server("incident", ruler={"receivers_file": web.write("chat.yaml", chats)})
+    for service in "shop", "blog":
+        push(server, list(traffic(240)), {"app": service})
+    group = {"name": "g", "interval": "1s", "incidents": True, "rules": [RULE]}
+    server.send("POST", "/loki/api/v1/rules/n", group).checked("the group")
+    until(receiver.bodies, "the notification arrives")
+    receiver.close()
+    (address,) = re.findall(r"#/incidents/\w+", receiver.bodies()[0]["text"])
+    view = web.view(f"{server.url}/{address}")
+    members = region(view.page, "Incident").get_by_role("link")
+    expect(members).to_have_count(2)
+    expect(region(view.page, "Top errors")).to_contain_text(HEADLINE)
+    expect(region(view.page, "Curve")).to_contain_text("limit 2%")
+    look(web, view, "incident")
+    members.last.click()
+    expect(view.page).to_have_url(re.compile("#/alerts/"))

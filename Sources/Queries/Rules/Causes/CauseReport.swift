@@ -7,7 +7,7 @@ public struct CauseReport: Sendable {
     private static let errorsMax = 10
 
     private let rule: CompiledRule
-    private let query: CauseQuery
+    private var query: CauseQuery
     private let runbook: String
 
     /// Returns nil if the group has no such alerting rule that the reader may see.
@@ -32,6 +32,13 @@ public struct CauseReport: Sendable {
         let series = alert?.series ?? rule.series(of: labels)
         query = CauseQuery(rule, series: series, in: time, offset: run.group.queryOffset)
         runbook = rule.runbook(for: series, at: time.start)
+    }
+
+    /// Returns the report for this alert and others of its incident.
+    func including(_ others: some Sequence<CauseReport>) -> CauseReport {
+        var report = self
+        report.query = query.including(others.map(\.query))
+        return report
     }
 
     /// Returns the body of `GET /sigyn/api/v1/alerts/cause`. A step that fails adds a warning.

@@ -49,6 +49,14 @@ extension AlertNotice {
         return row + [.literal(" ("), .text(figures.joined(separator: ", ")), .literal(")")]
     }
 
+    /// A few words for a list of an incident's members, such as "ServiceOutage shop (31 %)".
+    var mention: String {
+        let series = ownLabels.filter { !namesService($0) && isOfSeries($0) }.map(\.value)
+        let words = ([name, serviceLabel?.value ?? ""] + series).filter { !$0.isEmpty }
+        let value = reading.flatMap { $0.silentFor == 0 ? " (\($0.value))" : nil }
+        return words.joined(separator: " ").cut(to: 100) + (value ?? "")
+    }
+
     /// The summary, unless the lead has it.
     var furtherSummary: String? { reading?.statement == nil ? nil : summary }
 
@@ -56,7 +64,7 @@ extension AlertNotice {
     var notes: [String] {
         let steps = runbookURL == nil ? runbook.map { "Runbook: " + $0 } : nil
         let held = annotation(Alert.heldAnnotation).map { "Undecided: " + $0 }
-        return texts.dropFirst() + [steps, held].compactMap(\.self)
+        return texts.dropFirst() + [annotation(Self.membersAnnotation), steps, held].compactMap(\.self)
     }
 
     // MARK: where

@@ -156,7 +156,7 @@ extension AlertNotice {
     fileprivate var headline: String { spansRoutes ? title : quote?.headline ?? title }
 
     private var isFamily: Bool { labels[ErrorLabel.variant]?.allSatisfy(\.isHexDigit) == false }
-    private var isRequest: Bool { title.hasPrefix("HTTP ") && Int(title.dropFirst(5)) != nil }
+    private var isRequest: Bool { labels.isOfFailedRequests }
 
     /// Whether it counts the failed requests of any route, so that one of them would mislead.
     fileprivate var spansRoutes: Bool {

@@ -25,7 +25,7 @@ public enum PagerDutyEvent {
         object.object("payload") { payload in
             payload.string("summary", fitted(summary: message.summary(quotes: true)))
             payload.string("source", (["host", "instance", "service_name"].compactMap { notice.labels[$0] }.first ?? "sigyn").cut(to: 60))
-            payload.string("severity", severity(notice.labels["severity"]))
+            payload.string("severity", "\(AlertSeverity(notice.labels))")
             if isBrief { return }
             payload.string("timestamp", RFC3339.text(notice.startsAt, fractionDigits: 3))
             payload.string("class", notice.name.cut(to: 60))
@@ -58,15 +58,5 @@ public enum PagerDutyEvent {
 
     private static func shortened(_ pairs: [Label]) -> [Label] {
         pairs.prefix(detailsMax).map { Label($0.name.cut(to: 100), $0.value.cut(to: detailLengthMax)) }
-    }
-
-    /// An unknown severity becomes `error`, which PagerDuty treats as urgent.
-    private static func severity(_ label: String?) -> String {
-        switch label?.lowercased() {
-        case "critical", "page": "critical"
-        case "warning", "warn": "warning"
-        case "info": "info"
-        default: "error"
-        }
     }
 }

@@ -30,6 +30,7 @@ struct ActiveAlerts: Equatable, Sendable {
             } else if let replaced = alerts.updateValue(alert, forKey: alert.labels) {
                 if replaced.isResolutionDeferred { abandoned.append(replaced) }
                 alerts[alert.labels]?.incidents = replaced.incidents
+                alerts[alert.labels]?.formerIncident = replaced.membership?.id
                 alerts[alert.labels]?.leftIncidentsAt = replaced.incidents.isEmpty ? nil : replaced.resolvedAt
             }
         }
@@ -89,6 +90,7 @@ struct ActiveAlerts: Equatable, Sendable {
             alerts[labels]?.firedAt = nil
             alerts[labels]?.lastSentAt = [:]
             alerts[labels]?.incidents = [:]
+            alerts[labels]?.membership = nil
         }
     }
 

@@ -43,7 +43,7 @@ public struct Alert: Equatable, Sendable {
     public var state = State.pending
     /// When the query first answered it.
     public var activeAt: Timestamp
-    /// The ``RuleSample/onset`` of its first sample that has one.
+    /// The ``RuleSample/onset`` of its first sample that has one, as a time of lines.
     public var onset: Timestamp?
     /// When it began to fire.
     public var firedAt: Timestamp?
@@ -53,6 +53,10 @@ public struct Alert: Equatable, Sendable {
     /// Of a late alert, the evaluation time that has its value and its lines.
     public var valueAt: Timestamp?
     public var lastSentAt: [AlertReceiver: Timestamp] = [:]
+    /// Set when it fires in a group with `incidents: true`.
+    var membership: IncidentMembership?
+    /// The ID of the incident of the resolved alert that it replaces, until it has one itself.
+    var formerIncident: String?
     /// By receiver, the key of the incident that it shares with other alerts.
     var incidents: [AlertReceiver: String] = [:]
     /// By receiver, when the incident in ``incidents`` was opened.

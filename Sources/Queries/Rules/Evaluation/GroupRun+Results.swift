@@ -10,12 +10,8 @@ public struct AlertTransition: Sendable {
 
     public var source: ResultSource { alert.source ?? .everything }
 
-    /// An error's title is text of its line, which the history outlives. An alert from before variants must end in its own stream.
-    private var omitsTitle: Bool { alert.isEvent && alert.labels[ErrorLabel.variant] != nil }
-
     public var streamLabels: Labels {
-        var labels = alert.labels
-        if omitsTitle { labels[ErrorLabel.title] = nil }
+        var labels = alert.historyLabels
         labels[InternalStream.alertHistory.label] = labels["alertname"]
         return labels
     }
@@ -25,14 +21,33 @@ public struct AlertTransition: Sendable {
     public func line(namespace: String, group: String) -> String {
         let keepsSummary = !namespace.isEmpty || alert.isOfServer
         let summary = keepsSummary && !alert.isEvent ? alert.annotation("summary") : nil
-        return JSONValue.members([
+        let members: [(name: String, value: JSONValue)] = [
             ("state", .text(isFiring ? "firing" : alert.isEvent ? "expired" : "resolved")),
             ("namespace", .text(namespace)),
             ("group", .text(group)),
             ("value", alert.value.isFinite ? .number(GoNumber.general(alert.value, limit: 21)) : .null),
             ("active_at", .text(RFC3339.text(alert.activeAt, fractionDigits: 3))),
             ("summary", .text(summary?.cut(to: 4096) ?? "")),
-        ]).text
+        ]
+        return JSONValue.members(members + incidentMembers).text
+    }
+
+    private var incidentMembers: [(name: String, value: JSONValue)] {
+        guard let membership = alert.membership else { return [] }
+        let texts = [
+            ("incident", membership.id), ("rule", membership.rule),
+            ("onset", alert.onset.map { RFC3339.text($0, fractionDigits: 3) } ?? ""),
+        ]
+        return texts.filter { !$1.isEmpty }.map { (name: $0, value: .text($1)) }
+    }
+}
+
+extension Alert {
+    /// An error's title is text of its line, which the history outlives. An alert from before variants must end in its own stream.
+    var historyLabels: Labels {
+        var labels = labels
+        if isEvent && labels[ErrorLabel.variant] != nil { labels[ErrorLabel.title] = nil }
+        return labels
     }
 }
 

@@ -164,6 +164,8 @@ extension Alert {
         for (receiver, time) in incidentOpenedAt.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
             object.int("opened:" + receiver.rawValue, Int(time))
         }
+        if let membership { object.object("member") { membership.write(to: &$0) } }
+        if let formerIncident { object.string("former_incident", formerIncident) }
         if isResolutionDeferred { object.bool("deferred", true) }
         if isEvent { object.bool("event", true) }
         return object.closed
@@ -183,6 +185,8 @@ extension Alert {
         valueAt = try json.optional("value_at", \.integer)
         onset = try json.optional("onset", \.integer)
         missingSince = try json.optional("missing", \.integer)
+        if let stored = json["member"] { membership = try IncidentMembership(stored) }
+        formerIncident = try json.optional("former_incident", \.string)
         isResolutionDeferred = json["deferred"] == .boolean(true)
         isEvent = json["event"] == .boolean(true)
         for pair in try json.optional("incidents", \.stringPairs) ?? [] {

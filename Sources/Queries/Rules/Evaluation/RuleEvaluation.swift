@@ -32,6 +32,8 @@ public struct RuleEvaluation: Sendable {
     public var late: LateSource?
     /// Returns a test of whether anybody would be told of an event now.
     public var routing: @Sendable () -> (Alert) -> Bool = { { _ in true } }
+    /// Returns nil if no outage can claim the errors that begin now.
+    public var incidentOutlook: @Sendable () -> IncidentOutlook? = { nil }
     /// Returns the names of the labels that the tenant's routes test, and then those that its silences do.
     public var testedLabels: @Sendable () -> [String] = { [] }
 

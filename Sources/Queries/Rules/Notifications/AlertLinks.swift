@@ -36,9 +36,12 @@ public struct AlertLinks: Sendable {
         return pageURL + "/#/alerts/\(PercentEncoding.encode(name))?" + query
     }
 
-    func errorPage(_ term: String) -> String {
-        let parameters = tenant == nil ? "" : "?" + tenantParameter.dropFirst()
-        return pageURL + "/#/errors/" + PercentEncoding.encode(term) + parameters
+    func errorPage(_ term: String) -> String { page("errors/" + PercentEncoding.encode(term)) }
+
+    func incidentPage(_ id: String) -> String { page("incidents/" + id) }
+
+    private func page(_ path: String) -> String {
+        pageURL + "/#/" + path + (tenant == nil ? "" : "?" + tenantParameter.dropFirst())
     }
 
     /// The list of errors, in whole seconds, from the oldest line of a digest until it was made.

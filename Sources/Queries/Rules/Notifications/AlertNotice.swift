@@ -39,6 +39,8 @@ public struct AlertNotice: Equatable, Sendable {
 
     /// The annotation that says why an alert has ended although its condition may still hold.
     static let reasonAnnotation = "sigyn_reason"
+    /// The annotation that names the other members of its incident.
+    static let membersAnnotation = "sigyn_members"
     /// The label of an alert about one error.
     static let errorLabel = "error_fingerprint"
 

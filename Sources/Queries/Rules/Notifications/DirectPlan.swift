@@ -14,13 +14,19 @@ struct DirectPlan {
         case group(Labels)
     }
 
-    private let planner: NotificationPlanner
-    private let receiver: DirectReceiver
-    private let record: AlertReceiver
+    let planner: NotificationPlanner
+    let receiver: DirectReceiver
+    let record: AlertReceiver
     /// The run before any direct receiver's plan has changed it.
-    private let before: AlertLists
+    let before: AlertLists
 
-    private var routes: AlertRoutes { planner.routes }
+    var routes: AlertRoutes { planner.routes }
+
+    /// The keys that are open at the receiver.
+    var openIncidents: OpenIncidents {
+        OpenIncidents(
+            planner.otherAlerts() + before.abandoned + before.allAlerts, at: record, planner)
+    }
 
     init(_ planner: NotificationPlanner, receiver: DirectReceiver, before: AlertLists) {
         self.planner = planner
@@ -30,10 +36,19 @@ struct DirectPlan {
     }
 
     func notifications(_ run: inout AlertLists) -> [Notification] {
+        let announced = announceIncidents(in: &run)
         if receiver.hasIncidents { assignIncidents(in: &run) }
         let firing = run.sources.flatMap { sendFiring(of: $0, in: &run) }
-        let resolved = sendResolved(in: &run)
-        let due = firing + (receiver.wantsResolved ? resolved : [])
+        let closing = sendResolved(in: &run)
+        let resolved = receiver.wantsResolved ? closing : []
+        let ended = resolved.filter { receiver.gathers($0.alert) }.map {
+            resolution(after: member($0))
+        }
+        let single = firing + resolved.filter { !receiver.gathers($0.alert) }
+        return announced + ended + notifications(of: single, in: run)
+    }
+
+    private func notifications(of due: [Item], in run: AlertLists) -> [Notification] {
         if due.isEmpty { return [] }
         let order = Dictionary(uniqueKeysWithValues: run.sources.enumerated().map { ($1, $0) })
         let sorted = due.sorted {
@@ -56,7 +71,9 @@ struct DirectPlan {
     // MARK: what is due
 
     private func dueAlerts(of source: AlertSource, in run: AlertLists) -> [Alert] {
-        run.alerts(of: source) { $0.state == .firing && planner.isDue($0, for: receiver) }
+        run.alerts(of: source) {
+            $0.state == .firing && !receiver.gathers($0) && planner.isDue($0, for: receiver)
+        }
     }
 
     private func sendFiring(of source: AlertSource, in run: inout AlertLists) -> [Item] {
@@ -71,8 +88,7 @@ struct DirectPlan {
         let isBeginning = { (alert: Alert) in alert.lastSentAt[record] == nil }
         let bySource = run.sources.map { ($0, dueAlerts(of: $0, in: run).filter(isBeginning)) }
         if bySource.allSatisfy(\.1.isEmpty) { return }
-        var incidents = OpenIncidents(
-            planner.otherAlerts() + before.abandoned + before.allAlerts, at: record, planner)
+        var incidents = openIncidents
         for (source, beginning) in bySource where !beginning.isEmpty {
             let open = run.alerts(of: source) { $0.state == .firing && !isBeginning($0) }
             for (position, alert) in beginning.enumerated() {
@@ -130,9 +146,12 @@ struct DirectPlan {
                 alert.isResolutionDeferred && others[key].closedAt >= alert.resolvedAt ?? .max
             let isHandedOver = own[key].isOpen || !canWait && others[key].isOpen
             let staysClosed = isClosed && !others[key].isFiring
-            if isHandedOver || staysClosed || !decided.insert(key).inserted {
+            let isFiring = own[key].isFiring || others[key].isFiring
+            if canWait && isFiring && hasOpenedIncident(alert) {
+                run.update(alert.labels, of: item.source) { $0.isResolutionDeferred = true }
+            } else if isHandedOver || staysClosed || !decided.insert(key).inserted {
                 run.update(alert.labels, of: item.source) { $0.lastSentAt[record] = nil }
-            } else if canWait && (own[key].isFiring || others[key].isFiring) {
+            } else if canWait && isFiring {
                 run.update(alert.labels, of: item.source) { $0.isResolutionDeferred = true }
             } else {
                 run.update(alert.labels, of: item.source) { $0.lastSentAt[record] = planner.time }
@@ -150,7 +169,7 @@ struct DirectPlan {
         return planner.isDue(alert, for: receiver)
     }
 
-    private func key(of alert: Alert) -> String {
+    func key(of alert: Alert) -> String {
         alert.incidents[record] ?? routes.outgoing(alert.labels).fingerprint
     }
 
@@ -188,49 +207,54 @@ struct DirectPlan {
             var summary = AlertNotice(summarizing: firing.map(bareNotice))
             let labels = Labels(summary.labels.pairs.filter(item.alert.labels.pairs.contains))
             summary.link = routes.links.alertPage(labels, since: summary.since)
-            summary.causeQuery = causeQuery(item)
+            summary.causeQuery = causeQuery(of: member(item))
             return summary
         }
     }
 
-    private func rule(of item: Item) -> CompiledRule? {
-        before.rule(of: item.source)
+    private func member(_ item: Item) -> IncidentMember {
+        IncidentMember(
+            alert: item.alert, rule: before.rule(of: item.source), offset: before.queryOffset,
+            source: item.source)
     }
 
     private func bareNotice(_ item: Item) -> AlertNotice {
-        var notice = AlertNotice(
-            item.alert, externalLabels: routes.externalLabels, validUntil: planner.time)
+        var notice = bareNotice(of: member(item))
         notice.isRepeat = item.isRepeat
-        notice.incident = item.alert.incidents[record]
+        return notice
+    }
+
+    func bareNotice(of member: IncidentMember) -> AlertNotice {
+        let alert = member.alert
+        var notice = AlertNotice(
+            alert, externalLabels: routes.externalLabels, validUntil: planner.time)
+        notice.incident = alert.incidents[record]
         // A pager's resolution goes to every routing key that the incident may have.
-        if notice.isResolved, let openedAt = item.alert.incidentOpenedAt[record] {
+        if notice.isResolved, let openedAt = alert.incidentOpenedAt[record] {
             notice.startsAt = openedAt
         }
-        notice.reading = rule(of: item).map {
-            AlertReading(of: item.alert, $0, offset: before.queryOffset)
-        }
+        notice.reading = member.rule.map { AlertReading(of: alert, $0, offset: member.offset) }
         return notice
     }
 
     private func notice(_ item: Item) -> AlertNotice {
         var notice = bareNotice(item)
-        notice.link = routes.links.link(to: item.alert, of: rule(of: item), since: notice.since)
-        notice.causeQuery = causeQuery(item)
+        let rule = before.rule(of: item.source)
+        notice.link = routes.links.link(to: item.alert, of: rule, since: notice.since)
+        notice.causeQuery = causeQuery(of: member(item))
         return notice
     }
 
-    private func causeQuery(_ item: Item) -> CauseQuery? {
-        guard let rule = rule(of: item) else { return nil }
-        let alert = item.alert
-        let time = TimeRange(start: alert.activeAt, end: alert.valueAt ?? planner.time)
-        var query = CauseQuery(
-            rule, series: alert.series, in: time, offset: before.queryOffset)
-        if alert.state != .firing {
+    func causeQuery(of member: IncidentMember) -> CauseQuery? {
+        guard let rule = member.rule, var query = member.causeQuery(until: planner.time) else {
+            return nil
+        }
+        if member.alert.state != .firing {
             query.time = query.since
             query.isResolved = true
             return rule.firesOnSilence && !receiver.hasIncidents ? query : nil
         }
-        query.audience = routes.audience(of: receiver.name, for: alert, rule: rule.rule)
+        query.audience = routes.audience(of: receiver.name, for: member.alert, rule: rule.rule)
         return query
     }
 }

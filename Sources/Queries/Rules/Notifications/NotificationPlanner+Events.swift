@@ -14,17 +14,36 @@ extension NotificationPlanner {
     }
 
     /// Returns one digest for each rule, each receiver and each value of its `group_by`.
-    public func plan(events: [ErrorEvent]) -> [Notification] {
-        Dictionary(grouping: events, by: \.alert.name).sorted { $0.key < $1.key }.flatMap {
-            digests(of: $1)
+    /// A receiver that has been told of an event's incident does not get the event.
+    ///
+    /// - Parameter members: those of the events' own group, after its alerts were planned.
+    public func plan(events: [ErrorEvent], members: [IncidentMember] = []) -> [Notification] {
+        let hasMembers = events.contains { $0.alert.membership != nil }
+        let told = hasMembers ? toldReceivers(of: members + otherMembers()) : [:]
+        return Dictionary(grouping: events, by: \.alert.name).sorted { $0.key < $1.key }.flatMap {
+            digests(of: $1, told: told)
         }
     }
 
-    private func digests(of events: [ErrorEvent]) -> [Notification] {
+    /// By incident. The message about a silenced member may have been withdrawn.
+    private func toldReceivers(of members: [IncidentMember]) -> [String?: Set<String>] {
+        var told: [String?: Set<String>] = [:]
+        for member in members
+        where member.isFiring && !silences.cover(member.alert, routes, at: now) {
+            let receivers = routes.direct.filter {
+                $0.gathersMembers && member.alert.isKnown(to: .direct($0.name))
+            }
+            told[member.incidentID, default: []].formUnion(receivers.map(\.name))
+        }
+        return told
+    }
+
+    private func digests(of events: [ErrorEvent], told: [String?: Set<String>]) -> [Notification] {
         var notices: [String: [AlertNotice]] = [:]
         for event in events {
             let notice = notice(of: event)
-            for name in recipients(of: event.alert)
+            let informed = told[event.alert.membership?.id] ?? []
+            for name in recipients(of: event.alert).filter({ !informed.contains($0) })
             where !event.isForAlertmanagers || routes.alertmanagers.contains(name) {
                 notices[name, default: []].append(notice)
             }

@@ -17,6 +17,8 @@ public struct NotificationPlanner {
     public var now: Timestamp
     /// Returns the alerts of the tenant's other groups.
     public var otherAlerts: () -> [Alert] = { [] }
+    /// Returns those of them that are in an incident, with their rules.
+    public var otherMembers: () -> [IncidentMember] = { [] }
 
     /// - Parameter time: of the evaluation.
     public init(_ routes: AlertRoutes, at time: Timestamp, interval: Int64) {

@@ -17,7 +17,16 @@ public struct Withdrawal: Sendable {
     ) {
         let record = AlertReceiver.direct(name)
         self.record = record
-        remaining = notices.filter { $0.isResolved || run.mayHaveSent($0) }
+        // Later members of an incident are not announced, because they rely on its first message.
+        let isOfIncident = notices.first.map {
+            !$0.isResolved && $0.incident != nil && $0.event == nil
+        }
+        let keysOfOthers = isOfIncident == true ? otherAlerts().memberKeys(at: record) : []
+        let ownKeys = isOfIncident == true ? run.allAlerts.memberKeys(at: record) : []
+        remaining = notices.filter {
+            $0.isResolved || run.mayHaveSent($0) || ownKeys.contains($0.incidentKey)
+                || keysOfOthers.contains($0.incidentKey)
+        }
         if notices.first?.event != nil {
             remaining.removeAll { silences.cover($0.labels, source: $0.source, at: now) }
             return
@@ -35,7 +44,7 @@ public struct Withdrawal: Sendable {
             $0.incidents[record] ?? routes.outgoing($0.labels).fingerprint
         }
         remaining = remaining.filter { notice in
-            if notice.isResolved { return true }
+            if notice.isResolved || keysOfOthers.contains(notice.incidentKey) { return true }
             let alerts = members[notice.incidentKey]
             let isSilenced =
                 alerts?.allSatisfy { silences.cover($0, routes, at: now) }
@@ -62,6 +71,14 @@ public struct Withdrawal: Sendable {
                 run.update(alert.labels, of: source) { $0.lastSentAt[record] = firedAt - 1 }
             }
         }
+    }
+}
+
+extension [Alert] {
+    /// Returns the keys under which the firing members of incidents were sent.
+    fileprivate func memberKeys(at record: AlertReceiver) -> Set<String> {
+        let sent = filter { $0.state == .firing && $0.membership != nil && $0.isKnown(to: record) }
+        return Set(sent.compactMap { $0.incidents[record] })
     }
 }
 

@@ -77,6 +77,33 @@ public struct VisibleGroup: Sendable {
         }
     }
 
+    /// The alerts and events in incidents, including those that have resolved recently. A rule that
+    /// is not listed is left out.
+    var incidentMembers: [(member: IncidentMember, revision: String?)] {
+        let written = run.group.rules.filter { !$0.isPaused }
+        return zip(written, run.rules).flatMap { written, rule in
+            let alerts = rule.matchableAlerts.filter {
+                $0.membership != nil && shows($0, of: rule.compiled)
+            }
+            let isShown = !alerts.isEmpty && isListed(rule)
+            let revision = isShown ? run.group.revision(of: written) : nil
+            return alerts.map { alert in
+                let member = IncidentMember(
+                    alert: alert, rule: isShown ? rule.compiled : nil, offset: run.group.queryOffset
+                )
+                return (member: member, revision: revision)
+            }
+        }
+    }
+
+    /// Returns the listed rule with this ``CompiledRule/definitionHash``.
+    func rule(hashed hash: String?) -> (written: Rule, run: RuleRun)? {
+        let found = zip(run.group.rules, run.withPausedRules.rules).first {
+            $1.compiled.definitionHash == hash && isListed($1)
+        }
+        return found.map { (written: $0, run: $1) }
+    }
+
     /// Returns an alert that is active or has recently resolved.
     func alert(_ labels: Labels, of rule: RuleRun) -> Alert? {
         rule.matchableAlerts.first { $0.labels == labels && shows($0, of: rule.compiled) }

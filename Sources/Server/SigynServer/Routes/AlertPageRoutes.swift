@@ -19,7 +19,7 @@ enum AlertPageRoutes {
         Route("/sigyn/api/v1/alerts/rule", [.post], .admin, toChange: .rules) { try await edit($0) },
     ].auditingChanges(as: .rule)
 
-    private static func view(_ call: Call) throws(APIError) -> RuleView {
+    static func view(_ call: Call) throws(APIError) -> RuleView {
         guard call.server.loaded.config.ruler.enableAPI else {
             throw APIError(404, "cannot access alerts: ruler.enable_api is false\n")
         }

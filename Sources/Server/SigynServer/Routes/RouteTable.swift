@@ -22,7 +22,7 @@ struct RouteTable: Sendable {
         + (QueryRoutes.all + TailRoutes.all + LabelRoutes.all + VolumeRoutes.all + DrilldownRoutes.all + LegacyRoutes.all).needing(.read)
         + (RuleRoutes.all + AlertingRoutes.all + ExploreRoutes.all + UsageRoutes.all + RunningQueryRoutes.all).needing(.read)
         + (PlainSearchRoutes.all + StatsRoutes.all + BacktestRoutes.all + ErrorRoutes.all + SavedSearchRoutes.all).needing(.read)
-        + (RejectionRoutes.all + AgentRoutes.all + ServiceRoutes.all + AlertPageRoutes.all).needing(.read)
+        + (RejectionRoutes.all + AgentRoutes.all + ServiceRoutes.all + AlertPageRoutes.all + IncidentRoutes.all).needing(.read)
         + (DeleteRoutes.all + RewriteRoutes.all + DestructionRoutes.all).needing(.admin)
         + (AccountRoutes.all + PasswordRoutes.all).needing(.management)
         + (PageRoutes.all + SignOnRoutes.all).needing(.nothing)

@@ -34,6 +34,7 @@ const pages = {
     dashboards: { title: "Dashboards", load: () => later("dashboards/boards"), view: "dashboard" },
     alerts: { title: "Alerts", load: () => later("alerts/page") },
     alert: { title: "Alert", load: () => later("alerts/alert"), under: "alerts" },
+    incident: { title: "Incident", load: () => later("alerts/incident"), under: "alerts" },
     usage: { title: "Usage", load: () => later("usage/usage"), view: "usage", under: "admin" },
     admin: { title: "Admin", load: () => later("admin/page") },
     send: { title: "Send logs", load: () => later("send/page") },

@@ -65,7 +65,7 @@ import Testing
         "/sigyn/api/v1/ingest_rules/preview": .read, "/sigyn/api/v1/errors": .read, "/sigyn/api/v1/errors/resolution": .read,
         "/sigyn/api/v1/errors/group": .read, "/sigyn/api/v1/errors/occurrence": .read, "/sigyn/api/v1/errors/mute": .read,
         "/sigyn/api/v1/rules/blindness": .read, "/prometheus/api/v1/query": .read, "/sigyn/api/v1/alerts": .read,
-        "/sigyn/api/v1/alerts/cause": .read,
+        "/sigyn/api/v1/alerts/cause": .read, "/sigyn/api/v1/incidents": .read, "/sigyn/api/v1/incidents/*": .read,
         "/sigyn/api/v1/alerts/count": .read, "/sigyn/api/v1/alerts/rule": .read, "/sigyn/api/v1/recommended_rules": .read,
         "/sigyn/api/v1/errors/notifications": .read,
         "/sigyn/api/v1/export": .read, "/sigyn/api/v1/patterns": .read, "/sigyn/api/v1/backtest": .read,

@@ -174,6 +174,8 @@ import Testing
             .union(["/sigyn/api/v1/errors/group", "/sigyn/api/v1/errors/occurrence", "/sigyn/api/v1/errors/mute"])
             // test_causes.py shows that another tenant has no such rule.
             .union(["/sigyn/api/v1/alerts/cause"])
+            // test_shared_incidents.py shows that another tenant has no such incident.
+            .union(["/sigyn/api/v1/incidents", "/sigyn/api/v1/incidents/*"])
             // test_rewrites.py shows that previews and redactions reach only the tenant's own entries.
             .union(["/sigyn/api/v1/redact", "/sigyn/api/v1/redact/preview", "/sigyn/api/v1/ingest_rules/by_age"])
             // DeleteRoutesTests shows that tenants delete only their own entries.

@@ -111,7 +111,9 @@ struct ErrorEventRule: RuleKind {
                 routed.append(news)
             }
         }
-        let due = ledger.select(routed, at: step.evaluation.clock.now(), interval: source.interval)
+        let hold = ErrorHold(matchers: range.log.matchers, step: step)
+        let ready = await hold.released(of: routed, &ledger)
+        let due = ledger.select(ready, at: step.evaluation.clock.now(), interval: source.interval)
         let events = due.compactMap { news in
             alerts[news.sighting.id].map { news.event($0, query: range.log) }
         }
@@ -128,6 +130,7 @@ struct ErrorEventRule: RuleKind {
     private func describe(_ news: ErrorNews, in alert: inout Alert) {
         alert.state = .firing
         alert.firedAt = alert.activeAt
+        alert.onset = news.sighting.first
         // The summary of a rule from before 0.7.0 would call a surge a new error.
         let knowsSurges = rule.annotations.contains { $0.value.contains(ErrorNews.surgingLabel) }
         guard news.kind == .surging && !knowsSurges else { return }

@@ -19,6 +19,8 @@ import { durationText, labelText, measureText, ruleText, valueText } from "./wor
  * @typedef {import("./subject.js").Subject} Subject
  * @typedef {import("./api.js").Rule} Rule
  * @typedef {import("../app.js").Context} Context
+ * @typedef {{section: HTMLElement, cause?: import("./evidence.js").Cause}} Incident
+ *     what an incident adds to the page of its first member
  */
 
 const styles = Promise.all([
@@ -94,8 +96,10 @@ class AlertPage {
     /**
      * @param {Context} context
      * @param {Subject} subject
+     * @param {Incident} [incident]
      */
-    constructor(context, subject) {
+    constructor(context, subject, incident) {
+        this.incident = incident;
         this.context = context;
         this.subject = subject;
         this.silencer = new Silencer(context.session, () => this.#reload());
@@ -221,7 +225,12 @@ class AlertPage {
             section("Top errors", "", el("p", { class: "loading" }, "Loading…")),
         );
         try {
-            const evidence = await loadEvidence(this.subject, rule, this.context);
+            const evidence = await loadEvidence(
+                this.subject,
+                rule,
+                this.context,
+                this.incident?.cause,
+            );
             if (key !== this.#loads.evidence) return;
             this.#search = evidence.search;
             this.#showStatus(evidence.lastLine);
@@ -257,7 +266,7 @@ class AlertPage {
         this.#showStatus(this.#lastLine);
         this.silencer.show(subject);
         this.#about.replaceChildren(
-            othersSection(subject),
+            this.incident ? "" : othersSection(subject),
             rule ? this.#ruleSection(rule) : "",
             episodes.length
                 ? section("History", "", episodeTable(episodes.slice(-rowsMax), scope.zone))
@@ -275,7 +284,7 @@ class AlertPage {
         const content = [
             el("div", { class: "top" }, listLink(), this.#status, actions, notes),
             el("div", { class: "half" }, this.chart, this.#errors, this.#lines),
-            el("div", { class: "half" }, this.#changes, this.#about),
+            el("div", { class: "half" }, this.incident?.section, this.#changes, this.#about),
         ];
         box.replaceChildren(el("div", { class: "error-page alert-page" }, content));
         const refresh = () => document.hidden || this.#reload();
@@ -287,14 +296,17 @@ class AlertPage {
 }
 
 /** @param {Context} context */
-export async function showPage(context) {
+export const showPage = (context) => showAlert(context);
+
+/** @type {(context: Context, incident?: Incident) => Promise<void>} */
+export async function showAlert(context, incident) {
     const { box, state, signal } = context;
     const [subject] = await Promise.all([loadSubject(state, signal), styles]);
     if (signal.aborted) return;
     const { name, rule, alert, episodes, historyError } = subject;
     if (!context.isRefresh) box.scrollTop = 0;
-    if (rule || alert || episodes.length || historyError)
-        return new AlertPage(context, subject).mount();
+    if (rule || alert || episodes.length || historyError || incident)
+        return new AlertPage(context, subject, incident).mount();
     const content = [
         el(
             "h2",

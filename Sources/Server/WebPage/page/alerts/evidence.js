@@ -149,8 +149,9 @@ function linesSection(cause, { search, query }, range, signal) {
  * @param {import("./subject.js").Subject} subject
  * @param {import("./api.js").Rule} rule
  * @param {Context} context
+ * @param {Cause} [known] that of the alert's incident
  */
-export async function loadEvidence({ name, labels, alert, span }, rule, context) {
+export async function loadEvidence({ name, labels, alert, span }, rule, context, known) {
     const { namespace, group, revision, meaning } = rule;
     const end = span?.end ?? (alert && periodOf(alert)?.to) ?? nowNanoseconds();
     const start = span && span.start < end ? span.start : end - second;
@@ -163,7 +164,7 @@ export async function loadEvidence({ name, labels, alert, span }, rule, context)
     };
     const parameters = new URLSearchParams({ ...identity, start: `${start}`, end: `${end}` });
     /** @type {Cause} */
-    const cause = await get(`alerts/cause?${parameters}`, context.signal);
+    const cause = known ?? (await get(`alerts/cause?${parameters}`, context.signal));
     const from = start - (parseDuration(meaning.window ?? "") ?? 5n * minute);
     const compared = { from, to: end < start + comparedMax ? end : start + comparedMax };
     // With the time before it, a histogram shows how it began.

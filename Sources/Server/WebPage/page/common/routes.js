@@ -81,6 +81,7 @@ export const routes = {
         rest: ["term", /./s],
         parameters: { labels: named("l."), at: value("at", /^\d{1,10}$/) },
     },
+    incident: { path: "incidents", rest: ["id", /^[0-9a-f]+$/] },
     usage: {
         parameters: {
             by: value("by", /^(-|[A-Za-z_]\w*)$/),

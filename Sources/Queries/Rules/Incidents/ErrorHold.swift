@@ -1,0 +1,80 @@
+import LogEngine
+import LogModel
+import LogQL
+import LogScan
+
+/// What an event rule knows of the alerts with which its errors may share an incident.
+public struct IncidentOutlook: Sendable {
+    /// An alert has just become pending.
+    let isForming: Bool
+    let open: [IncidentMembership]
+
+    /// Returns nil if no rule can open an incident, or no receiver is told of incidents.
+    ///
+    /// - Parameter runs: the tenant's groups.
+    public init?(_ runs: [GroupRun], _ routes: AlertRoutes, at now: Timestamp) {
+        let rules = runs.filter(\.group.formsIncidents).flatMap(\.rules)
+        let alerting = rules.filter { $0.kind is AlertingRule }
+        guard !alerting.isEmpty, routes.direct.contains(where: \.gathersMembers) else { return nil }
+        isForming = alerting.flatMap(\.kind.book.alerts.values).contains {
+            $0.state == .pending && $0.activeAt.isWithin(IncidentMembership.forming, of: now)
+        }
+        open = OngoingIncident.all(of: runs.flatMap(\.incidentMembers)).map(\.membership)
+    }
+}
+
+/// Delays errors that may be the beginning of an outage, until its alert has had time to fire.
+///
+/// It has no state: a held error stays unread in the ledger, and is found again.
+struct ErrorHold {
+    /// The rule's selector.
+    let matchers: [Matcher]
+    let step: RuleStep
+
+    /// Returns the news that need not wait. The errors of one service are released together.
+    func released(of news: [ErrorNews], _ ledger: inout ErrorLedger) async -> [ErrorNews] {
+        let starts = news.map { ($0.sighting.latest.key.service, $0.sighting.first) }
+        let services = await heldServices(among: Dictionary(starts, uniquingKeysWith: min))
+        if services.isEmpty { return news }
+        let held = news.map(\.sighting).filter { services.contains($0.latest.key.service) }
+        let times = held.map { TimeRange(first: $0.first, last: $0.last) }
+        ledger.position.setUnread(ledger.position.unread + times)
+        return news.filter { !services.contains($0.sighting.latest.key.service) }
+    }
+
+    /// Returns the services whose errors wait.
+    ///
+    /// - Parameter starts: by service, the first occurrence of the errors that are to be announced.
+    private func heldServices(among starts: [String: Timestamp]) async -> Set<String> {
+        let now = step.evaluation.clock.now()
+        let recent = starts.filter { $0.value.isWithin(IncidentMembership.forming, of: now) }
+        guard step.group.formsIncidents, !recent.isEmpty,
+            let outlook = step.evaluation.incidentOutlook()
+        else { return [] }
+        let unclaimed = recent.filter { _, start in
+            !outlook.open.contains { $0.began(withErrorAt: start) }
+        }
+        if outlook.isForming || unclaimed.isEmpty { return Set(unclaimed.keys) }
+        let failing = await failingServices(among: Array(unclaimed.keys), at: now)
+        let times = failing.compactMap { unclaimed[$0] }
+        // A database has no requests, but its error begins with that of its client.
+        let held = unclaimed.filter { _, start in
+            times.contains { $0.isWithin(Onset.lead, of: start) }
+        }
+        return Set(held.keys)
+    }
+
+    /// If the query fails, nothing is held.
+    private func failingServices(among services: [String], at now: Timestamp) async -> [String] {
+        let isFailure = Matcher(OutcomeLabel.result, .matches, "failed|abandoned")
+        let lines = LogQuery(
+            matchers: matchers + [Matcher(services: services)],
+            stages: [.outcomes, .labelFilter(.string(isFailure))])
+        let range = DurationText.prometheus(IncidentMembership.together)
+        let text = "sum by (\(ErrorLabel.service)) (count_over_time(\(lines) [\(range)]))"
+        guard case .metric(let query)? = try? Query(parsing: text),
+            case .samples(let samples) = await step.evaluation.query(query, now)
+        else { return [] }
+        return samples.compactMap { $0.labels[ErrorLabel.service] }
+    }
+}

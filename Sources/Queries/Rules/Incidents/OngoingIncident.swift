@@ -1,0 +1,100 @@
+import LogModel
+import LogQL
+
+/// An incident with a firing member, and the evidence for which a further one joins it.
+struct OngoingIncident {
+    /// From this share of failures on, no route of a service can have an outage of its own.
+    private static let totalFailureShare = 0.9
+
+    let membership: IncidentMembership
+    private(set) var members: [IncidentMember] = []
+    private(set) var ruleNames: Set<String> = []
+    private var labelSets: Set<Labels> = []
+    /// The services of the members whose conditions hold.
+    private var failingServices: Set<String> = []
+    /// By service, the members that say that it fails as a whole.
+    private var totalFailures: [String: [IncidentMember]] = [:]
+    /// By ``IncidentMember/route``, when it began to fail.
+    private var routeStarts: [Labels: Timestamp] = [:]
+
+    init(_ membership: IncidentMembership) { self.membership = membership }
+
+    /// Returns the incidents that have a firing member, the newest first.
+    static func all(of members: [IncidentMember]) -> [OngoingIncident] {
+        let open = Set(members.filter(\.isFiring).compactMap(\.incidentID))
+        var byID: [String: OngoingIncident] = [:]
+        for member in members where !member.alert.isEvent {
+            guard let membership = member.alert.membership, open.contains(membership.id) else {
+                continue
+            }
+            byID[membership.id, default: OngoingIncident(membership)].add(member)
+        }
+        return byID.values.sorted { $0.membership.id > $1.membership.id }
+    }
+
+    mutating func add(_ member: IncidentMember) {
+        members.append(member)
+        labelSets.insert(member.alert.labels)
+        if member.isFiring { ruleNames.insert(member.alert.name) }
+        guard member.isFailing, let service = member.alert.service else { return }
+        failingServices.insert(service)
+        if !member.route.isEmpty {
+            routeStarts[member.route] = member.start
+        } else if member.isShare && member.alert.value >= Self.totalFailureShare {
+            totalFailures[service, default: []].append(member)
+        }
+    }
+
+    /// Whether an alert is a route of a service that fails as a whole.
+    func covers(_ other: IncidentMember) -> Bool {
+        guard let service = other.alert.service, !other.route.isEmpty else { return false }
+        return totalFailures[service, default: []].contains { $0.severity >= other.severity }
+    }
+
+    /// Whether a later alert joins although no cause links it, unless it has another cause.
+    ///
+    /// - Parameter isExplained: whether the incident has a cause. If not, the alert may bring it.
+    func suggests(_ other: IncidentMember, isExplained: Bool) -> Bool {
+        let alert = other.alert
+        if alert.formerIncident == membership.id || labelSets.contains(alert.labels) { return true }
+        // A proxy reports the same route as the service behind it.
+        if routeStarts[other.route]?.isWithin(IncidentMembership.together, of: other.start) == true
+        {
+            return true
+        }
+        // No page is lost if a warning joins the wrong incident.
+        let isWarning = other.severity <= .warning
+        let isNear = other.start.isWithin(IncidentMembership.forming, of: membership.start)
+        if isNear && (isWarning || !isExplained) { return true }
+        guard let service = alert.service, failingServices.contains(service) else { return false }
+        return isWarning || other.start.isWithin(other.uncertainty, of: membership.start)
+    }
+
+    /// Whether an error belongs to it. A new one that began after the incident's message was made
+    /// does not, because nobody would be told of it.
+    func explains(_ event: ErrorEvent) -> Bool {
+        let first = event.alert.onset ?? event.alert.activeAt
+        if membership.began(withErrorAt: first) { return true }
+        guard let service = event.alert.service, failingServices.contains(service) else {
+            return false
+        }
+        let isSymptom = event.facts.kind == .surging || event.alert.labels.isOfFailedRequests
+        return isSymptom || first >= membership.start && first <= membership.noticedAt
+    }
+}
+
+extension IncidentMember {
+    /// The labels of its series apart from the service, such as an operation.
+    fileprivate var route: Labels {
+        let names = LabelAlias.labels(for: LabelAlias.service)
+        return Labels(alert.series.pairs.filter { !names.contains($0.name) })
+    }
+}
+
+extension Labels {
+    /// Whether these are the labels of an error that says no more than a request's status.
+    var isOfFailedRequests: Bool {
+        let title = self[ErrorLabel.title] ?? ""
+        return title.hasPrefix("HTTP ") && Int(title.dropFirst(5)) != nil
+    }
+}

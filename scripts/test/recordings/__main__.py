@@ -8,18 +8,11 @@ from functools import partial
 from pathlib import Path
 
 from recordings import table
+from recordings.limits import faults_of
 from recordings.recording import HELD, OPEN, recordings_in
 from recordings.replay import Result, replay
 from recordings.score import scores_of
 from server_process import ROOT
-
-
-def faults_of(result: Result) -> Iterator[str]:
-    name = result.recording.name
-    if result.wrong_lines:
-        yield f"{name}: {result.wrong_lines} of {result.lines} lines are missing or surplus"
-    if result.pages and not result.recording.truth().events:
-        yield f"{name}: ordinary life pages: {result.pages[0].summary}"
 
 
 def notifications_of(result: Result) -> Iterator[str]:
@@ -48,7 +41,9 @@ def main() -> int:
     if arguments.word:
         print(*(text for result in results for text in notifications_of(result)), "", sep="\n")
     scores = {result.recording.name: scores_of(result) for result in results}
-    faults = [fault for result in results for fault in faults_of(result)]
+    faults = [
+        fault for result in results for fault in faults_of(result, scores[result.recording.name])
+    ]
     print(*table.rows(scores), "", *table.summary(scores), *faults, sep="\n")
     return 1 if faults else 0
 

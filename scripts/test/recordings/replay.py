@@ -12,11 +12,9 @@ from client import LOKI, SECOND
 from drill.recipient import Message, Page
 from node import work_directory
 from recordings.reading import Entry, entries_of
-from recordings.recording import OPEN, Event, Recording
+from recordings.recording import OPEN, Recording
 from weeks.play import STEP, Player
 
-# A rule takes a service for stopped only if it also logged half a day ago.
-SILENCE_HISTORY_HOURS = 13
 QUERY_LINES = 5000
 
 
@@ -69,8 +67,6 @@ class EntryPlayer(Player):
 def replay(recording: Recording, rules: Path, hours: int) -> Result:
     truth = recording.truth()
     entries = entries_of(recording)
-    if any(map(_has_stopped_worker, truth.events)):
-        hours = max(hours, SILENCE_HISTORY_HOURS)
     history = _history(truth.history, hours) if truth.history else []
     with ExitStack() as cleanup:
         player = EntryPlayer(work_directory(f"recordings/replays/{recording.name}"), cleanup)
@@ -81,10 +77,6 @@ def replay(recording: Recording, rules: Path, hours: int) -> Result:
     pages, messages = player.recipient.pages, player.recipient.messages
     wrong = (written - stored).total() + (stored - written).total()
     return Result(recording, pages, messages, written.total(), wrong)
-
-
-def _has_stopped_worker(event: Event) -> bool:
-    return event.jobs.get("waiting", 0) > event.jobs.get("processed", 0)
 
 
 def _history(name: str, hours: int) -> list[Entry]:

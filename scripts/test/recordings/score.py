@@ -3,12 +3,19 @@
 import re
 from dataclasses import dataclass, field
 
-from drill.recipient import Message
-from recordings.recording import Event, Line
+from drill.recipient import Message, Page
+from recordings.recording import Event, Line, Request
 from recordings.replay import Result
+from weeks.play import STEP
 
 # The title of a digest, such as "New error" or "2 new, 1 surging errors".
 DIGEST = re.compile(r"\*((?:\d+ \w+, )*\d+ \w+ errors|(?:New|Returned|Surging) error)\*")
+
+RATE = re.compile(r"(\S+): failure rate is ([\d.]+) %")
+# These services get every request of the visitors.
+FRONT_SERVICES = ("nginx", "haproxy")
+# A page gives the rate of the minute before its evaluation.
+RATE_SECONDS = 60
 
 
 @dataclass
@@ -24,6 +31,10 @@ class Score:
     pages_with_symptom: int = 0
     # New, surging and returned errors.
     errors: int = 0
+    # The chat's messages, other than resolutions.
+    messages: int = 0
+    # The points by which a page's rate differs from what the visitors met.
+    rate_error: float | None = None
 
     @property
     def is_outage(self) -> bool:
@@ -55,17 +66,33 @@ def scores_of(result: Result) -> list[Score]:
     for page in result.pages:
         score = _subject(scores, page.time, page.summary)
         score.pages.append(score.delay(page.time))
+        score.rate_error = _rate_error(page, result.recording.requests())
         if score.is_named_in(page.summary):
             score.pages_with_cause += 1
         elif _is_cause_logged(score, lines, page.time):
             score.pages_with_symptom += 1
     for message in result.messages:
         score = _subject(scores, message.time, message.visible_text)
+        score.messages += not message.is_resolution
         if errors := _announced_errors(message):
             score.errors += errors
         elif not message.is_resolution and "severity=page" not in message.text:
             score.warnings.append(score.delay(message.time))
     return scores
+
+
+def _rate_error(page: Page, requests: list[Request]) -> float | None:
+    """The evaluation was at some moment of the step before the page."""
+    rate = RATE.search(page.summary)
+    if not rate or rate[1] not in FRONT_SERVICES:
+        return None
+    errors = []
+    for end in range(int(page.time) - STEP, int(page.time) + 1):
+        ended = [each for each in requests if 0 <= end - each.sent - each.seconds < RATE_SECONDS]
+        bad = sum(each.outcome in ("failed", "abandoned") for each in ended)
+        if ended:
+            errors.append(abs(100 * bad / len(ended) - float(rate[2])))
+    return min(errors, default=None)
 
 
 def _subject(scores: list[Score], time: float, text: str) -> Score:

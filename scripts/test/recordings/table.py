@@ -5,8 +5,19 @@ from collections.abc import Iterator
 from recordings.recording import Event
 from recordings.score import Score
 
-ROW = "{:<34}{:>9}{:>9}{:>7}{:>10}{:>8}{:>8}{:>12}"
-HEADINGS = ("", "expected", "failing", "pages", "warnings", "delay", "cause", "new errors")
+ROW = "{:<34}{:>9}{:>9}{:>7}{:>10}{:>8}{:>8}{:>12}{:>10}{:>10}"
+HEADINGS = (
+    "",
+    "expected",
+    "failing",
+    "pages",
+    "warnings",
+    "delay",
+    "cause",
+    "new errors",
+    "messages",
+    "rate off",
+)
 
 
 def rows(scores: dict[str, list[Score]]) -> Iterator[str]:
@@ -32,6 +43,8 @@ def _row(name: str, score: Score) -> str:
         f"{delays[0]:.0f} s" if delays else "",
         f"{score.pages_with_cause} of {judged}" if judged else "",
         score.errors,
+        score.messages,
+        "" if score.rate_error is None else f"{score.rate_error:.1f}",
     )
 
 

@@ -14,9 +14,12 @@ public struct OtherServer: Equatable, Sendable {
     public var isFenced: Bool
     /// The newest format that it reads, which also tells the protocol that it speaks.
     public var format: FormatLevel
+    /// False for a node of 0.7.0 or earlier.
+    public var readsOutcomes: Bool
 
     public init(node: UInt64, address: String, flushedLog: UInt64, keepsLog: Bool, isFenced: Bool = false, format: FormatLevel = .current) {
         self.format = format
+        readsOutcomes = format >= .records
         self.isFenced = isFenced
         self.node = node
         self.address = address

@@ -95,6 +95,14 @@ import Testing
         #expect(catalog.state.node(unableToRead: "redaction", version: 1) == 3)
     }
 
+    @Test func `a node before 0.8.0 is known to lack outcomes`() throws {
+        #expect(try catalog.load().others.map(\.readsOutcomes) == [false])
+        try upgrade()
+        try append(#""begin":{"node":3,"about":"0.7.0","format":4,"records":{"redaction":1}}"#)
+        #expect(try catalog.load().others.map(\.readsOutcomes) == [false])
+        #expect(NodeAbilities.current.readsOutcomes)
+    }
+
     @Test(arguments: ["silence", "future"])
     func `a newer record is written only when no node would lose it or stop`(kind: String) throws {
         let key = CatalogRecord.Key(kind: kind, tenant: "t", id: "s")

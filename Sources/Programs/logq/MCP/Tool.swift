@@ -55,7 +55,9 @@ extension Tool.Parameter {
         "query", .text,
         """
         A plain search, such as `service=shop is:error "timed out" -healthcheck status>=500 (a OR b) path=/api/*` or a trace ID; \
-        or a LogQL log query, such as `{service_name="shop"} | json | status>=500`. Default: all lines.
+        or a LogQL log query, such as `{service_name="shop"} | json | status>=500`. Default: all lines. \
+        `is:outcome` finds the end of each request and job, and `is:ok`, `is:rejected`, `is:failed`, `is:abandoned`, `is:job` and \
+        `is:probe` some of them; they have the fields outcome, operation, operation_kind and operation_seconds.
         """)
 
     fileprivate var schema: JSONValue {

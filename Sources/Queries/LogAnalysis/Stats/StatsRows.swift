@@ -51,9 +51,12 @@ final class StatsRows {
         if scans.lineCount > 0 { warnOfMixedUnits() }
         let (first, count) = try firstGroups(limit)
         let rows = try first.map { (rank) throws(QueryError) in try row(of: rank) }
+        var units = scans.units
+        let stages = request.query.stages + clause.aggregates.flatMap(\.condition)
+        if stages.contains(.outcomes) { units[OutcomeLabel.seconds] = .seconds }
         return StatsResult(
             units: clause.measures.map {
-                $0.expression.inNamedUnits(given: scans.units).unit(given: scans.units)
+                $0.expression.inNamedUnits(given: units).unit(given: units)
             },
             rows: rows, groupCount: count, lineCount: scans.lineCount, limit: limit,
             step: request.step)

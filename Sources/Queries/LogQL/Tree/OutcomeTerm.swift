@@ -27,6 +27,10 @@ extension Stage {
     }
 }
 
+extension LogQuery {
+    public var readsOutcomes: Bool { stages.contains(where: \.readsOutcomes) }
+}
+
 extension Parser {
     /// Parses `is("failed")` if it comes next.
     mutating func outcomeTerm() throws(SyntaxError) -> OutcomeTerm? {

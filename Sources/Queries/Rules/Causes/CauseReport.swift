@@ -23,11 +23,12 @@ public struct CauseReport: Sendable {
             $0.0.name == name && $0.0.kind == .alert && group.isListed($0.1)
         }
         let exact = named.first { run.group.revision(of: $0.0) == revision }
-        let alike = named.first { $0.0.labels.allSatisfy { labels[$0.name] == $0.value } }
-        guard let evaluated = (exact ?? alike ?? named.first)?.1 else { return nil }
-        rule = evaluated.compiled
         var labels = labels
         labels["alertname"] = name
+        let alike = named.first { $0.0.labels.allSatisfy { labels[$0.name] == $0.value } }
+        let owner = named.first { group.alert(labels, of: $0.1) != nil }
+        guard let evaluated = (exact ?? owner ?? alike ?? named.first)?.1 else { return nil }
+        rule = evaluated.compiled
         let alert = group.alert(labels, of: evaluated)
         let series = alert?.series ?? rule.series(of: labels)
         query = CauseQuery(rule, series: series, in: time, offset: run.group.queryOffset)

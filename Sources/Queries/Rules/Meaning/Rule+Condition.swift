@@ -1,4 +1,5 @@
 import LogModel
+import LogQL
 import PlainSearch
 
 /// A search rule keeps its condition in a comment before its compiled expression
@@ -34,6 +35,12 @@ extension Rule {
     /// Whether its expression has syntax that nodes of 0.6.0 cannot parse.
     public var needsUpgradedNodes: Bool {
         bareExpression.contains(/unwrap\s+quantity\w*\(|[(,]\s*field\("/)
+    }
+
+    /// Whether its expression reads outcomes, which nodes of 0.7.0 cannot parse.
+    public var readsOutcomes: Bool {
+        // A stored rule is valid.
+        (try? Query(parsing: expression))?.logQueries.contains(where: \.readsOutcomes) == true
     }
 
     public mutating func setSource(_ source: JSONValue) {

@@ -180,11 +180,19 @@ extension Call {
         do throws(RuleMistake) { group = try RuleGroupReader(hasServiceNames: hasServiceNames, editor: editor).group(yaml).group } catch {
             throw APIError(400, "\(error)\n")
         }
-        // A node of 0.6.0 would evaluate none of the group's rules.
-        if !(try ready().store.cluster.deduplicatesByTags) && group.rules.contains(where: \.needsUpgradedNodes) {
+        try checkAllNodesParse(group)
+        return group
+    }
+
+    /// An older node would evaluate none of the group's rules.
+    func checkAllNodesParse(_ group: RuleGroup) throws(APIError) {
+        let cluster = try ready().store.cluster
+        if !cluster.deduplicatesByTags && group.rules.contains(where: \.needsUpgradedNodes) {
             throw APIError(409, "cannot store a rule that measures a field until all nodes are upgraded\n")
         }
-        return group
+        if !cluster.allReadOutcomes && group.rules.contains(where: \.readsOutcomes) {
+            throw APIError(409, "cannot store a rule on outcomes until all nodes are upgraded\n")
+        }
     }
 }
 

@@ -52,6 +52,7 @@ extension DeleteRequests {
         guard mayErase(tenant), let ledger else {
             throw APIError(403, "cannot redact: limits.deletion_mode must be filter-and-delete\n")
         }
+        try checkAllNodesParse(redaction.query)
         try checkSelectsStoredText(redaction.query, in: redaction.rewrite.time, tenant: tenant)
         let key = try await blocking { () throws(StorageError) in try ledger.key(of: tenant) }
         let id = makeID()

@@ -53,6 +53,9 @@ public struct ClusterMember: Sendable {
 
     public var deduplicatesByTags: Bool { state.withLock { $0.cluster.format >= .records } }
 
+    /// Whether every node can parse a stored query that reads outcomes.
+    public var allReadOutcomes: Bool { neighbours.allSatisfy { $0.readsOutcomes || $0.isFenced } }
+
     /// The other servers, as of the last reading of the catalog.
     public var neighbours: [OtherServer] { state.withLock { $0.cluster.peers } }
 

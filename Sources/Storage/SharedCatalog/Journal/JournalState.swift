@@ -171,9 +171,11 @@ public struct JournalState: Equatable, Sendable {
         state.node = nodes[node] == nil || node < epoch ? 0 : node
         (state.nextNode, state.format, state.lifecycle) = (nextNode, format, lifecycle)
         state.others = nodes.lazy.filter { $0.key != node }.sorted { $0.key < $1.key }.map { number, other in
-            OtherServer(
+            var server = OtherServer(
                 node: number, address: other.address, flushedLog: other.log, keepsLog: other.keepsLog, isFenced: number < epoch,
                 format: FormatLevel(rawValue: other.abilities.format) ?? .current)
+            server.readsOutcomes = other.abilities.readsOutcomes
+            return server
         }
         return state
     }

@@ -120,6 +120,7 @@ enum RandomFilters {
         switch Int.random(in: 0..<16, using: &random) {
         case 0, 1, 2, 3: return .lineFilter(lineFilter(&random))
         case 4: return random.oneIn(3) ? .autoparse : .json([])
+        case 5 where random.oneIn(3): return .outcomes
         case 5: return .json([LabelExtraction(name: "code", path: "code"), LabelExtraction(name: "level", path: "level")])
         case 6: return .logfmt(LogfmtStage(strict: random.oneIn(3), keepEmpty: random.oneIn(2)))
         case 7:

@@ -20,6 +20,7 @@ struct TextSearchTests {
     private static let conditions =
         ["user=`alice`", "pod=`alice`", "not pod=~`a.*`", "n>=2 and n<5", "user>100", "user=``", "app=`1`"]
         + ["not user=`alice`", "not app=`1`", "app=`1` or pod=`Bob` or user=`Bob`", "not app>0", "user=`Bob`"]
+        + ["is(`failed`)", "not is(`outcome`) or user=`Bob`"]
     private static let patterns =
         ["(?i)ALICE", "bob", "(?i)bob|carol", "check.*7f", "^alice$", "(?i)GRÖßE", "error", "pod", "level", "0\\.0", "71", ".", "absent"]
         + ["(?i)ошибка", "a/b", "(?i)Ж|a/", "gr.*e", "(?i)nerror", "(?i)strasse", #"\\n"#, "request", "(?i)user=alice"] + ids
@@ -45,7 +46,7 @@ struct TextSearchTests {
         for row in 0..<Int.random(in: 5...120, using: &random) {
             let fields = "\(twin)user=\(value(of: "user")) n=\(row % 7)"
             let json = #"{"user":"\#(value(of: "user"))","n":\#(row % 7)}"#
-            let line = [fields, json, "request \(value(of: "trace")) done"].randomElement(using: &random)!
+            let line = [fields, json, "request \(value(of: "trace")) done", "method=GET path=/a status=\(200 + 100 * (row % 4)) " + fields].randomElement(using: &random)!
             entries.append(time: Int64(row * 8 + number) * 1_000_000, line: line, metadata: names.map { Label($0, value(of: $0)) })
         }
         let labels =
@@ -60,9 +61,9 @@ struct TextSearchTests {
         let before = [
             "", "", "", "!~ \(pattern)", "|~ \(pattern)", "|= `1`", "| logfmt", "| drop pod", "| line_format `{{.user}}`",
             "| label_format x=user",
-            "| autoparse", "| autoparse", "| logfmt | drop user", "| logfmt | label_format pod=user", "| json",
+            "| autoparse", "| autoparse", "| logfmt | drop user", "| logfmt | label_format pod=user", "| json", "| outcomes",
         ]
-        let after = ["", "", "| logfmt | n > 2", "| user=`alice`", "| search `(?i)bob`", "!= `done`", "| autoparse | search n>2"]
+        let after = ["", "", "| logfmt | n > 2", "| user=`alice`", "| search `(?i)bob`", "!= `done`", "| autoparse | search n>2", "| outcomes"]
         let parts = [before.randomElement(using: &random)!, "| search", tests.randomElement(using: &random)!]
         return (parts + [after.randomElement(using: &random)!]).joined(separator: " ")
     }

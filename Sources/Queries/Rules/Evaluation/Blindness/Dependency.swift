@@ -35,8 +35,11 @@ struct Dependency {
             case .log(let log): all(of: log)
             case .metric(let metric): all(of: metric, groupedBy: [])
             }
-        return found.filter { !$0.name.hasPrefix("__") }
+        return found.filter { !$0.name.hasPrefix("__") && !$0.isOfOutcome }
     }
+
+    /// Sigyn derives these labels, and many healthy services log no name, no duration or no outcome at all.
+    private var isOfOutcome: Bool { OutcomeLabel.all.contains(name) && population.stages.contains(.outcomes) }
 
     private static func all(of query: MetricQuery, groupedBy outer: [String]) -> [Dependency] {
         func names(_ grouping: Grouping?) -> [String] { grouping.flatMap { $0.without ? nil : $0.labels } ?? outer }

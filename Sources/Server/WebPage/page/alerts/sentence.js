@@ -15,19 +15,20 @@ import { durationText } from "./words.js";
  * @typedef {{name: string, values: Map<string, number>}} Field
  */
 
-/** The server expands it, and moves the terms that select failures out of the search. */
-const errorRate = "error_rate";
+/** The server expands them, and moves the terms that select failures out of the search. */
+const rates = ["error_rate", "failure_rate"];
 /** One failure in two requests is no outage. */
 const ratioLinesMin = "20";
 const nameLengthMax = 60;
 const bareNumber = /^[\d.]+$/;
 
 /** @param {string} measure */
-const isErrorRate = (measure) => /(^| as )error_rate$/.test(measure);
+const rateOf = (measure) => rates.find((rate) => rate === measure.split(" as ").at(-1));
 
 /** @param {string} measure */
 function titleOf(measure) {
-    if (isErrorRate(measure)) return "the error rate";
+    const rate = rateOf(measure);
+    if (rate) return `the ${rate.replace("_", " ")}`;
     return measure === "count()" ? "the number of lines" : measure;
 }
 
@@ -49,7 +50,7 @@ export class Sentence {
     constructor(first, { fields, measures, saved }) {
         const numeric = fields.filter((field) => unitOf(field) && field.name !== "time");
         const percentiles = numeric.map(({ name }) => `p95(${termName(name)})`);
-        this.#offers = ["count()", errorRate, ...measures, ...percentiles];
+        this.#offers = ["count()", ...rates, ...measures, ...percentiles];
         this.first = first;
         this.search = el(
             "textarea",
@@ -142,7 +143,7 @@ export class Sentence {
         const { parts } = this;
         const formula = this.formula.value.trim() || "count()";
         const offers = this.#offers.map((offer) =>
-            isErrorRate(offer) && isErrorRate(formula) ? formula : offer,
+            rateOf(offer) && rateOf(offer) === rateOf(formula) ? formula : offer,
         );
         const { options } = select(offers, formula, titleOf);
         this.measure.replaceChildren(...options);
@@ -164,7 +165,7 @@ export class Sentence {
         if (this.search.value === after) this.search.value = before;
         this.#moved = { before: "", after: "" };
         this.formula.value = this.measure.value;
-        if (this.measure.value === errorRate) this.groups.value ||= "service";
+        if (rates.includes(this.measure.value)) this.groups.value ||= "service";
         // They were in another unit.
         this.#isChosen = { threshold: false, minimum: false };
         this.threshold.value = "";
@@ -216,7 +217,7 @@ export class Sentence {
         const { key } = this;
         const { unit, condition } = (await interpret(this.#condition("auto"))).meaning;
         if (key !== this.key) return this.read(isFinal);
-        if (this.formula.value === errorRate && !this.#hasOwnMeasure) {
+        if (rates.includes(this.formula.value) && !this.#hasOwnMeasure) {
             this.#moved = { before: this.search.value, after: condition.search };
             this.search.value = condition.search;
             this.formula.value = condition.measure ?? "";
@@ -255,8 +256,9 @@ export class Sentence {
             // What the user is about to type replaces the suggestion.
             if (this.threshold === document.activeElement) this.threshold.select();
         }
-        const [, failures] =
-            /^count\((.+)\) \/ count\(\) as error_rate$/.exec(this.formula.value) ?? [];
+        const [, failures, kind] =
+            /^count\((.+)\) \/ count\(\) as (error|failure)_rate$/.exec(this.formula.value) ?? [];
+        const noun = kind === "error" ? "Errors" : "Failures";
         const onclick = () => this.#setThreshold(suggested ?? "");
         const offer = el(
             "button",
@@ -268,7 +270,7 @@ export class Sentence {
                 ? "The threshold is suggested from the logs below."
                 : offer;
         this.hint.replaceChildren(
-            failures && !this.#hasOwnMeasure ? `Errors are ${failures}. ` : "",
+            failures && !this.#hasOwnMeasure ? `${noun} are ${failures}. ` : "",
             this.minimum.value && !this.#isMetric ? `It needs ${this.minimum.value} lines. ` : "",
             suggested ? note : "",
         );
@@ -280,7 +282,8 @@ export class Sentence {
         const search = this.search.value.trim().replace(/\s+/g, " ");
         const measure = this.formula.value;
         const amount = this.direction.value === "above" ? "Many lines" : "Few lines";
-        const what = isErrorRate(measure) ? "Error rate" : measure.split(" as ").at(-1);
+        const rate = rateOf(measure)?.replace("_", " ");
+        const what = rate ? rate[0].toUpperCase() + rate.slice(1) : measure.split(" as ").at(-1);
         const parts = [measure === "count()" ? amount : what, isPlain(search) && search];
         return [...parts.filter(Boolean).join(": ")].slice(0, nameLengthMax).join("");
     }

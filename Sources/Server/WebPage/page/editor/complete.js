@@ -1,13 +1,13 @@
 // What could stand at the caret: names and values that the server has, stages and functions of LogQL.
 import {postJSON} from "../common/api.js";
 import {phrase, translate} from "../logql/plain.js";
-import {loadClause, splitStats, withStats} from "../stats/compose.js";
+import {addsFailureRate, loadClause, splitStats, withStats} from "../stats/compose.js";
 import {read} from "../logql/search.js";
 import {escapeRegex, fieldName, isPlain, parse, quote, tokens, unquote, withParsers} from "../logql/query.js";
 
 const stages = [
     ["json", "parse JSON"], ["logfmt", "parse key=value"], ["autoparse", "parse any format"], ["errors", "only errors"], ["fingerprint", "group errors"],
-    ["fingerprint variant", "group errors as the Errors list does"], ["headline", "a pattern of the message", 'headline ""'],
+    ["fingerprint variant", "group errors as the Errors list does"], ["outcomes", "only the ends of requests and jobs"], ["headline", "a pattern of the message", 'headline ""'],
     ["pattern", "parse with a pattern", 'pattern "<_>"'], ["regexp", "parse with a regex", 'regexp ""'],
     ["unpack", "lines packed by an agent"], ["line_format", "rewrite the line", 'line_format "{{.}}"'], ["label_format", "rename labels"], ["decolorize", "remove color codes"],
     ["drop", "remove labels"], ["keep", "only these labels"], ["unwrap", "a field as number"],
@@ -33,6 +33,12 @@ const afterMeasure = choices([["by", "groups"], ["as", "a name"], ["if", "only s
 const groupings = choices([["time()", "a chart", "time()"], ["bucket", "a histogram", "bucket("]]);
 const resultStages = choices([["filter", "rows by their measures"], ["compare", "with an earlier time"], ["sort", "by a column"], ["head", "the first rows"]]);
 const levels = ["error", "warn", "info", "debug", "trace", "critical", "none"];
+const classes = [
+    ["error", "errors"], ["outcome", "requests and jobs"], ["failed", "5xx and failed jobs"], ["abandoned", "the caller gave up"], ["rejected", "4xx"],
+    ["ok", "successful requests and jobs"], ["job", "jobs"], ["probe", "health checks"], ["request", "any HTTP status"], ["5xx", "a 5xx status"],
+].map(([text, hint]) => ({text, hint, insert: `:${text}`}));
+const outcomeFields = ["outcome", "operation", "operation_kind", "operation_seconds"];
+const outcomeTerm = /(?<=^|[\s(])is:(?:outcome|ok|rejected|failed|abandoned|job|probe)\b/;
 const ranges = ["$__auto", "1m", "5m", "10m", "1h", "1d"];
 
 const cache = new Map();
@@ -172,9 +178,10 @@ async function inSearch(text, caret, range, isAskedFor) {
     const earlier = head.slice(0, caret - term.length);
     // Within a phrase or a stage, there is no term.
     if (/["|]/.test(earlier.replace(/"(?:[^"\\]|\\.)*"/g, "")) || !sign && key.length < 2 && !isAskedFor) return null;
+    if (key === "is" && sign === ":") return {from: caret - value.length - 1, list: matching(classes, value)};
     const services = /(?<=^|\s)service(?:==?|:)(?:"[^"]*"|[^\s"]+)(?=\s)/.exec(earlier)?.[0] ?? "";
     const extractions = earlier.match(/(?<=^|\s)extract:"(?:[^"\\]|\\.)*"/g) ?? [];
-    const scope = [services, ...extractions].join(" "), names = await searchNames(scope, range);
+    const scope = [services, ...extractions, ...outcomeTerm.test(earlier) ? ["is:outcome"] : []].join(" "), names = await searchNames(scope, range);
     if (!sign) return {from: caret - key.length, list: matching(names.map((name) => ({text: name, hint: "field", insert: `${name}=`})), key.replace(/^@/, "").replaceAll(".", "_"))};
     // A colon may be text, as in a URL.
     if (!key || sign === ":" && !names.includes(fieldName([key.replace(/^@/, "")]))) return null;
@@ -193,6 +200,7 @@ async function searchNames(search, range) {
     const [pairs, labels] = await Promise.all([sample(search, range), labelNames("", range)]);
     const names = new Set(["service", "level", ...pairs.map(([name]) => name.replace(/_extracted$/, "")), ...labels]);
     if (/(^|\s)is:error\b/.test(search)) names.add("error_title").add("error_variant");
+    if (outcomeTerm.test(search)) for (const name of outcomeFields) names.add(name);
     return [...names].filter((name) => !["service_name", "detected_level"].includes(name));
 }
 
@@ -201,7 +209,8 @@ async function measuresAfter(lines, head) {
     const end = /(^|,)\s*$/.exec(head);
     const clause = end && await loadClause(withStats(lines, head.slice(0, end.index))).catch(() => null);
     if (!clause?.withErrorRate) return measures;
-    return [measures[0], {text: "error_rate", hint: "the share of errors", from: 0, insert: clause.withErrorRate}, ...measures.slice(1)];
+    const rate = addsFailureRate(clause) ? {text: "failure_rate", hint: "the share of failed and abandoned"} : {text: "error_rate", hint: "the share of errors"};
+    return [measures[0], {...rate, from: 0, insert: clause.withErrorRate}, ...measures.slice(1)];
 }
 
 /** @param {string} head gets `_` for each character in quotes or parentheses */
@@ -228,6 +237,7 @@ async function inStats({lines, rest}, caret, range) {
         return offer(words(clause?.names ?? []));
     }
     if (outer.includes("|")) return null;
+    if (/\bis:$/.test(head)) return offer(classes.map(({text, hint}) => ({text, hint})));
     if (/\b(time|bin)\($/.test(head)) return offer(words(ranges.slice(1)));
     if (/\w\s*\($/.test(head)) return offer(await fields());
     if (/\bby\s+(.*,\s*)?$/.test(outer)) return offer([...groupings, ...await fields()]);

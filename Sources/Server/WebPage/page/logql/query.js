@@ -167,11 +167,11 @@ export function withStage(text, stage) {
 }
 
 /**
- * Joins stages. Directly after `errors`, `!= "text"` would be a label filter.
+ * Joins stages. Directly after `errors` or `outcomes`, `!= "text"` would be a label filter.
  * @type {(before: string, after: string) => string}
  */
 export const joined = (before, after) =>
-    before + (/errors$/.test(before) && /^\s*![=~]/.test(after) ? ' |= ""' : "") + after;
+    before + (/(errors|outcomes)$/.test(before) && /^\s*![=~]/.test(after) ? ' |= ""' : "") + after;
 
 /// The stages that see the line as it is shown.
 const sinceLineChange = (stages) => stages.slice(stages.findLastIndex(({op}) => ["line_format", "unpack", "keep"].includes(op)) + 1);

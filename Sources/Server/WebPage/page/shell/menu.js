@@ -17,6 +17,7 @@ const examples = [
     ["status>=500 | sort duration desc", "stages may follow: here, the slowest of the whole range first"],
     ["| stats count(), p95(duration) by path", "a table; add time() to the groups for a chart"],
     ["| stats count(is:error) / count() as error_rate by service | filter error_rate > 2%", "a percentage, and only the rows above it"],
+    ["is:outcome | stats count(is:failed) / count(), p95(operation_seconds) by operation", "requests and jobs by route or name; also is:failed, is:rejected, is:job"],
     ["is:error | stats count() by error_title, error_variant", "errors by group; in LogQL, | fingerprint variant sets these labels"],
     ["| stats count() by bucket(duration) | compare 1w", "a histogram, beside that of a week earlier"],
     ['extract:"took <took_ms> ms" took_ms>100', "a field from plain text; or select a value in a line"],

@@ -60,3 +60,6 @@ export function clauseText({ lines, measures, groups, time, filters, compares, s
     ];
     return withStats(lines, stages.filter(Boolean).join(" | "));
 }
+
+/** @param {Clause} clause for outcomes, `withErrorRate` has the failure rate */
+export const addsFailureRate = ({withErrorRate}) => / as failure_rate\b/.test(withErrorRate ?? "");

@@ -2,7 +2,7 @@
 import {byId, copy, el, notice, say} from "../common/dom.js";
 import {menuKeys, popUp} from "../common/popups.js";
 import {cell, quoted, save, serverFlags} from "../lines/export.js";
-import {clauseText, splitStats} from "./compose.js";
+import {addsFailureRate, clauseText, splitStats} from "./compose.js";
 import {allSeries, button, chartTools, showChart, stepMenu} from "../charts/figure.js";
 import {termName} from "../logql/plain.js";
 import {summarise, unitOf} from "../fields/fields.js";
@@ -59,7 +59,7 @@ function measureMenu(clause, query, change) {
     const {measures} = clause;
     const rate = el("button", {
         type: "button", disabled: !clause.withErrorRate, onclick: () => change(clause.withErrorRate ?? {}),
-    }, "error rate");
+    }, addsFailureRate(clause) ? "failure rate" : "error rate");
     /** @type {(text: string, measure: string) => HTMLElement} */
     const offer = (text, measure) => el("button", {type: "button", "aria-label": measure, disabled: measures.includes(measure), onclick: () => change({measures: [...measures, measure]})}, text);
     /** @param {Field} field */

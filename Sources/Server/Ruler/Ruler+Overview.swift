@@ -78,6 +78,28 @@ extension Ruler {
         }
     }
 
+    /// Sets several groups in one commit, and then removes those that have no rules.
+    ///
+    /// - Parameter changed: derives them from the groups that are stored at that moment.
+    public func setGroups(
+        in view: RuleView, _ changed: @escaping @Sendable () throws(APIError) -> [(namespace: String, group: RuleGroup)]
+    ) async throws(APIError) {
+        try await update { [self] () throws(APIError) in
+            var runs: [(key: Key, run: GroupRun)] = []
+            var expected: [Key: String] = [:]
+            for (namespace, group) in try changed() {
+                let key = Key(tenant: view.tenant, namespace: namespace, name: group.name)
+                runs.append((key, try Self.compile(group, in: view)))
+                expected[key] = try storedBody(of: key)
+            }
+            if runs.isEmpty { return }
+            try put(runs, in: view, expecting: expected)
+            for (key, run) in runs where run.group.rules.isEmpty {
+                try delete([key], of: key.tenant, key.namespace, expecting: [key: run.group.yaml])
+            }
+        }
+    }
+
     /// Runs a change that depends on the stored groups, and repeats it if another node has changed them.
     private func update(_ change: @escaping @Sendable () throws(APIError) -> Void) async throws(APIError) {
         for attempt in 1...Self.editAttempts {

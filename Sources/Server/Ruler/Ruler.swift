@@ -383,19 +383,25 @@ public final class Ruler: Service {
 
     /// Must run in ``DocumentStore/change(_:)``.
     func put(_ run: GroupRun, _ key: Key, in view: RuleView, expecting: [Key: String] = [:]) throws(APIError) {
-        let replaced = states(of: key.tenant).first { $0.key == key }
-        guard replaced.map({ view.shows($0.run) }) ?? (view.showsAll || invalid.withLock { $0[key] == nil }) else {
-            throw RuleView.nameTaken
+        try put([(key, run)], in: view, expecting: expecting)
+    }
+
+    /// Stores all groups in one commit, or none.
+    func put(_ runs: [(key: Key, run: GroupRun)], in view: RuleView, expecting: [Key: String]) throws(APIError) {
+        for (key, run) in runs {
+            let replaced = states(of: key.tenant).first { $0.key == key }
+            guard replaced.map({ view.shows($0.run) }) ?? (view.showsAll || invalid.withLock { $0[key] == nil }) else {
+                throw RuleView.nameTaken
+            }
+            try view.checkSeries(of: run.group, replacing: replaced?.run.group, among: states(of: key.tenant).map(\.run))
+            try checkLimits(run.group, key)
+            try refuseFiles(key.tenant, key.namespace)
         }
-        try view.checkSeries(of: run.group, replacing: replaced?.run.group, among: states(of: key.tenant).map(\.run))
-        try checkLimits(run.group, key)
-        try refuseFiles(key.tenant, key.namespace)
         var change = RuleChange()
-        let record = RuleGroupRecord(key, body: run.group.yaml, changed: clock.now())
-        change.putting = [record]
+        change.putting = runs.map { RuleGroupRecord($0.key, body: $0.run.group.yaml, changed: clock.now()) }
         change.expecting = expecting
         try commit(change)
-        install(run, key, body: record.body)
+        for (record, (key, run)) in zip(change.putting, runs) { install(run, key, body: record.body) }
     }
 
     func isInvalid(_ key: Key) -> Bool { invalid.withLock { $0[key] != nil } }
@@ -452,7 +458,7 @@ public final class Ruler: Service {
     }
 
     /// The path of the rule file that defines the namespace.
-    func file(of tenant: String, _ namespace: String) -> String? {
+    public func file(of tenant: String, _ namespace: String) -> String? {
         groups.withLock { $0.first { $0.key.tenant == tenant && $0.key.namespace == namespace && $0.value.file != nil }?.value.file }
     }
 

@@ -110,6 +110,9 @@
 {"alerts/subject.js", (const unsigned char[]){
 #embed "page/alerts/subject.js" suffix(, 0)
 }},
+{"alerts/upgrade.js", (const unsigned char[]){
+#embed "page/alerts/upgrade.js" suffix(, 0)
+}},
 {"alerts/words.js", (const unsigned char[]){
 #embed "page/alerts/words.js" suffix(, 0)
 }},

@@ -133,6 +133,7 @@ CHANGING = [
     SIGYN + "delete",
     SIGYN + "redact",
     SIGYN + "alerts/rule",
+    SIGYN + "recommended_rules/upgrade",
     SIGYN + "silences/*",
     SIGYN + "searches/*",
     SIGYN + "dashboards/*",

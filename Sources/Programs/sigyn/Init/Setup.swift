@@ -129,7 +129,11 @@ struct Setup {
         func installedAlerts(_ method: HTTPRequest.Method) throws -> [String] {
             let groups = try server.call(method, "recommended_rules")["groups"]?.array ?? []
             let installed = groups.filter { $0["installed"] == .boolean(true) }
-            return installed.flatMap { $0["alerts"]?.array ?? [] }.compactMap(\.string)
+            let names = installed.flatMap { $0["alerts"]?.array ?? [] }.compactMap(\.string)
+            return names.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+        }
+        if try server.call(.get, "recommended_rules")["upgrade"]?["offered"] == .boolean(true) {
+            return console.report("rules", "unchanged; `logq rules upgrade` offers newer ones")
         }
         // After a complete run, a missing group was deleted on purpose.
         if original.isSet("backup.location"), try !installedAlerts(.get).isEmpty {

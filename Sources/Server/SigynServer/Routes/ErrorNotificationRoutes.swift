@@ -23,7 +23,7 @@ enum ErrorNotificationRoutes {
     private static func answer(_ call: Call) async throws -> Reply {
         let view = call.ruleView(try RuleRoutes.tenant(call))
         let ruler = try await RuleRoutes.ruler(call)
-        let recommended = try RecommendedRuleRoutes.groups(in: namespace)[0]
+        let recommended = RecommendedRules.groups(in: namespace)[0]
         if [.post, .delete].contains(call.request.method) {
             try await turn(on: call.request.method == .post, recommended, ruler, view, call)
         }

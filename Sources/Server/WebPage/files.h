@@ -707,6 +707,9 @@
 {"reference/operating.md", (const unsigned char[]){
 #embed "../../../docs/reference/operating.md" suffix(, 0)
 }},
+{"reference/outcomes.md", (const unsigned char[]){
+#embed "../../../docs/reference/outcomes.md" suffix(, 0)
+}},
 {"reference/plain-search.md", (const unsigned char[]){
 #embed "../../../docs/reference/plain-search.md" suffix(, 0)
 }},

@@ -2,7 +2,26 @@ import LogModel
 
 /// States that a query keeps only errors, so that storage may omit all other rows.
 public struct WantedErrors: Sendable {
-    /// A row with one of these values of `detected_level` is no error.
+    /// Necessary conditions of a failed request or job, which is an error at any level.
+    public struct Failures: Sendable {
+        public typealias Test = @Sendable (UnsafeRawBufferPointer) -> Bool
+
+        public let metadataNames: [String]
+        public let mayFailByLine: Test
+        /// For the values of `metadataNames`.
+        public let mayFailByValue: Test
+
+        public init(
+            metadataNames: [String], mayFailByLine: @escaping Test, mayFailByValue: @escaping Test
+        ) {
+            self.metadataNames = metadataNames
+            self.mayFailByLine = mayFailByLine
+            self.mayFailByValue = mayFailByValue
+        }
+    }
+
+    public let failures: Failures
+    /// Any other row with one of these values of `detected_level` is no error.
     public let harmlessLevels: [String]
     /// Nor is one with one of these, unless its line or other metadata hold the words.
     public let openLevels = ["warn", "unknown"]
@@ -15,7 +34,8 @@ public struct WantedErrors: Sendable {
     /// False while the index is being built.
     public var usesIndex = true
 
-    public init(harmlessLevels: [String], words: LineFactors) {
+    public init(harmlessLevels: [String], words: LineFactors, failures: Failures) {
+        self.failures = failures
         self.harmlessLevels = harmlessLevels
         self.words = words
     }

@@ -11,7 +11,7 @@ public enum ErrorIndexObject {
     private static let version: UInt32 = 2
     /// Raised by a release that changes which lines are errors, their groups, titles or versions.
     /// All indexes are then built again.
-    public static let edition = 4
+    public static let edition = 5
     private static let rowsMin = 256
     private static let varintsBeforeTimes = 6
 

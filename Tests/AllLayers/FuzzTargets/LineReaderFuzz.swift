@@ -19,11 +19,14 @@ extension FuzzTarget {
     private static func reading(after lines: [[UInt8]]) -> (EntrySummary, [[UInt8]]) {
         var reader = EntryReader()
         var fingerprint = ErrorFingerprint(findsVariant: true)
+        var outcomes = OutcomeReader()
         for line in lines {
+            _ = line.withUnsafeBytes { outcomes.read($0) }
             line.withUnsafeBytes { reader.read($0) }
             line.withUnsafeBytes { fingerprint.read($0) }
         }
-        return (EntrySummary(reader), [fingerprint.digits, fingerprint.title, fingerprint.variant])
+        let texts = [fingerprint.digits, fingerprint.title, fingerprint.variant, outcomes.name]
+        return (EntrySummary(reader), texts)
     }
 
     private static let detector = LevelDetector(fields: LevelFields.standard)

@@ -31,6 +31,7 @@ public struct ErrorFingerprint: Sendable {
 
     private var variants: ErrorVariant?
     private var group = ErrorGroup()
+    private var outcomes = OutcomeReader()
     private var fields = ErrorFields()
     private var wrappedFields = ErrorFields()
     private var colorless: [UInt8] = []
@@ -82,6 +83,7 @@ public struct ErrorFingerprint: Sendable {
             identify(line[...])
         }
         swap(&stripped, &colorless)
+        applyOutcome(of: line)
         applyAttributes()
 
         let hash = group.key.withUnsafeBytes { KeyedHash.stable($0) }
@@ -127,6 +129,21 @@ public struct ErrorFingerprint: Sendable {
             && structure.request?.level(in: structure.line) != nil
         if isOnlyRequest || !fields.group.isEmpty { return group.read(fields, of: structure) }
         fields.traces.withUnsafeBytes { group.add(trace: $0[...], heading: nil) }
+    }
+
+    /// Gives the failures that state no reason one group for each status, whatever their format.
+    private mutating func applyOutcome(of line: UnsafeRawBufferPointer) {
+        if group.isStatus || group.isNamed { return }
+        if group.hasFrames && !BareFailure.hasPlaceholderError(line) { return }
+        if let task = CeleryLine.taskOverTimeLimit(in: line[...]) {
+            return group.add(job: task)
+        }
+        guard FailureCues.mayFail(line: line), let outcome = outcomes.read(line),
+            outcome.result == .failed, outcomes.isBare
+        else { return }
+        // An access log in text has a status group already, unless a message comes with it.
+        if outcome.kind != .job && !LineStructure(line).mayHaveFields { return }
+        group.set(bareFailure: BareFailure.title(of: outcome.kind, status: outcomes.status))
     }
 
     private mutating func applyAttributes() {

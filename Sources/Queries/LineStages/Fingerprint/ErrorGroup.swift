@@ -10,7 +10,7 @@ struct ErrorGroup {
     private var trace = StackTrace()
     private var pattern = MessagePattern()
     private var unescaped: [UInt8] = []
-    private var isNamed = false
+    private(set) var isNamed = false
     private var lacksMessage = false
 
     /// A longer message with an exception begins with what a framework says of all exceptions.
@@ -33,6 +33,21 @@ struct ErrorGroup {
         // No other key has this byte.
         key.append(1)
         key.append(contentsOf: name)
+        title.append(contentsOf: name)
+    }
+
+    mutating func set(bareFailure title: String) {
+        trace.read(UnsafeRawBufferPointer(start: nil, count: 0)[...])
+        pattern.set(title)
+        combine()
+        // A status is refined by its route instead.
+        lacksMessage = !isStatus
+    }
+
+    /// Adds the name of a job, which the pattern would take for a value.
+    mutating func add(job name: LineText) {
+        key.append(contentsOf: name)
+        title.append(contentsOf: " in ".utf8)
         title.append(contentsOf: name)
     }
 

@@ -36,6 +36,12 @@ struct MessagePattern {
         wordCount = 0
     }
 
+    /// Becomes a text that has no values.
+    mutating func set(_ text: String) {
+        reset()
+        bytes.append(contentsOf: text.utf8)
+    }
+
     /// Appends the first line, and the next ones if it only introduces them.
     mutating func append(message: LineText, hasHeader: Bool) {
         var rest = message.trimmed

@@ -7,19 +7,6 @@ import LogModel
 enum MessageRoute {
     private static let fileRoots = Vocabulary(
         "var usr tmp srv opt etc home root mnt proc sys dev run data static assets media uploads")
-    /// A slug or a user's name follows these, unless an action does.
-    private static let collections = Vocabulary(
-        """
-        product products item items post posts article articles blog news page pages wiki docs \
-        tag tags category categories brand brands course courses event events author authors \
-        user users profile profiles u p
-        """)
-    private static let actions = Vocabulary(
-        """
-        new add create edit update change delete remove list detail details search filter get set \
-        all my me login logout register signup reset verify confirm check send cancel import \
-        export upload download generate bulk sync stats status settings password profile dashboard
-        """)
     /// A client has chosen the path in a message with one of these.
     private static let rejections: [StaticString] = [
         "ot Found", "ot found", "NotFound", "o route", "o mapping", "o endpoint", "o handler",
@@ -42,30 +29,19 @@ enum MessageRoute {
 
     /// Calls `body` with each segment; a value is empty.
     static func forEachSegment(of target: LineText, _ body: (LineText) -> Void) {
-        var followsCollection = false
-        var isFirst = true
+        var slugs = SlugFinder()
         Request.writeRoute(of: target, placeholder: "*") { written in
             let segment = written[...]
             if segment.isEmpty || segment.equals("/") { return }
-            let isSlug = followsCollection || !isFirst && segment.count { $0.isOne(of: "-") } > 1
-            let isName = collections.contains(segment) || hasAction(segment)
-            body(isValue(segment) || isSlug && !isName ? segment.prefix(0) : segment)
-            followsCollection = collections.contains(segment)
-            isFirst = segment.equals("api") || SourcePath.isAPIVersion(segment)
+            body(slugs.isSlug(segment) || isValue(segment) ? segment.prefix(0) : segment)
         }
     }
 
     private static func isValue(_ segment: LineText) -> Bool {
         if segment.contains(where: { $0 >= 0x80 || $0.isOne(of: "*%@.+=:[") }) { return true }
         if segment.contains(where: Bytes.isDigit) {
-            return !SourcePath.isAPIVersion(segment) && !segment.begins("oauth")
+            return !SlugFinder.isAPIVersion(segment) && !segment.begins("oauth")
         }
         return segment.allSatisfy(\.isUppercase) || RandomID.occurs(in: segment)
-    }
-
-    private static func hasAction(_ segment: LineText) -> Bool {
-        guard segment.count(where: { $0.isOne(of: "-") }) < 3 else { return false }
-        if actions.contains(segment.prefix(while: \.isLowercase)) { return true }
-        return actions.contains(segment.afterLast { $0.isOne(of: "-_") })
     }
 }

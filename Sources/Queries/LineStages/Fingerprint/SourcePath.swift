@@ -28,15 +28,11 @@ enum SourcePath {
             if !isInModule && isCheckout(in: rest, isAbsolute: path.begins("/")) { return }
             body(name)
             // Next.js names a directory after a route's parameter.
-            guard layers.contains(name) || isAPIVersion(name) || name.begins("[") else { return }
+            guard layers.contains(name) || SlugFinder.isAPIVersion(name) || name.begins("[") else { return }
         }
     }
 
     static func fileName(of path: LineText) -> LineText { path.afterLast { $0.isOne(of: "/\\") } }
-
-    static func isAPIVersion(_ name: LineText) -> Bool {
-        name.count == 2 && name.begins("v") && name.contains(where: Bytes.isDigit)
-    }
 
     private static func isRelease(_ name: LineText, in parent: LineText) -> Bool {
         if name.ends(".") || name.ends(":") || RandomID.occurs(in: name) { return true }

@@ -24,8 +24,16 @@ enum PatternSeverity {
 
     /// Decides as the stage `errors` does for a line without metadata.
     static func isError(line: UnsafeRawBufferPointer, level: Severity?) -> Bool {
+        let isReported = reportsError(line, level: level)
+        guard isReported || FailureCues.mayFail(line: line) else { return false }
+        var outcomes = OutcomeReader()
+        return outcomes.read(line)?.isError(isBare: outcomes.isBare)
+            ?? (isReported && !HarmlessErrors.contains(line))
+    }
+
+    private static func reportsError(_ text: UnsafeRawBufferPointer, level: Severity?) -> Bool {
         if let level, level != .warning { return level >= .error }
-        return error?.matches(line) == true
+        return error?.matches(text) == true
     }
 
     /// Also considers the exception that the reader has found, which may come from metadata.
@@ -34,7 +42,8 @@ enum PatternSeverity {
     {
         if isError(line: line, level: level) { return true }
         return !reader.exception.isEmpty
-            && reader.headline.withUnsafeBytes { isError(line: $0, level: level) }
+            && reader.headline.withUnsafeBytes { reportsError($0, level: level) }
+            && !HarmlessErrors.contains(line)
     }
 
     static func of(pattern: UnsafeRawBufferPointer, level: Severity?) -> Severity {

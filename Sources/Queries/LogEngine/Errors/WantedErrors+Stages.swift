@@ -7,16 +7,17 @@ extension WantedErrors {
     private static let fragments = LineFactors.any(
         ErrorWords.fragments.map { .needle(LineNeedle(Array($0.utf8))) })
 
+    private static let failures = Failures(
+        metadataNames: FailureCues.attributeNames, mayFailByLine: { FailureCues.mayFail(line: $0) },
+        mayFailByValue: { FailureCues.mayFail(value: $0) })
+
     /// Returns nil unless the stage `errors` tests the rows as they are stored.
     init?(_ plan: PipelinePlan) {
         let stages = plan.query.stages
         let leading = stages.prefix { $0.onlyFilters }
         guard leading.contains(.errors) else { return nil }
-        self.init(harmlessLevels: ErrorLevels.never, words: Self.fragments)
-        // A projection knows the conjuncts by their positions.
-        if plan.scanHints.projection == nil,
-            case .search(let search)? = Stage.errors.replacingErrors(words: ErrorWords.any).last
-        {
+        self.init(harmlessLevels: ErrorLevels.never, words: Self.fragments, failures: Self.failures)
+        if case .search(let search) = Stage.errors {
             searched = plan.filters.first { $0.text == search.description }?.predicate.searchedText
         }
         let rest = stages[leading.endIndex...]

@@ -32,7 +32,9 @@ public struct LineDescriber {
                     ?? Self.key(of: message, in: line), to: &out)
         }
         let saysNothingElse = message.map { Request.isGeneric(message: line[$0.text]) } ?? true
-        if saysNothingElse, let request = structure.request, request.level(in: line) != nil {
+        if saysNothingElse, let request = structure.request, request.format != .response,
+            request.level(in: line) != nil
+        {
             JSONText.append(",\"isRequest\":true", to: &out)
             if let seconds = request.seconds {
                 JSONText.append(",\"seconds\":", to: &out)

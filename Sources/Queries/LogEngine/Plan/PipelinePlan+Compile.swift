@@ -1,4 +1,3 @@
-import LineReading
 import LogModel
 import LogQL
 import LogScan
@@ -15,7 +14,7 @@ extension PipelinePlan {
         }
         (self.query, self.demand, self.passes, self.inputs) = (query, demand, passes, inputs)
         var sets = (inputs?.sets ?? [])[...]
-        let stages = query.stages.flatMap { $0.replacingErrors(words: ErrorWords.any) }
+        let stages = query.stages
         for (index, syntax) in stages.enumerated() {
             try Budget.current?.checkQuery()
             let following = stages[(index + 1)...]

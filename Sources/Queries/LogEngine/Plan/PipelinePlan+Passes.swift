@@ -120,6 +120,8 @@ extension PipelinePlan {
         let readsOnlyLengths = demand.readsLine && demand.isAggregation && blockFilters.isEmpty
         scanHints.readsLineLengths = readsOnlyLengths && !effects.contains(where: \.readsLine)
         let used = steps.contains { $0.stage is TextSearchStage && $0.effects.readsLine } ? parsedLabels.members : usedLabels
+        // `errors` reads a line's outcome, for which no shortened line can stand.
+        if steps.contains(where: \.syntax.testsErrors) { return }
         guard !isPerValue, !demand.readsLine || demand.isAggregation, tracedSteps.count == steps.count, let used else { return }
         project(used)
     }

@@ -87,7 +87,7 @@ struct FoundValues {
         }
         guard let request = known else {
             if Request.hasNumberAfterString(line) { view.exclude(Self.protocolName) }
-            return Request.hasMethodWord(line) ? nil : false
+            return Request.mayHaveLooseFormat(line) ? nil : false
         }
         let opening = line.firstIndex(of: quote) ?? line.count
         if text[0] == UInt8(ascii: "{") { return nil }

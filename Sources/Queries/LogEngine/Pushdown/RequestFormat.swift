@@ -17,7 +17,7 @@ final class RequestFormat: PositionalFormat {
         if Self.hasKeyInSlot(template) { return true }
         if slots.contains(.backslash) || Self.dependsOnValues(template) { return true }
         return TemplateReader.example(of: Array(template)).withUnsafeBytes {
-            Request.hasNumberAfterString($0) || Request.hasMethodWord($0)
+            Request.hasNumberAfterString($0) || Request.mayHaveLooseFormat($0)
                 || Request(text: $0) != nil
         }
     }

@@ -1,3 +1,5 @@
+import LineReading
+import LogModel
 import LogQL
 import LogScan
 
@@ -46,10 +48,30 @@ extension TextSearch.Alternative {
             switch test {
             case .text: steps.contains(where: \.effects.writesLine) ? nil : lineFilter.flatMap(SearchedText.init)?.predicate
             case .field(let name, let filter): Self.predicate(name, filter, after: steps)
-            case .errors, .outcome: nil
+            case .errors: isNegative ? nil : Self.errorCandidates(after: steps)
+            case .outcome: nil
             }
         return positive.map { isNegative ? .not($0) : $0 }
     }
+
+    /// A necessary condition of ``ErrorTest``, whose negation therefore says nothing.
+    private static func errorCandidates(after steps: ArraySlice<PipelinePlan.Step>) -> RowPredicate? {
+        guard !steps.contains(where: \.effects.writesLine), let words = errorWords,
+            let harmless = predicate(ErrorLevels.label, ErrorLevels.filter(ErrorLevels.never), after: steps),
+            let severe = predicate(ErrorLevels.label, ErrorLevels.filter(ErrorLevels.always), after: steps)
+        else { return nil }
+        var parts: [RowPredicate] = [.all([.not(harmless), .any([severe, words])]), .leaf(.line(failureFragments, isExact: false))]
+        for name in FailureCues.attributeNames {
+            guard !steps.contains(where: { $0.effects.changes.contains(name) }),
+                let test = FilterTest(.string(Matcher(name, .matches, FailureCues.valuePattern)), isSearch: true)
+            else { return nil }
+            parts.append(.leaf(.label(PushedLabel(test, of: LabelSource(LabelOrigin(name, .never, only: .metadata), field: nil)))))
+        }
+        return .any(parts)
+    }
+
+    private static let errorWords = SearchedText(EscapedText.errorFilter)?.predicate
+    private static let failureFragments = LineFactors.any(FailureCues.fragments.map { .needle(LineNeedle(Array($0.utf8))) })
 
     private static func predicate(_ name: String, _ filter: LabelFilter, after steps: ArraySlice<PipelinePlan.Step>) -> RowPredicate? {
         // A test that a missing label passes would pass by the source that lacks the name.

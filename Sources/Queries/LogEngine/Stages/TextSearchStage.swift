@@ -6,7 +6,7 @@ import LogScan
 /// `search "regex" or status>=500`: keeps the rows for which an alternative holds.
 struct TextSearchStage: PipelineStage {
     /// A regular expression for the line and the metadata values, as a person reads them.
-    private struct TextTest {
+    struct TextTest {
         let test: LineTest
         /// Nil if the stored text decides.
         let readable: ReadableText?
@@ -50,7 +50,7 @@ struct TextSearchStage: PipelineStage {
     }
 
     /// A test of a label, of the metadata and the field that it hides, and of an array's elements. A value of another kind fails.
-    private struct FieldTest {
+    struct FieldTest {
         let test: LabelTest
         let name: Int32
         let hiddenName: Int32
@@ -82,6 +82,7 @@ struct TextSearchStage: PipelineStage {
     private var fields: [(test: FieldTest, isNegative: Bool)] = []
     private var texts: [(test: TextTest, isNegative: Bool)] = []
     private var outcomes: [(term: OutcomeTerm, isNegative: Bool)] = []
+    private var errors: [(test: ErrorTest, isNegative: Bool)] = []
     private var outcomeSource: OutcomeSource?
     private(set) var effects = StageEffects(filters: true)
 
@@ -100,6 +101,9 @@ struct TextSearchStage: PipelineStage {
                 outcomes.append((term, alternative.isNegative))
                 outcomeSource = OutcomeSource(names: &names)
                 effects.formUnion(OutcomeSource.effects)
+            } else {
+                errors.append((try ErrorTest(names: &names), alternative.isNegative))
+                effects.formUnion(ErrorTest.effects)
             }
         }
     }
@@ -107,6 +111,7 @@ struct TextSearchStage: PipelineStage {
     func run(_ row: inout PipelineRow, _ names: inout RowNames) -> Bool {
         for (test, isNegative) in fields where test.holds(&row) != isNegative { return true }
         for (test, isNegative) in texts where test.holds(&row) != isNegative { return true }
+        for (test, isNegative) in errors where test.holds(&row) != isNegative { return true }
         guard let outcomeSource else { return false }
         let outcome = outcomeSource.read(&row)
         return outcomes.contains { (outcome.map($0.term.includes) ?? false) != $0.isNegative }

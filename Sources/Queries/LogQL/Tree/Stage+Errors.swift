@@ -32,14 +32,22 @@ public enum ErrorLabel {
     }
 }
 
-/// The values of `detected_level` that decide whether a line is an error, in lowercase. A label
-/// keeps the names that detection does not translate.
+/// The values of `detected_level` that decide whether a line is an error, unless it is a failed
+/// request or job. They are in lowercase. A label keeps the names that detection does not
+/// translate.
 public enum ErrorLevels {
     public static let never = ["trace", "debug", "info", "informational", "notice"]
     public static let always = [
         "error", "eror", "severe", "critical", "crit", "fatal", "emerg", "emergency", "alert",
         "panic",
     ]
+
+    public static let label = "detected_level"
+
+    /// Returns the filter that passes these levels in any case.
+    public static func filter(_ levels: [String]) -> LabelFilter {
+        .string(Matcher(label, .matches, "(?i)" + levels.joined(separator: "|")))
+    }
 }
 
 extension Query {
@@ -109,44 +117,5 @@ extension Stage {
         case .lineFormat, .labelFormat, .drop, .keep: true
         default: false
         }
-    }
-
-    private static let levelName = "detected_level"
-    private static let harmlessLevels = "(?i)" + ErrorLevels.never.joined(separator: "|")
-    private static let errorLevels = "(?i)" + ErrorLevels.always.joined(separator: "|")
-
-    /// Returns the stages that test levels and words in place of `errors`. A line is an error if
-    /// its level is not harmless, and it has an error's level or one of the words.
-    ///
-    /// - Parameter words: a regular expression.
-    public func replacingErrors(words: String) -> [Stage] {
-        guard case .search(let search) = self,
-            let index = search.alternatives.firstIndex(where: { $0.test == .errors })
-        else {
-            return [self]
-        }
-        let replaced = search.alternatives[index]
-        let others = search.alternatives.filter { $0 != replaced }
-        func stage(_ tests: (TextSearch.Test, isNegative: Bool)...) -> [Stage] {
-            let alternatives = tests.map {
-                TextSearch.Alternative(test: $0.0, isNegative: $0.isNegative)
-            }
-            return Stage.search(TextSearch(alternatives: alternatives + others))
-                .replacingErrors(words: words)
-        }
-        func level(_ pattern: String) -> TextSearch.Test {
-            .field(name: Self.levelName, .string(Matcher(Self.levelName, .matches, pattern)))
-        }
-        let harmless = level(Self.harmlessLevels)
-        let severe = level(Self.errorLevels)
-        if replaced.isNegative {
-            return stage((harmless, false), (severe, true))
-                + stage((harmless, false), (.text(words), true))
-        }
-        // Storage prunes by a negative label filter, but not by a negative alternative.
-        let filter = Stage.labelFilter(
-            .string(Matcher(Self.levelName, .notMatches, Self.harmlessLevels)))
-        let notHarmless: [Stage] = others.isEmpty ? [filter] : stage((harmless, true))
-        return notHarmless + stage((severe, false), (.text(words), false))
     }
 }

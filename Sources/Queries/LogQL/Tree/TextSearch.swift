@@ -7,7 +7,7 @@ public struct TextSearch: Equatable, Sendable {
         case text(String)
         /// One comparison, or both bounds of a range, for the stream label, the metadata and the parsed field of this name.
         case field(name: String, LabelFilter)
-        /// Whether the line is an error, by its level or else by its words. By itself it is the stage `errors`.
+        /// Whether the line is an error, by its outcome, its level or its words. By itself it is the stage `errors`.
         case errors
         /// Whether the line ends a request or a job of this class. It sets no label.
         case outcome(OutcomeTerm)

@@ -44,4 +44,12 @@ public struct Outcome: Equatable, Sendable {
         self.result = result
         self.microseconds = microseconds
     }
+
+    /// Returns whether its entry is an error; nil if the level and the words decide that.
+    ///
+    /// - Parameter isBare: see ``OutcomeReader/isBare``.
+    public func isError(isBare: Bool) -> Bool? {
+        if result == .failed { return true }
+        return result == .rejected && isBare ? false : nil
+    }
 }

@@ -34,7 +34,7 @@ extension Request {
 
     /// The same for the formats without a quoted request line.
     public static func mayOccurUnquoted(in text: UnsafeRawBufferPointer) -> Bool {
-        mayHaveMethod(text) || text.end(of: "pid:") != nil
+        mayHaveMethod(text) || text.end(of: "pid:") != nil || mayHaveResponseWord(text)
     }
 
     /// The same for the start of a line without colors. A method is a word there, which is found
@@ -57,6 +57,7 @@ extension Request {
     @inline(__always)
     private static func beginsFormat(_ text: UnsafeRawBufferPointer, at start: Int) -> Bool {
         beginsMethod(text, at: start) || text.has("[GIN", at: start) || text.has("[pid", at: start)
+            || responseWordEnd(text, at: start) != nil
     }
 
     /// Whether the text has the first three letters of a method, or `GIN`.

@@ -13,8 +13,9 @@ extension Request {
     static func quoted(_ line: UnsafeRawBufferPointer) -> Request? {
         guard var string = nextString(line, from: 0) else { return nil }
         if let found = haproxy(line, string) ?? loadBalancer(line, string) { return found }
+        if let found = phpFPM(line, string) { return found }
         while true {
-            if let found = Request(line, requestLine: string) { return found }
+            if let found = Request(line, requestLine: string) ?? chi(line, string) { return found }
             guard let next = nextString(line, from: string.upperBound + 1) else { return nil }
             string = next
         }
@@ -51,7 +52,7 @@ extension Request {
         var at = 0
         while let string = nextString(line, from: at) {
             at = string.upperBound + 1
-            if number(line, after: at) != nil { return true }
+            if number(line, after: at) != nil || line.has(" from ", at: at) { return true }
         }
         return false
     }
@@ -87,12 +88,48 @@ extension Request {
         let hasProtocol = read(requestLine: string, line)
         if bracket == nil || bytes == nil {
             let hasStatus = status.count == 3 && line[status].allSatisfy(Bytes.isDigit)
-            guard isAssumed || hasProtocol && hasStatus else { return nil }
+            // Envoy writes 0 if there was no response.
+            let isRequest = hasProtocol && (hasStatus || line[status].equals("0"))
+            guard isAssumed || isRequest else { return nil }
             format = .quoted
         }
         if let bracket { readClient(line, before: bracket) }
         readHeaders(line)
         if format == .quoted && forwarded == nil { findForwarded(line) }
+    }
+
+    /// `"GET http://shop/cart HTTP/1.1" from 10.0.0.7:2817 - 200 512B in 1.2ms`
+    private static func chi(_ line: UnsafeRawBufferPointer, _ string: Range<Int>) -> Request? {
+        guard line.has(" from ", at: string.upperBound + 1) else { return nil }
+        let client = line[(string.upperBound + 1)...].dropFirst(6).prefix { $0 > space }
+        guard line.has(" -", at: client.endIndex),
+            let status = number(line, after: client.endIndex + 2)
+        else { return nil }
+        var request = Request(.quoted, status: status)
+        return request.read(requestLine: string, line) ? request : nil
+    }
+
+    /// `10.0.0.7 -  20/Aug/2026:10:00:00 +0000 "GET /index.php" 200`
+    private static func phpFPM(_ line: UnsafeRawBufferPointer, _ string: Range<Int>) -> Request? {
+        guard let zone = line.word(before: string.lowerBound - 1), zone.count == 5,
+            line[zone.lowerBound].isOne(of: "+-"), mayBePHPFPM(line),
+            let status = number(line, after: string.upperBound + 1), status.count == 3
+        else { return nil }
+        var request = Request(.quoted, status: status)
+        guard !request.read(requestLine: string, line), let method = request.method else {
+            return nil
+        }
+        return isMethod(line[method]) ? request : nil
+    }
+
+    /// Whether a time without brackets may precede the first string, and a number follows it.
+    static func mayBePHPFPM(_ line: UnsafeRawBufferPointer) -> Bool {
+        guard let string = nextString(line, from: 0),
+            number(line, after: string.upperBound + 1) != nil,
+            let zone = line.word(before: string.lowerBound - 1)
+        else { return false }
+        return Bytes.isDigit(line[zone.upperBound - 1])
+            && line.end(of: " - ", before: zone.lowerBound) != nil
     }
 
     /// `… 10.0.0.7:2817 10.0.0.1:80 0.000 0.001 0.000 502 502 34 366 "GET http://shop:80/ HTTP/1.1"
@@ -193,7 +230,7 @@ extension Request {
     }
 
     /// The content of the next quoted string.
-    private static func nextString(_ line: UnsafeRawBufferPointer, from start: Int) -> Range<Int>? {
+    static func nextString(_ line: UnsafeRawBufferPointer, from start: Int) -> Range<Int>? {
         guard start < line.count, let opening = line.position(of: quote, in: start..<line.count)
         else { return nil }
         return JSONScan.stringEnd(line, opening + 1, line.count).map { opening + 1..<$0.quote }

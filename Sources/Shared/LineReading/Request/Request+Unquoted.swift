@@ -90,10 +90,43 @@ extension Request {
         }
     }
 
-    /// Whether a line of this text may have the format ``Format/words``, whatever values its
-    /// digits stand for.
-    public static func hasMethodWord(_ line: UnsafeRawBufferPointer) -> Bool {
-        let head = head(of: line)
+    /// `2026-08-20 10:00:00 10.0.0.1 GET /cart - 443 - 10.0.0.7 curl/8.5 - 200 0 0 15`. Two more
+    /// statuses follow that of HTTP.
+    static func iis(_ head: LineText) -> Request? {
+        guard head.dropFirst(4).begins("-"), head.dropFirst(19).begins(" "),
+            head.trimmed.last.map(Bytes.isDigit) == true, let method = methodWord(in: head)
+        else { return nil }
+        func isInteger(_ word: LineText) -> Bool { !word.isEmpty && word.allSatisfy(Bytes.isDigit) }
+        var rest = head[method.endIndex...]
+        let target = popWord(&rest)
+        _ = popWord(&rest)
+        guard isTarget(target), isInteger(popWord(&rest)) else { return nil }
+        _ = popWord(&rest)
+        let client = popWord(&rest)
+        guard firstAddress(in: client.before("%")) != nil else { return nil }
+        var status = popWord(&rest)
+        var agent: LineText?
+        while !status.isEmpty && !isInteger(status) {
+            if agent == nil && !status.begins("HTTP/") { agent = status }
+            status = popWord(&rest)
+        }
+        guard status.count == 3, isInteger(popWord(&rest)), isInteger(popWord(&rest)) else {
+            return nil
+        }
+        var request = Request(.iis, status: status.indices)
+        request.method = method.indices
+        request.target = target.indices
+        request.client = client.indices
+        request.userAgent = agent?.indices
+        request.end = rest.startIndex
+        return request
+    }
+
+    /// Whether a line of this text may have a request that neither its structure nor a protocol
+    /// shows, whatever values its digits and strings stand for.
+    public static func mayHaveLooseFormat(_ line: UnsafeRawBufferPointer) -> Bool {
+        let head = messageHead(of: line)
+        if mayHaveResponse(head) || mayBePHPFPM(line) { return true }
         guard let method = methodWord(in: head) else { return false }
         var rest = head[method.endIndex...]
         let target = popWord(&rest)
@@ -140,7 +173,7 @@ extension Request {
         return nil
     }
 
-    private static func popWord(_ text: inout LineText) -> LineText {
+    static func popWord(_ text: inout LineText) -> LineText {
         let start = text.drop { $0 <= 0x20 }.startIndex
         let nearEnd = text.base.skip(from: start, to: text.endIndex) { $0.spaces }
         let word = text[start..<text[nearEnd...].prefix { $0 > 0x20 }.endIndex]

@@ -7,19 +7,27 @@ public struct Request {
         /// `10.0.0.7 - ann [01/Mar/2026:10:00:01 +0000] "GET /cart HTTP/1.1" 200 512
         /// "https://shop/" "curl/8.5"`
         case common
-        /// Any other text with `"GET /cart HTTP/1.1" 200`.
+        /// Any other text with `"GET /cart HTTP/1.1" 200`, and the variants of chi and php-fpm.
         case quoted
         /// AWS's application and classic load balancers.
         case loadBalancer
         case haproxy, cloudFront, gin, uwsgi
         /// `GET /cart 200 12 ms`, as morgan, Serilog and Tornado write it.
         case words
+        case iis
+        /// A status without its request: `Completed 200 OK in 3ms` of Rails, or Phoenix's `Sent`.
+        case response
         /// Fields for the path and the status.
         case fields
 
         /// Whether only literal text and the places of numbers decide it, so that a template shows
         /// whether its lines have it.
-        public var isStructural: Bool { self != .quoted && self != .words && self != .fields }
+        public var isStructural: Bool {
+            switch self {
+            case .common, .loadBalancer, .haproxy, .cloudFront, .gin, .uwsgi: true
+            case .quoted, .words, .iis, .response, .fields: false
+            }
+        }
     }
 
     public var format: Format
@@ -69,8 +77,9 @@ public struct Request {
     }
 
     private static func find(in line: UnsafeRawBufferPointer) -> Request? {
-        let head = head(of: line)
-        return bracketed(line, head) ?? cloudFront(head) ?? quoted(line) ?? words(head)
+        let head = messageHead(of: line)
+        if let found = bracketed(line, head) ?? cloudFront(head) ?? quoted(line) { return found }
+        return iis(head) ?? words(head) ?? response(head)
     }
 
     /// Nil unless the status is an HTTP status.
@@ -126,5 +135,17 @@ public struct Request {
         var end = line.position(of: 0x0A, in: line.indices) ?? line.count
         end = line.position(of: UInt8(ascii: "\""), in: 0..<end) ?? end
         return line[..<(line.end(of: "='", before: end) ?? end)]
+    }
+
+    /// The same, but of the second line where ASP.NET Core's console logger has the request there.
+    static func messageHead(of line: UnsafeRawBufferPointer) -> LineText {
+        let first = head(of: line)
+        guard continuesWithRequest(line, at: first.endIndex) else { return first }
+        let rest = line[(first.endIndex + 1)...]
+        return rest.prefix(head(of: rest.buffer).count)
+    }
+
+    static func continuesWithRequest(_ line: UnsafeRawBufferPointer, at lineBreak: Int) -> Bool {
+        line.has("\n      Request finished ", at: lineBreak)
     }
 }

@@ -47,7 +47,9 @@ enum LineCues {
     }
 
     static func isRequest(_ line: UnsafeRawBufferPointer) -> Bool {
-        Request(text: line)?.level(in: line) != nil
+        // A framework may print an exception below its response.
+        guard let request = Request(text: line), request.format != .response else { return false }
+        return request.level(in: line) != nil
     }
 
     static func mentionsFailure(_ line: UnsafeRawBufferPointer) -> Bool {

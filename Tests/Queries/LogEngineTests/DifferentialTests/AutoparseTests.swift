@@ -36,6 +36,10 @@ struct AutoparseTests {
         "GET /% # #ms", "失败：status=#，level=%；（user=%）。", "user=%,% status=#;% level=c#,%",
         #"{"level":"%","message":"::1 - - [t#] \"GET /%/# HTTP/1.1\" # #"}"#, "BEGIN /*user='%',level='%'*/ /*status=#",
         #"INFO: 10.0.0.#:# - "GET /% HTTP/1.1" # OK status=#"#, #"a - - [t#] "% /# HTTP/#" # - "%" "%""#, #"got "%" # user=%"#,
+        "I, [t# p#] INFO -- : [a#] Completed # OK in #ms (%: #ms) status=#", "[info] Sent # in #ms", "% # % in #ms",
+        "info: Hosting[#]\n      Request finished HTTP/1.1 GET http://a/% - # - #ms", "Request finished in #ms # %",
+        #"t# "GET http://a/% HTTP/1.1" from 10.0.0.#:# - # #B in #ms"#, #"10.0.0.# -  #/Aug/2026:10:00:00 +0000 "GET /%" #"#,
+        #"[t#Z] "GET /% HTTP/1.1" 0 DC # # # - "%""#, "2026-08-20 10:00:00 10.0.0.1 GET /% - # % 10.0.0.# % - # # # #",
     ]
     private static let wrappers = [
         "@", "@", "@", #"{"log":"@\n","stream":"stdout","time":"%"}"#, #"{"status":#,"log":"@"}"#, #"{"level":"%","log": "@"}"#,
@@ -82,7 +86,7 @@ struct AutoparseTests {
             #"| method="GET""#, #"| client_ip=ip("10.0.0.0/24")"#, #"| level="error" or bytes > 300"#, #"| \#(name())=~".*r.*""#,
             #"| regexp `(?P<level>[A-Z]+) /`"#, #"| line_format "{{.status}} {{.method}}" |= "0 G""#,
             #"| search \#(name())="500""#, #"| search not \#(name())="error""#, "| search status>=300", #"| route="/error/:id""#,
-            #"| drop level | search level="error""#, "| search errors or not status=500", "| search not errors",
+            #"| drop level | search level="error""#, "| search errors or not status=500", "| search not errors", "| errors",
         ]
         let before =
             random.oneIn(5) ? ["| decolorize", "| unpack", #"| json | line_format "{{.log}}""#].randomElement(using: &random)! : ""

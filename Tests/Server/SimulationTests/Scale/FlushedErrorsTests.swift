@@ -10,7 +10,10 @@ import Testing
 
 @Suite struct FlushedErrorsTests {
     private static let pool = WorkerPool(threads: 1)
-    private static let lines = ["paid", "mail failed: no host", "KeyError: 'tax'", "", "\tat a.B"]
+    private static let lines = [
+        "paid", "mail failed: no host", "KeyError: 'tax'", "", "\tat a.B", "GET /a 502 3ms",
+        "GET /a 200 3ms", "TLS handshake error from 192.0.2.9",
+    ]
     private static let levels = ["info", "info", "debug", "warn", "unknown", "error", "notice"]
 
     private let isFailing = Monitor(false)
@@ -36,6 +39,10 @@ import Testing
             for row in rows.indices where round != 1 && number(8) > 0 {
                 metadata[row] = [Label(ErrorIndex.levelName, Self.levels[number(7)])]
                 if number(5) == 0 { metadata[row]?.append(Label("reason", "refused")) }
+                if number(5) == 0 {
+                    let status = Label("status", number(2) == 0 ? "200" : "503")
+                    metadata[row]? += [status, Label("method", "GET")]
+                }
             }
             try await node.push(rows, stream: "\(round / 3)", metadata: metadata)
         }
@@ -80,7 +87,9 @@ import Testing
 
     private func copiedBytes(_ node: SimulatedStore, without levels: [String]) throws -> Int {
         var hints = ScanHints()
-        hints.errors = WantedErrors(harmlessLevels: levels, words: .anything)
+        let failures = WantedErrors.Failures(
+            metadataNames: [], mayFailByLine: { _ in false }, mayFailByValue: { _ in false })
+        hints.errors = WantedErrors(harmlessLevels: levels, words: .anything, failures: failures)
         var bytes = 0
         try scan(node, hints).forEachBatch { batch, _ in
             bytes += batch.lines.count

@@ -11,11 +11,7 @@ struct HeadlineTests {
 
     /// In the fixture, a line `=> HEADLINE (PLACE)` precedes each entry.
     private static func examples() throws -> [(expected: String, entry: String)] {
-        let text = try #require(Repository.text("Tests/Shared/LokiAPITests/Fixtures/headlines.txt"))
-        return ("\n" + text.dropLast()).split(separator: "\n=> ").map { example in
-            let parts = example.split(separator: "\n", maxSplits: 1)
-            return (String(parts[0]), String(parts[1]))
-        }
+        try #require(EntryExamples.named("headlines.txt"))
     }
 
     private static func traceback(libraryFrames: Int) -> String {

@@ -1,8 +1,7 @@
-import LineReading
 import LogModel
 
 /// Recognizes generated IDs that happen to have no digit. They would otherwise split from the group of those that have one.
-enum RandomID {
+public enum RandomID {
     private static let tokenLettersMin = 8
     /// Nine in ten random tokens of 16 letters reach it, and about one in a thousand names from source code.
     private static let randomnessMin = 6
@@ -13,7 +12,7 @@ enum RandomID {
     )
 
     /// Whether any run of letters in the word is an ID: `req_deadbeef`, `web-xkqzw`, `sk_live_QmZxKvTrWpLd`.
-    static func occurs(in word: LineText) -> Bool {
+    public static func occurs(in word: LineText) -> Bool {
         var rest = word
         while !rest.isEmpty {
             let letters = rest.prefix { $0.isLowercase || $0.isUppercase }
@@ -26,14 +25,17 @@ enum RandomID {
     private static func isToken(_ letters: LineText) -> Bool {
         guard letters.count >= tokenLettersMin else { return false }
         if letters.allSatisfy({ Hex.value($0) != nil }) { return true }
-        return letters.contains(where: \.isLowercase) && letters.contains(where: \.isUppercase) && randomness(letters) >= randomnessMin
+        return letters.contains(where: \.isLowercase) && letters.contains(where: \.isUppercase)
+            && randomness(letters) >= randomnessMin
     }
 
     /// Rare letters and capitals after the first count for a random token, and frequent letters for a name such as `getUserById`.
     private static func randomness(_ letters: LineText) -> Int {
         var score = 0
         for letter in letters { score += weight(ofLowercase: letter | 0x20) }
-        for (previous, letter) in zip(letters, letters.dropFirst()) where letter.isUppercase { score += previous.isLowercase ? 2 : 1 }
+        for (previous, letter) in zip(letters, letters.dropFirst()) where letter.isUppercase {
+            score += previous.isLowercase ? 2 : 1
+        }
         return score
     }
 
@@ -49,6 +51,7 @@ enum RandomID {
         guard letters.count == podSuffixLetters else { return false }
         let name = word[..<letters.startIndex]
         guard name.ends("-"), name.dropLast().last?.isLowercase == true else { return false }
-        return letters.allSatisfy { $0.isLowercase && !$0.isOne(of: "aeiouy") } && !abbreviations.contains(letters)
+        return letters.allSatisfy { $0.isLowercase && !$0.isOne(of: "aeiouy") }
+            && !abbreviations.contains(letters)
     }
 }

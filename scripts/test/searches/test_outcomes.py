@@ -141,6 +141,18 @@ class OutcomeTermTests(ProcessTest):
         expected = [line for line in failed if line["note"] == "timeout"]
         self.assertEqual(self.found(cause["lines"]["search"] + " timeout"), expected)
 
+    def test_a_measure_counts_outcomes_among_errors(self):
+        failed = sum(line["status"] == 502 for line in self.requests)
+        self.assertEqual(self.table("is:error | stats count(is:failed)"), {"": [failed]})
+
+    def test_outcomes_without_durations_make_no_rule_blind(self):
+        line = '10.0.0.7 - - [01/Mar/2026:10:00:01 +0000] "GET / HTTP/1.1" 200 12 "-" "-"'
+        self.server.push_line(line, app="nginx").checked("the push")
+        for name, expected in ("operation_seconds", []), ("took", ["took"]):
+            query = f'sum(sum_over_time({{app="nginx"}} | outcomes | unwrap {name} [5m]))'
+            findings = self.server.get(SIGYN + "rules/blindness", query=query)["findings"]
+            self.assertEqual([finding["name"] for finding in findings], expected)
+
     def test_an_unknown_class_is_rejected(self):
         response = self.server.send("GET", LOKI + "query_range", query=ALL + ' | search is("x")')
         self.assert_response(response, 400, "expected one of outcome, ok")

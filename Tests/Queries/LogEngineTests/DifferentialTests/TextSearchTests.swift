@@ -46,7 +46,8 @@ struct TextSearchTests {
         for row in 0..<Int.random(in: 5...120, using: &random) {
             let fields = "\(twin)user=\(value(of: "user")) n=\(row % 7)"
             let json = #"{"user":"\#(value(of: "user"))","n":\#(row % 7)}"#
-            let line = [fields, json, "request \(value(of: "trace")) done", "method=GET path=/a status=\(200 + 100 * (row % 4)) " + fields].randomElement(using: &random)!
+            let line = [fields, json, "request \(value(of: "trace")) done", "method=GET path=/a status=\(200 + 100 * (row % 4)) " + fields]
+                .randomElement(using: &random)!
             entries.append(time: Int64(row * 8 + number) * 1_000_000, line: line, metadata: names.map { Label($0, value(of: $0)) })
         }
         let labels =
@@ -63,7 +64,9 @@ struct TextSearchTests {
             "| label_format x=user",
             "| autoparse", "| autoparse", "| logfmt | drop user", "| logfmt | label_format pod=user", "| json", "| outcomes",
         ]
-        let after = ["", "", "| logfmt | n > 2", "| user=`alice`", "| search `(?i)bob`", "!= `done`", "| autoparse | search n>2", "| outcomes"]
+        let after = [
+            "", "", "| logfmt | n > 2", "| user=`alice`", "| search `(?i)bob`", "!= `done`", "| autoparse | search n>2", "| outcomes",
+        ]
         let parts = [before.randomElement(using: &random)!, "| search", tests.randomElement(using: &random)!]
         return (parts + [after.randomElement(using: &random)!]).joined(separator: " ")
     }

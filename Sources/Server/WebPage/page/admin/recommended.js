@@ -4,12 +4,15 @@ import { manualLink } from "../common/links.js";
 import { formDialog } from "./forms.js";
 import { api, badge, styles } from "./parts.js";
 
-/** @type {(options?: object) => Promise<{installed: boolean, alerts: string[]}[]>} */
+/** @typedef {{installed: boolean, alerts: string[]}} Group */
+
+/** @type {(options?: object) => Promise<Group[]>} */
 export const recommendedGroups = async (options) =>
     (await api("recommended_rules", { ...options, isForAllTenants: false })).groups;
 
 /** @param {() => Promise<void>} done */
 export async function openRecommended(done) {
+    /** @type {Promise<{groups: Group[], upgrade?: {offered: boolean}}>} */
     const listing = api("recommended_rules", { isForAllTenants: false });
     const [{ groups, upgrade }] = await Promise.all([listing, styles]);
     if (upgrade?.offered) return (await import("../alerts/upgrade.js")).openUpgrade(done);

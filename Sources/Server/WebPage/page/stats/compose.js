@@ -62,4 +62,5 @@ export function clauseText({ lines, measures, groups, time, filters, compares, s
 }
 
 /** @param {Clause} clause for outcomes, `withErrorRate` has the failure rate */
-export const addsFailureRate = ({withErrorRate}) => / as failure_rate\b/.test(withErrorRate ?? "");
+export const addsFailureRate = ({ withErrorRate }) =>
+    / as failure_rate\b/.test(withErrorRate ?? "");

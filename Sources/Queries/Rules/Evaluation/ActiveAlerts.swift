@@ -30,7 +30,8 @@ struct ActiveAlerts: Equatable, Sendable {
             } else if let replaced = alerts.updateValue(alert, forKey: alert.labels) {
                 if replaced.isResolutionDeferred { abandoned.append(replaced) }
                 alerts[alert.labels]?.incidents = replaced.incidents
-                alerts[alert.labels]?.formerIncident = replaced.membership?.id
+                let isFlapping = time.isWithin(Alert.resolvedAge, of: replaced.resolvedAt ?? time)
+                alerts[alert.labels]?.formerIncident = isFlapping ? replaced.membership?.id : nil
                 alerts[alert.labels]?.leftIncidentsAt = replaced.incidents.isEmpty ? nil : replaced.resolvedAt
             }
         }

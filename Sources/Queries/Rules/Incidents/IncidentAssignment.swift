@@ -125,7 +125,7 @@ public struct IncidentAssignment {
         if own.isEmpty || earlier.isEmpty { return .unknown(isExplained: !earlier.isEmpty) }
         // The errors of an ongoing incident may be blamed for a second one too, beside its own.
         let isKnown = own.allSatisfy { error in
-            earlier.contains { $0.term == error.term || $0.quote.kind == error.quote.kind }
+            earlier.contains { $0.quote.kind == error.quote.kind }
         }
         return isKnown ? .same : .different
     }

@@ -34,8 +34,9 @@ struct OngoingIncident {
 
     mutating func add(_ member: IncidentMember) {
         members.append(member)
+        guard member.isFiring else { return }
         labelSets.insert(member.alert.labels)
-        if member.isFiring { ruleNames.insert(member.alert.name) }
+        ruleNames.insert(member.alert.name)
         guard member.isFailing, let service = member.alert.service else { return }
         failingServices.insert(service)
         if !member.route.isEmpty {

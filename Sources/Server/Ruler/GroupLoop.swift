@@ -44,7 +44,7 @@ final class GroupLoop: Sendable {
         var evaluation = dependencies.evaluation
         evaluation.routing = { [state, clock = dependencies.clock] in
             let planner = state.planner(at: clock.now(), interval: interval)
-            return { !planner.recipients(of: $0).isEmpty }
+            return { planner.recipients(of: $0) }
         }
         evaluation.testedLabels = { [state, clock = dependencies.clock] in
             let planner = state.planner(at: clock.now(), interval: interval)

@@ -49,15 +49,24 @@ final class QuoteLookup: Sendable {
             }
             guard let query = notice.causeQuery else { return }
             notice.quote = results.causes[query]?.quote
-            notice.cause = results.causes[query]?.cause ?? Cause()
+            var unread = Cause()
+            unread.isIncomplete = true
+            notice.cause = results.causes[query]?.cause ?? unread
         }
     }
 
-    /// A query that fails only leaves a message without its part.
+    /// A query that fails only leaves a message without its part, and its cause says so.
     private func read() async {
         var seen = Set<CauseQuery>()
         let queries = notices.compactMap(\.causeQuery).filter { seen.insert($0).inserted }
-        var finders = queries.compactMap { try? CauseFinder($0, in: logs) }
+        var finders: [CauseFinder] = []
+        for query in queries {
+            do {
+                let finder = try CauseFinder(query, in: logs)
+                if let finder { finders.append(finder) }
+                results.withLock { $0.causes[query] = (nil, finder?.cause ?? Cause()) }
+            } catch { continue }
+        }
         // Every alert gets its errors before any gets its deployment.
         for step in CauseFinder.Step.allCases { finders = await advance(finders, by: step) }
         for query in notices.compactMap(\.lineQuery) where !Task.isCancelled {

@@ -59,6 +59,23 @@ extension Notification {
         #expect(ChatMessage(notification).text(.plain, lengthMax: 2000) == expected)
     }
 
+    @Test func `related errors follow their leader, or stand alone without it`() throws {
+        var leader = event("shop", "permission denied")
+        leader.facts.term = "leader"
+        var followers = (1...4).map { event("db", "denied \($0)", count: 9) }
+        for index in followers.indices { followers[index].facts.leader = "leader" }
+        let expected = """
+            🔥 New error in shop
+            permission denied
+            once · open: http://x/#/errors/leader
+            4 related errors: denied 1 (db), denied 2 (db), denied 3 (db)
+            """
+        let message = ChatMessage(try digest(followers + [leader]))
+        #expect(message.text(.plain, lengthMax: 2000) == expected)
+        let alone = ChatMessage(try digest(followers)).text(.plain, lengthMax: 2000)
+        #expect(alone.hasPrefix("🔥 4 new errors in db"))
+    }
+
     @Test(arguments: SeededRandom.seeds(20))
     func `a digest fits, mentions nobody, and names or counts every error`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)

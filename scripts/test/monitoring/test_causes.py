@@ -9,6 +9,9 @@ from listener import Receiver
 from sharing.users import SharingTest, User
 
 FAILURES = 'sum by (service_name) (count_over_time({service_name=~".+"} | errors [2m])) > 5'
+FAILED = '{service_name=~".+"} | outcomes | outcome="failed"'
+OUTCOMES = f"sum by (service_name) (count_over_time({FAILED} [2m])) > 5"
+OPERATIONS = OUTCOMES.replace("by (", "by (operation, ")
 POOL = "SQLTransientConnectionException: the pool is exhausted"
 UPSTREAM = "[error] connect() failed (111: Connection refused) while connecting to upstream"
 # Ages in seconds.
@@ -21,8 +24,8 @@ def trace(exception: str, place: str = "Orders") -> str:
     return f"ERROR cannot serve\njava.sql.{exception}\n{frame}"
 
 
-def access(status: int) -> str:
-    return f'10.0.0.7 - - [01/Mar/2026:10:00:03 +0000] "GET /rooms HTTP/1.1" {status} 12'
+def access(status: int, path: str = "/rooms") -> str:
+    return f'10.0.0.7 - - [01/Mar/2026:10:00:03 +0000] "GET {path} HTTP/1.1" {status} 12'
 
 
 class CauseTest(SharingTest):
@@ -43,6 +46,7 @@ class CauseTest(SharingTest):
     def begin(self, tenant: str) -> None:
         self.user = User(self.server, tenant=tenant)
         self.now = time.time_ns()
+        self.series = ""
 
     def log(self, service: str, line: str, ages: range | list[int], **labels: str) -> None:
         stream = {"service_name": service} | labels
@@ -52,7 +56,7 @@ class CauseTest(SharingTest):
     def alert(self, service: str) -> dict[str, Any]:
         rule = {"namespace": "n", "group": "group", "name": "Seen"}
         return rule | {
-            "labels": f'{{service_name="{service}"}}',
+            "labels": f'{{{self.series}service_name="{service}"}}',
             "start": self.now,
             "end": self.now,
         }
@@ -113,7 +117,7 @@ class CauseTest(SharingTest):
         self.log("api", trace(POOL), OUTAGE)
         self.assertEqual(self.blamed("proxy"), [(POOL, 39, "new")])
         self.log("search", "ERROR the index is locked", OUTAGE)
-        self.assertEqual(self.blamed("proxy"), [])
+        self.assertEqual(self.blamed("proxy")[0], (POOL, 39, "new"))
         self.log("web", "ERROR cannot render /rooms", OUTAGE)
         self.assertEqual(self.blamed("proxy"), [("cannot render /rooms", 39, "new")])
 
@@ -129,8 +133,63 @@ class CauseTest(SharingTest):
         self.log("api", trace(POOL), [41])
         self.log("batch", "INFO exported", range(1, 200))
         self.log("batch", trace("SQLDataException: a stray value"), [41])
-        self.assertEqual([count for _, count, _ in self.blamed("proxy")], [1, 39])
-        self.assertEqual(self.blamed("proxy")[0][0], POOL)
+        self.assertEqual(self.blamed("proxy"), [(POOL, 1, "new")])
+
+    def test_a_crash_loop_is_blamed_for_a_proxys_failures(self) -> None:
+        down = [age for age in range(1, 120) if age % 20 > 14]
+        self.log("proxy", access(200), [age for age in range(1, 900) if age not in down])
+        self.log("proxy", access(502), down)
+        self.log("proxy", UPSTREAM, down)
+        self.log("batch", trace("SQLDataException: a steady value"), range(1, 900, 9))
+        self.log("api", trace(POOL), range(20, 121, 20))
+        self.assertEqual(self.blamed("proxy", OUTCOMES), [(POOL, 6, "new")])
+
+    def test_a_dead_route_gets_its_own_error(self) -> None:
+        denied = "SQLSyntaxErrorException: permission denied"
+        histories = {"together": range(1, 100), "second-outage": range(1, 400)}
+        for name, other in histories.items():
+            with self.subTest(name):
+                self.begin(name)
+                self.log("api", access(500, "/holds"), other)
+                self.log("api", trace(denied, "Holds"), other)
+                self.log("api", access(500), range(1, 100, 8))
+                self.log("api", trace(POOL), range(1, 100, 8))
+                self.series = 'operation="GET /rooms", '
+                self.assertEqual(self.blamed(rule=OPERATIONS), [(POOL, 13, "new")])
+
+    def test_a_route_that_fails_late_gets_the_error_of_the_ongoing_outage(self) -> None:
+        self.now -= SECOND // 2
+        self.log("api", trace(POOL), range(1, 400))
+        self.now += SECOND // 2
+        for line in access(500), trace(POOL):
+            self.log("api", line, [3, 14, 25, 36, 47, 58])
+        self.series = 'operation="GET /rooms", '
+        self.assertEqual([headline for headline, _, _ in self.blamed(rule=OPERATIONS)], [POOL])
+
+    def test_a_failing_job_gets_the_exception_of_another_entry(self) -> None:
+        prefix = "2026-03-01T10:00:03.135Z pid=110 tid=60e "
+        failed = prefix + "class=MailJob jid=05069813d54220cb2f0decb4 elapsed=0.014 INFO: fail"
+        for exception in "Mail::Error: the domain is not verified", "Mail::Denied: wrong sender":
+            with self.subTest(exception):
+                self.begin(exception.split(":")[2])
+                self.log("api", failed, OUTAGE)
+                self.log("api", prefix + "WARN: the queue is long", range(1, 900, 2))
+                self.log("api", prefix + "WARN: " + exception, OUTAGE)
+                ((headline, _, _),) = self.blamed(rule=OUTCOMES)
+                self.assertIn(exception.split(": ")[1], headline)
+
+    def test_slowness_gets_a_warning_that_began_with_it_but_not_a_visitors(self) -> None:
+        line = '{"method":"GET","path":"/rooms","status":200,"duration_ms":%d}'
+        self.log("api", line % 40, BEFORE)
+        self.log("api", line % 5000, OUTAGE)
+        self.log("api", "WARNING Not Found: /wp-login.php", OUTAGE)
+        self.log("api", "WARNING the cache is cold", range(1, 900))
+        lines = '{service_name=~".+"} | outcomes | unwrap operation_seconds [2m]'
+        rule = f"quantile_over_time(0.5, {lines}) by (service_name) > 1"
+        self.assertEqual(self.blamed(rule=rule), [])
+        self.log("api", "WARNING waited 4900 ms for a connection", OUTAGE)
+        ((headline, count, _),) = self.blamed(rule=rule)
+        self.assertEqual((headline, count), ("waited 4900 ms for a connection", 39))
 
     def test_a_deployment_is_a_version_that_replaced_another(self) -> None:
         forms = {
@@ -204,6 +263,16 @@ class CauseTest(SharingTest):
         self.assertIn("GET /rooms 500", self.message("edge"))
         self.assertNotRegex(self.message("edge"), "pool|ersion")
 
+    def test_the_labels_of_outcomes_do_not_confine_a_teams_cause(self) -> None:
+        self.log("proxy", access(502), OUTAGE, team="edge")
+        self.log("proxy", UPSTREAM, OUTAGE, team="edge")
+        self.log("api", trace(POOL), [41], team="inn")
+        self.log("api", access(200), BEFORE, team="inn")
+        self.user.set_group("n", OPERATIONS).checked("the rule")
+        self.assertIn(POOL, self.message("all"))
+        self.assertIn("Connection refused", self.message("edge"))
+        self.assertNotIn("pool", self.message("edge"))
+
     def test_a_term_on_a_label_confines_a_rule_like_a_selector(self) -> None:
         self.log("proxy", access(500), OUTAGE, app="proxy")
         self.log("api", trace(POOL), OUTAGE, app="api")
@@ -245,8 +314,7 @@ class CauseTest(SharingTest):
         self.assertIn("GET /rooms 500", str(edge.get(route, **alert)))
         self.assertNotIn("api", str(edge.get(route, **self.alert("api"))["errors"]))
 
-    def test_a_bucket_that_hangs_does_not_hold_a_message(self) -> None:
-        bucket = self.fake_aws()
+    def use_bucket(self, bucket: Any) -> None:
         self.environment["AWS_EC2_METADATA_DISABLED"] = "true"
         self.server = self.node(
             "on-bucket",
@@ -256,14 +324,32 @@ class CauseTest(SharingTest):
             ruler__receivers_file=self.directory / "to.yaml",
         )
         self.begin("a")
-        self.log("api", "INFO ready version=40", [20000])
+
+    def restart_without_cache(self) -> None:
         self.user.flush()
         self.server.stop()
         self.server.start()
         self.begin("a")
+
+    def test_a_bucket_that_hangs_does_not_hold_a_message(self) -> None:
+        bucket = self.fake_aws()
+        self.use_bucket(bucket)
+        self.log("api", "INFO ready version=40", [20000])
+        self.restart_without_cache()
         self.log("api", "INFO ready version=41", [60])
         self.log("api", trace(POOL), OUTAGE)
         with bucket.lock:
             self.user.set_group("n", FAILURES).checked("the rule")
             self.assertIn(POOL, self.message("all"))
             self.assertNotIn("ersion 41", self.message("all"))
+            self.assertNotIn("did not finish", self.message("all"))
+
+    def test_a_message_says_that_its_cause_could_not_be_read(self) -> None:
+        bucket = self.fake_aws()
+        self.use_bucket(bucket)
+        self.log("api", trace(POOL), [3000])
+        self.restart_without_cache()
+        self.log("api", trace(POOL), OUTAGE)
+        with bucket.lock:
+            self.user.set_group("n", FAILURES).checked("the rule")
+            self.assertIn("The search for the cause did not finish", self.message("all"))

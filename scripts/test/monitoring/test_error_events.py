@@ -96,6 +96,26 @@ class ArrivalTests(EventTest):
         self.expect(COLD)
         self.assertEqual(len(self.chat.bodies()), 2)
 
+    def test_one_failure_is_one_error_and_its_status_waits_until_it_is_alone(self) -> None:
+        now = time.time_ns()
+
+        def log(service: str, line: str, age: int) -> None:
+            entry = (now - age * SECOND, {"service_name": service}, line)
+            self.client.push([entry]).checked("the push")
+
+        self.start()
+        self.watch(group() | {"incidents": True})
+        status = '10.0.0.7 - - [01/Mar/2026:10:00:03 +0000] "GET /cart HTTP/1.1" 500 12'
+        log("shop", "ERROR cannot save: " + FULL, 300)
+        self.expect("cannot save: " + FULL)
+        log("proxy", status, 300)
+        log("worker", "ERROR cannot export: " + FULL, 200)
+        self.await_evaluations()
+        self.push(COLD)
+        self.expect(COLD)
+        log("proxy", status, 100)
+        self.expect("HTTP 500")
+
     def test_the_end_of_the_range_is_no_resolution(self) -> None:
         self.start(ruler__chat_resend_delay="1s", ruler__batch_send_deadline="100ms")
         self.watch(group(f"new_errors({SHOP} [2s])"))

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 import LogScan
 
@@ -52,8 +53,8 @@ public struct ErrorRow: Sendable {
     /// The number of a family's variants, up to a limit.
     public var foldedCount: Int { min(members.count, Self.membersMax) }
 
-    /// Whether it is a status in an access log.
-    public var isStatus: Bool { title.hasPrefix("HTTP ") && Int(title.dropFirst(5)) != nil }
+    /// Whether it only says that a request or a job has failed.
+    public var isStatus: Bool { BareFailure.isTitle(title) }
 
     /// Whether its title ends in a frame: `KeyError in price (shop.py)`, `IOException in Cart.load`.
     var namesFrame: Bool {

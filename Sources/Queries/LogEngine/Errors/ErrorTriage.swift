@@ -43,6 +43,17 @@ public struct ErrorTriage {
         return Array(tally.rows.values)
     }
 
+    /// Visits the ascending times of the errors of some streams, some of one variant at a time.
+    public func forEach(
+        of matchers: [Matcher], in time: TimeRange,
+        _ body: (ErrorKey, ArraySlice<Timestamp>) -> Void
+    ) async throws(QueryError) {
+        let readable = time.intersection(TimeRange(start: scope.oldest, end: .max))
+        if readable.isEmpty { return }
+        let scan = try ErrorScan(LogQuery(matchers: matchers), context: context)
+        try await scan.forEach(in: readable) { key, _, _, times in body(key, times) }
+    }
+
     /// Returns those of the groups that some streams have in a time.
     public func occurring(
         _ keys: [ErrorKey], among matchers: [Matcher], in time: TimeRange

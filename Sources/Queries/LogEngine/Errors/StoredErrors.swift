@@ -56,6 +56,9 @@ public protocol StoredErrors {
         _ query: LogQuery, in time: TimeRange, _ body: (ErrorOccurrences) -> Void
     ) async throws(QueryError)
 
+    /// Returns one of the entries of a timestamp.
+    func line(of query: LogQuery, at time: Timestamp) async throws(QueryError) -> TailLine?
+
     /// Whether these lines are a return after their resolution. It may read other lines.
     func hasReturned(_ errors: ErrorOccurrences) async throws(QueryError) -> Bool
 }
@@ -97,6 +100,15 @@ private final class SnapshotErrors: StoredErrors {
             body(errors)
         }
         context.resetScanned()
+    }
+
+    func line(of query: LogQuery, at time: Timestamp) async throws(QueryError) -> TailLine? {
+        let request = LogQueryRequest(
+            query: query, time: TimeRange(first: time, last: time), limit: 1)
+        var found: TailLine?
+        try await context.forEachLine(of: request) { found = $0 }
+        try context.reserve(found?.byteCount ?? 0)
+        return found
     }
 
     func hasReturned(_ errors: ErrorOccurrences) async throws(QueryError) -> Bool {

@@ -7,7 +7,6 @@ extension AlertRoutes {
     func audience(of receiver: String, for alert: Alert, rule: Rule) -> String {
         guard let route = byName[receiver], !route.takesAll else { return "" }
         let routes = route.isDefault ? Array(byName.values) : [route]
-        let ofSeries = alert.series.pairs.map { Matcher($0.name, .equal, $0.value) }
         var matchers: [Matcher] = []
         for tested in routes.flatMap({ $0.matching?.matchers ?? [] }) {
             let name = alert.labels.label(aliased: tested.name)?.name ?? tested.name
@@ -17,7 +16,13 @@ extension AlertRoutes {
                 matchers.append(Matcher(name, tested.operation, tested.value))
                 matchers.append(Matcher(name, .matches, ".+"))
             } else if alert.labels.has(name) {
-                matchers = ofSeries
+                // No stream has the labels of an outcome, so a route that tests one gets no errors.
+                let own = alert.series.pairs.filter {
+                    $0.name == name || !OutcomeLabel.all.contains($0.name)
+                }
+                matchers = (own.isEmpty ? alert.series.pairs : own).map {
+                    Matcher($0.name, .equal, $0.value)
+                }
                 break
             }
         }

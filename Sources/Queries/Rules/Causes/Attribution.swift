@@ -1,142 +1,137 @@
+import LineReading
 import LogEngine
 import LogModel
 import LogQL
 
-/// Decides which of the errors that have risen may be called an alert's cause (decision 0083).
-struct Attribution {
-    private static let second = Int64.nanosecondsPerSecond
+/// Decides which errors may be called the cause of one alert (decision 0083).
+struct Attribution: Sendable {
+    /// An error is major if it has occurred once for this many failures.
+    private static let failuresPerErrorMax = 4
+    /// Only the start of a line names a service or a request.
+    private static let textMax = 1000
 
     let search: ErrorSearch
     let lines: AlertLines
     /// Some of the lines that have caused the alert, the newest first.
-    let sample: [SampledLine]
-    /// The errors of the alert's own services that have risen.
-    let own: [Suspect]
+    let sample: [ExaminedLine]
 
     private var onset: Onset { search.onset }
 
-    /// - Parameter neighbours: selects the other services that may be read.
-    func causes(neighbours: [Matcher], in logs: any CauseLogs) async throws -> [Suspect] {
-        let ownCauses = ownCauses
-        let isExplained = ownCauses.first?.pointsElsewhere == false
-        if isExplained || lines.isSilence { return ownCauses }
-        var search = search
-        search.listsAll = false
-        let others = try await search.suspects(among: neighbours, in: logs).filter { !$0.isStatus }
-        if others.isEmpty { return ownCauses }
-        let found = try await blamed(among: others, selector: neighbours, in: logs)
-        return Self.ranked(ownCauses + found)
-    }
-
-    var ownCauses: [Suspect] {
-        let errors = own.filter { !$0.isStatus }
-        var frequent = errors.filter { suspect in
-            let isMost = !lines.isSilence && 2 * suspect.count >= onset.count
-            return isMost || suspect.count >= max(3, onset.count / 10)
-        }
-        // During a long alert, one incident may follow another.
-        let latest = frequent.map(\.last).max() ?? 0
-        frequent.removeAll { latest - $0.last > max(lines.range, 60 * Self.second) }
-        let largest = frequent.first?.count ?? 0
-        frequent.removeAll { 10 * $0.count < largest }
-        // The errors that the rule counts come before those of other routes or customers.
-        let kinds = Set(sample.map(\.kind))
-        let counted = frequent.filter { kinds.contains($0.kind) }
-        if counted.contains(where: { $0.rank >= 2 }) { return Self.ranked(counted) }
-        if frequent.contains(where: { !$0.pointsElsewhere }) { return Self.ranked(frequent) }
-        let crashes = errors.filter { suspect in
-            let isLastWord = lines.isSilence && abs(onset.time.start - suspect.last) < Self.second
-            return isLastWord || suspect.isFatal && precedes(suspect)
-        }
-        return Self.ranked(frequent + crashes)
-    }
-
-    /// Coincidence is weak evidence, so it counts only while one service is left to blame.
-    private func blamed(
-        among others: [Suspect], selector: [Matcher], in logs: any CauseLogs
+    /// Returns the errors of the alert's own services that may be its cause.
+    ///
+    /// - Parameter selector: selects the streams of the suspects.
+    func own(
+        _ suspects: [Suspect], among selector: [Matcher], in logs: any CauseLogs
     ) async throws -> [Suspect] {
-        let evidence = own.map(\.quote) + sample.prefix(10).map(\.quote)
-        let mentioned = Set(
-            evidence.flatMap { Self.tokens(of: $0.isException ? $0.headline : $0.line) })
-        let requests = Set(sample.map(\.line).flatMap(Self.requestTokens))
-        let relaysFailures =
-            own.contains(where: \.pointsElsewhere) || evidence.contains(where: \.isFailedRequest)
-        let statuses = own.filter(\.isStatus).reduce(0) { $0 + $1.count }
-        let failures = max(statuses, ownCauses.first?.count ?? 0, statuses == 0 ? onset.count : 0)
-        let getsResponses = ownCauses.first?.hasReachedNobody != true
-        var linked: [Suspect] = []
-        var coinciding: [Suspect] = []
-        let timely = others.filter { $0.first <= onset.time.end + Onset.lead }
-        for (service, errors) in Dictionary(grouping: timely, by: \.service).sorted(by: {
-            $0.key < $1.key
-        }) {
-            let total = errors.reduce(0) { $0 + $1.count }
-            let frequent = errors.filter { $0.count >= max(3, errors[0].count / 10) }
-            let crashes = errors.filter { precedes($0) && ($0.isFatal || $0.quote.isException) }
-            let isAsFrequent = (failures / 2...2 * failures).contains(total) && !frequent.isEmpty
-            let isNamed = mentioned.contains(service[...])
-            let shared = requests.intersection(errors.map(\.line).flatMap(Self.requestTokens))
-            // Unrelated services can have the same paths.
-            let isCertain = isNamed || shared.contains { $0.first != "/" }
-            if !isCertain && errors.allSatisfy(\.relaysStatus) { continue }
-            if (isCertain || !shared.isEmpty) && 5 * total >= failures && !frequent.isEmpty {
-                linked += isCertain ? frequent : frequent.map(\.asCoincident)
-            } else if !relaysFailures {
-                continue
-            } else if isAsFrequent && getsResponses {
-                coinciding += frequent.filter { abs($0.first - onset.time.start) <= Onset.lead }
-            } else if let crash = crashes.first, try await hasStopped(after: crash, selector, logs)
-            {
-                if isNamed { linked.append(crash) } else { coinciding.append(crash) }
-            }
+        try await weighed(suspects, selector, logs).filter {
+            $0.isMajor || $0.isFrequent || $0.isCrash
         }
-        if !linked.isEmpty || ownCauses.first?.quote.isException == true { return linked }
-        let distinct = Self.ranked(coinciding).map(\.asCoincident)
-        return Set(distinct.map(\.service)).count == 1 ? distinct : []
     }
 
-    private func precedes(_ suspect: Suspect) -> Bool {
-        suspect.first <= onset.time.end + Self.second
+    /// Whether the alert's lines can be the effect of another service's failure.
+    func pointsElsewhere(_ own: [Suspect]) -> Bool {
+        if lines.isSilence { return false }
+        if let best = own.best.first, best.isMajor { return best.example.pointsElsewhere }
+        return sample.contains { example in
+            example.line.outcome.map { $0.result != .rejected } ?? example.pointsElsewhere
+        }
     }
 
-    /// Whether a service that was busy has logged much less since an error.
+    /// Returns the errors of other services that may be the alert's cause.
+    func neighbours(
+        _ suspects: [Suspect], of own: [Suspect], among selector: [Matcher], in logs: any CauseLogs
+    ) async throws -> [Suspect] {
+        // Another service's symptoms are those of a caller.
+        let others = try await weighed(suspects.filter { !$0.example.isSymptom }, selector, logs)
+        let evidence = sample + own.map(\.example)
+        var named = Self.names(in: evidence)
+        let ofNamed = others.filter { $0.isMajor && named.contains($0.service[...]) }
+        named.formUnion(Self.names(in: ofNamed.map(\.example)))
+        // A service that is not running logs no error for each request.
+        let isUnreachable = own.best.first?.example.isUnreachable == true
+        return others.compactMap { other in
+            var suspect = other
+            let isLinked = named.contains(other.service[...]) || other.fit == .request
+            suspect.isCoincident = !isLinked
+            // Few exceptions can fail many requests, as in a crash loop or a hang.
+            let isRepeatedException = other.isFrequent && other.example.rank == .exception
+            let isPlausible = isLinked || other.isTimely && !isUnreachable
+            let isBlamed =
+                other.isCrash || isRepeatedException || other.isMajor && isPlausible
+                || other.isFrequent && isLinked
+            return isBlamed ? suspect : nil
+        }
+    }
+
+    /// Leaves out the errors that have neither risen nor accompany the failures.
+    private func weighed(
+        _ suspects: [Suspect], _ selector: [Matcher], _ logs: any CauseLogs
+    ) async throws -> [Suspect] {
+        let kinds = Set(sample.map(\.kind))
+        let requests = Set(sample.flatMap(Self.requestTokens))
+        // During a long alert, one incident may follow another.
+        let newest = sample.first?.time ?? search.end
+        let current = min(sample.last?.time ?? newest, newest.saturatingSubtract(lines.range))
+        var weighed: [Suspect] = []
+        for var suspect in suspects {
+            let isCounted = kinds.contains(suspect.example.kind)
+            guard suspect.hasRisen || suspect.accompanies && !isCounted else { continue }
+            suspect.isTimely = suspect.first <= onset.time.end + Onset.lead
+            suspect.isMajor =
+                !lines.isSilence && suspect.last >= current
+                && Self.failuresPerErrorMax * suspect.count >= onset.count
+            let sharesRequest = !requests.isDisjoint(with: Self.requestTokens(of: suspect.example))
+            if isCounted || sharesRequest || suspect.accompanies {
+                suspect.fit = .request
+            } else if suspect.isTimely
+                && (onset.count / 2...2 * onset.count).contains(suspect.count)
+            {
+                suspect.fit = .count
+            }
+            if !suspect.isMajor, try await hasStopped(after: suspect, selector, logs) {
+                suspect.isCrash = true
+                suspect.isMajor = suspect.example.rank == .exception || lines.isSilence
+            }
+            weighed.append(suspect)
+        }
+        return weighed
+    }
+
+    /// Whether the service fell silent after an error that preceded the failures.
     private func hasStopped(
         after error: Suspect, _ selector: [Matcher], _ logs: any CauseLogs
     ) async throws -> Bool {
+        // A process may write its last words for a moment.
+        let moment = Int64.nanosecondsPerSecond
+        guard !error.example.isSymptom, error.first <= onset.time.end + moment else { return false }
         let query = LogQuery(matchers: selector + [Matcher(services: [error.service])])
-        let minute = 60 * Self.second
-        let end = min(search.end, error.first + minute)
-        // The first seconds have its last words.
-        let length = max((end - error.first) / 2 / Self.second, 1) * Self.second
-        let before = try await logs.counts(of: query, steps: 1, step: minute, end: error.first - 1)
-        let after = try await logs.counts(of: query, steps: 1, step: length, end: end)
-        guard let before = before.first, let after = after.first else { return false }
-        if before < 10 { return error.isFatal && error.first >= onset.time.start - 5 * Self.second }
-        return 2 * after / Double(length) < before / Double(minute)
+        let after = TimeRange(start: min(error.first + moment, search.end), end: search.end)
+        let next = try await logs.oldest(1, of: query, in: after).first?.entry.time
+        if next == nil && (error.example.isFatal || lines.isSilence) { return true }
+        let earlier = TimeRange(start: error.first - Onset.episode, end: error.first)
+        let before = try await logs.newest(CauseFinder.sampleLines, of: query, in: earlier)
+        guard let oldest = before.last?.entry.time, Double(before.count) >= Excess.countMin else {
+            return false
+        }
+        let rate = Double(before.count) / Double(max(error.first - oldest, moment))
+        return Excess.isSignificant(rate * Double((next ?? after.end) - after.start), expected: 1)
     }
 
-    /// Returns the three most telling, without those that another service repeats.
-    private static func ranked(_ suspects: [Suspect]) -> [Suspect] {
-        var distinct: [Suspect] = []
-        for suspect in suspects.sorted(by: { $0.rank > $1.rank }) {
-            let isRepeated = distinct.contains {
-                $0.keys == suspect.keys || $0.service != suspect.service && $0.restates(suspect)
-            }
-            if !isRepeated { distinct.append(suspect) }
-        }
-        return Array(distinct.prefix(3))
+    /// Returns the words that may be names of services. A stack trace has too many.
+    private static func names(in lines: [ExaminedLine]) -> Set<Substring> {
+        Set(lines.flatMap { tokens(of: $0.quote.isException ? $0.quote.headline : $0.quote.line) })
     }
 
     private static func tokens(of text: String, joinedBy marks: String = "-_") -> [Substring] {
-        text.prefix(1000).split { !$0.isLetter && !$0.isNumber && !marks.contains($0) }
+        text.prefix(textMax).split { !$0.isLetter && !$0.isNumber && !marks.contains($0) }
     }
 
-    /// Returns the paths and IDs by which two services can refer to the same request.
-    private static func requestTokens(of line: TailLine) -> [Substring] {
-        let ids = line.entry.structuredMetadata.pairs.filter {
+    /// Returns the paths and IDs by which two lines can refer to the same request.
+    private static func requestTokens(of example: ExaminedLine) -> [Substring] {
+        let ids = example.line.entry.structuredMetadata.pairs.filter {
             ["trace_id", "request_id"].contains($0.name)
         }
-        let firstLine = String(line.text.prefix(1000).prefix { !$0.isNewline })
+        let firstLine = String(example.line.text.prefix(textMax).prefix { !$0.isNewline })
         return ids.map { $0.value[...] }
             + tokens(of: firstLine, joinedBy: "-_/").filter { token in
                 if token.first == "/" {

@@ -17,7 +17,7 @@ public struct Cause: Equatable, Sendable {
         public var isOfOtherService = false
         /// Neither a name nor an ID links it to the alert.
         public var isCoincident = false
-        /// The search term of its largest group.
+        /// The search term of its largest group; empty for a warning.
         public var term: String
         /// Since the alert's lines began.
         public var count: Int
@@ -39,6 +39,8 @@ public struct Cause: Equatable, Sendable {
     public var onset: Timestamp?
     /// Of an alert about too few lines, the last one before it began.
     public var lastLine: Timestamp?
+    /// Whether the search for errors has failed or run out of time.
+    public var isIncomplete = false
 
     public init() {}
 }

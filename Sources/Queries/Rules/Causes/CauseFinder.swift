@@ -8,10 +8,13 @@ import PlainSearch
 public struct CauseFinder: Sendable {
     /// In the order in which they must run. The result is true after each, so a caller can stop.
     public enum Step: CaseIterable, Sendable {
-        case quote, lastLine, errors, neighbours, novelty, deployment
+        case quote, lastLine, errors, members, neighbours, warnings, novelty, deployment
+
+        /// A message without these has a cause all the same.
+        var isDetail: Bool { self == .novelty || self == .deployment }
     }
 
-    private static let sampleLines = 50
+    static let sampleLines = 50
     private static let day = UTCDay.nanoseconds
     /// An error is new if it has not occurred for so long.
     private static let newAfter = 30 * day
@@ -26,10 +29,16 @@ public struct CauseFinder: Sendable {
     private var audience: [Matcher] = []
 
     private(set) var lines: AlertLines
-    private var sampled: [SampledLine] = []
+    private var sampled: [ExaminedLine] = []
     private var search: ErrorSearch?
+    /// The errors of the alert's own services, including those that only its page lists.
     private var own: [Suspect] = []
+    /// The possible causes from all steps so far, and the best of them.
+    private var candidates: [Suspect] = [] { didSet { causes = candidates.best } }
     private var causes: [Suspect] = []
+    /// For the other alerts of the incident that were examined.
+    private var members: [CauseFinder] = []
+    private var finished: Set<Step> = []
     private var deployment: Cause.Deployment?
     private var risenAt: Timestamp?
     private var lastLine: Timestamp?
@@ -50,6 +59,7 @@ public struct CauseFinder: Sendable {
     public var cause: Cause {
         var cause = Cause()
         let others = own.filter { error in isForPage && !causes.contains { $0.keys == error.keys } }
+        cause.isIncomplete = Step.allCases.contains { !$0.isDetail && !finished.contains($0) }
         cause.errors = causes.map { $0.counted(isCause: true, ownServices: services) }
         cause.errors += others.map { $0.counted(isCause: false, ownServices: services) }
         cause.deployment = deployment
@@ -81,7 +91,7 @@ public struct CauseFinder: Sendable {
         }
         let recent = sampleSinceOnset
         let kinds = recent.map(\.kind)
-        let ofCause = causes.lazy.compactMap { kinds.firstIndex(of: $0.kind) }.first
+        let ofCause = causes.lazy.compactMap { kinds.firstIndex(of: $0.example.kind) }.first
         let counts = Dictionary(kinds.map { ($0, 1) }, uniquingKeysWith: +)
         let commonest = kinds.firstIndex { counts[$0] == counts.values.max() }
         return (ofCause ?? commonest).map { recent[$0].line }
@@ -106,15 +116,15 @@ public struct CauseFinder: Sendable {
         switch step {
         case .quote: try await findLines()
         case .lastLine: try await findLastLine()
-        case _ where query.isResolved: return
+        case _ where query.isResolved: break
         case .errors: try await findErrors()
-        case .neighbours:
-            guard let attribution else { return }
-            let others = services.sorted().map { Matcher(ErrorLabel.service, .notEqual, $0) }
-            causes = try await attribution.causes(neighbours: readable + others, in: logs)
+        case .members: try await findErrorsOfMembers()
+        case .neighbours: try await findErrorsOfNeighbours()
+        case .warnings: try await findWarnings()
         case .novelty: try await findNewErrors()
         case .deployment: try await findDeployment()
         }
+        finished.insert(step)
     }
 
     // MARK: where and when
@@ -131,7 +141,7 @@ public struct CauseFinder: Sendable {
 
     var sample: [TailLine] { sampled.map(\.line) }
 
-    private var sampleSinceOnset: [SampledLine] {
+    private var sampleSinceOnset: [ExaminedLine] {
         let recent = sampled.filter { $0.line.entry.time >= search?.onset.time.start ?? .min }
         return recent.isEmpty ? sampled : recent
     }
@@ -143,20 +153,23 @@ public struct CauseFinder: Sendable {
         return (isForPage ? all : ofRule) + audience + sharedLabels(Self.placeLabels)
     }
 
+    /// Another member's service is read with that member's access.
+    private func streams(around service: String) -> [Matcher] {
+        ([self] + members).first { $0.services.contains(service) }?.readable ?? readable
+    }
+
     /// A term such as `team=web` confines a rule as a selector does: other streams must have the
     /// label's values of the alert's own.
     private var filteredLabels: [Matcher] {
-        lines.filteredNames.subtracting(Stage.outcomeFields).sorted().map { name in
+        lines.filteredNames.subtracting(Stage.outcomeFields + OutcomeLabel.all).sorted().map {
+            name in
             let values = Matcher(services: Set(sample.map { $0.labels[name] ?? "" }))
             return Matcher(name, values.operation, values.value)
         }
     }
 
     private var attribution: Attribution? {
-        search.map {
-            Attribution(
-                search: $0, lines: lines, sample: sampleSinceOnset, own: own.filter(\.hasRisen))
-        }
+        search.map { Attribution(search: $0, lines: lines, sample: sampleSinceOnset) }
     }
 
     private func sharedLabels(_ names: [String]) -> [Matcher] {
@@ -177,6 +190,7 @@ public struct CauseFinder: Sendable {
         for (index, branch) in branches.enumerated() {
             var time = branch.times(at: query.time)
             time.start = min(time.start, branch.times(at: query.since).start)
+            if let onset = query.onset { time.start = min(time.start, onset) }
             if branch.isSilence { time.start = time.start.saturatingSubtract(Self.day) }
             let found = try await logs.newest(Self.sampleLines, of: branch.query, in: time)
             if index < branches.count - 1 {
@@ -184,7 +198,7 @@ public struct CauseFinder: Sendable {
             }
             if found.isEmpty { return }
             lines = branch
-            sampled = found.filter { branch.includes($0.allLabels) }.map(SampledLine.init)
+            sampled = found.filter { branch.includes($0.allLabels) }.map(ExaminedLine.init)
             return
         }
     }
@@ -223,39 +237,101 @@ public struct CauseFinder: Sendable {
         // This leaves room for all arithmetic on times.
         guard window.end > 0, window.end <= end, end < 1 << 62 else { return }
         window.start = max(window.start, window.end - Self.day)
-        var onset: Onset?
-        if lines.isSilence {
-            let start = min(newest.entry.time, window.start)
-            onset = Onset(
-                time: TimeRange(start: start, end: min(newest.entry.time + 1, window.end)))
-        } else {
-            onset = try await Onset.find(lines, window: window, in: logs)
-            if let start = onset?.time.start, lines.times(at: query.since).contains(start) {
-                risenAt = start
-            }
-        }
+        let onset = try await onset(in: window, newest: newest.entry.time)
         let exclusions = branches.filter { !$0.isSilence }.flatMap(\.query.stages).filter(
             \.excludesText)
+        let failures = sample.map(\.entry.time).filter { $0 >= onset.time.start }
         let search = ErrorSearch(
-            onset: onset ?? Onset(time: window, count: sample.count), end: end,
-            exclusions: exclusions,
-            listsAll: isForPage)
+            onset: onset, end: end, failures: lines.isSilence ? [] : failures,
+            exclusions: exclusions)
         self.search = search
-        own = try await search.suspects(among: ownSelector + filteredLabels, in: logs)
-        causes = attribution?.ownCauses ?? []
+        let selector = ownSelector + filteredLabels
+        own = try await search.errors(among: selector, listsAll: isForPage, in: logs)
+        candidates = try await attribution?.own(own, among: selector, in: logs) ?? []
+    }
+
+    private mutating func onset(in window: TimeRange, newest: Timestamp) async throws -> Onset {
+        if lines.isSilence {
+            return Onset(
+                time: TimeRange(start: min(newest, window.start), end: min(newest + 1, window.end)))
+        }
+        var found = try await Onset.find(lines, window: window, in: logs)
+        if let start = found?.time.start, lines.times(at: query.since).contains(start) {
+            risenAt = start
+        }
+        // The rule has looked further back if its series is quiet, and across longer pauses.
+        let start = max(query.onset ?? .max, window.end - Self.day)
+        if start < found?.time.start ?? window.end {
+            let time = TimeRange(start: start, end: window.end)
+            let first = try await logs.oldest(1, of: lines.query, in: time).first?.entry.time
+            if let first, first < found?.time.start ?? window.end {
+                let count = max(found?.count ?? 0, sample.count { $0.entry.time >= first })
+                let end = found?.time.end ?? first + 1
+                found = Onset(time: TimeRange(start: first, end: end), count: count)
+                risenAt = first
+            }
+        }
+        return found ?? Onset(time: window, count: sample.count)
+    }
+
+    /// Whether no other service is likely to have a better cause.
+    private var isExplained: Bool {
+        causes.first.map {
+            $0.isMajor && $0.example.rank == .exception && !$0.example.pointsElsewhere
+        }
+            ?? false
+    }
+
+    /// Examines one member for each further service, with that member's own access.
+    private mutating func findErrorsOfMembers() async throws {
+        var seen = services
+        for member in query.members where !isExplained {
+            if let service = member.series[ErrorLabel.service], !seen.insert(service).inserted {
+                continue
+            }
+            guard var finder = try CauseFinder(member, in: logs, isForPage: isForPage) else {
+                continue
+            }
+            try await finder.findLines()
+            try await finder.findErrors()
+            members.append(finder)
+            candidates += finder.candidates
+        }
+    }
+
+    private mutating func findErrorsOfNeighbours() async throws {
+        guard let search, let attribution, attribution.pointsElsewhere(candidates) else { return }
+        let examined = services.union(members.flatMap(\.services)).sorted()
+        let selector = readable + examined.map { Matcher(ErrorLabel.service, .notEqual, $0) }
+        let others = try await search.errors(among: selector, in: logs)
+        let blamed = try await attribution.neighbours(
+            others, of: candidates, among: selector, in: logs)
+        candidates += blamed
+    }
+
+    private mutating func findWarnings() async throws {
+        // A proxy's error says more than a warning that has only risen with it.
+        let hasErrors = !causes.isEmpty
+        for finder in [self] + members where causes.allSatisfy(\.example.isSymptom) {
+            guard let search = finder.search, let attribution = finder.attribution else { continue }
+            let selector = finder.ownSelector + finder.filteredLabels
+            let warnings = try await search.warnings(among: selector, in: logs)
+            let blamed = try await attribution.own(warnings, among: selector, in: logs)
+            candidates += blamed.filter { !hasErrors || $0.example.rank == .exception }
+        }
     }
 
     private mutating func findNewErrors() async throws {
-        guard let start = search?.time.start, !causes.isEmpty else { return }
+        guard let start = search?.time.start else { return }
         let time = TimeRange(start: start - Self.newAfter, end: start)
-        let keys = causes.flatMap(\.keys)
-        let matchers = readable
-        let known = try await logs.errors(among: LogQuery(matchers: matchers), in: time) {
-            (triage) async throws(QueryError) in
-            try await triage.occurring(keys, among: matchers, in: time)
-        }
-        for index in causes.indices {
-            causes[index].change = known.isDisjoint(with: causes[index].keys) ? .new : .surging
+        for (index, cause) in causes.enumerated() where cause.hasRisen && !cause.keys.isEmpty {
+            let keys = cause.keys
+            let matchers = streams(around: cause.service)
+            let known = try await logs.errors(among: LogQuery(matchers: matchers), in: time) {
+                (triage) async throws(QueryError) in
+                try await triage.occurring(keys, among: matchers, in: time)
+            }
+            causes[index].change = known.isEmpty ? .new : .surging
         }
     }
 
@@ -263,14 +339,15 @@ public struct CauseFinder: Sendable {
         guard let search else { return }
         let end = min(search.end, search.onset.time.end + .nanosecondsPerSecond)
         var seen = Set<String>()
-        let candidates = (causes.map(\.service) + services.sorted()).filter {
+        let deployed = (causes.map(\.service) + services.sorted()).filter {
             seen.insert($0).inserted
         }
-        for service in candidates.prefix(3) where deployment == nil {
+        for service in deployed.prefix(3) where deployment == nil {
             let isOwn = services.contains(service)
             // An alert for one pod or version must see its predecessor too.
             let place = isOwn ? sharedLabels(["namespace", "k8s_namespace_name"]) : []
-            let matchers = readable + place + [Matcher(ErrorLabel.service, .equal, service)]
+            let matchers =
+                streams(around: service) + place + [Matcher(ErrorLabel.service, .equal, service)]
             deployment = try await DeploymentSearch(matchers, before: end, in: logs).find()
             deployment?.isOfOtherService = !isOwn
         }

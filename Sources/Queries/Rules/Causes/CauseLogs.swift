@@ -1,3 +1,4 @@
+import LineReading
 import LogEngine
 import LogModel
 import LogQL
@@ -53,4 +54,20 @@ extension TailLine {
         Labels(labels.pairs + entry.structuredMetadata.pairs + entry.parsed.pairs)
     }
     var quote: Quote { Quote(text, labels: allLabels) }
+
+    /// Nil unless it ends a request or a job.
+    ///
+    /// `isBare`: it has neither an exception nor a reason.
+    var outcome: (result: Outcome.Result, status: Int?, isBare: Bool)? {
+        var reader = OutcomeReader()
+        for (attribute, name) in OutcomeReader.attributeNames.enumerated() {
+            var value = entry.structuredMetadata[name]
+            value?.withUTF8 { reader.add(attribute, UnsafeRawBufferPointer($0)) }
+        }
+        let outcome = entry.line.withUnsafeBytes { reader.read($0) }
+        return outcome.map { ($0.result, reader.status, reader.isBare) }
+    }
+
+    /// Whether a visitor may have caused it.
+    var isHarmless: Bool { entry.line.withUnsafeBytes(HarmlessErrors.contains) }
 }

@@ -31,7 +31,9 @@ public struct CauseReport: Sendable {
         rule = evaluated.compiled
         let alert = group.alert(labels, of: evaluated)
         let series = alert?.series ?? rule.series(of: labels)
-        query = CauseQuery(rule, series: series, in: time, offset: run.group.queryOffset)
+        let onset = alert?.onset.flatMap { $0 <= time.start ? $0 : nil }
+        query = CauseQuery(
+            rule, series: series, in: time, offset: run.group.queryOffset, onset: onset)
         runbook = rule.runbook(for: series, at: time.start)
     }
 

@@ -6,6 +6,8 @@ struct Onset: Sendable {
     private static let second = Int64.nanosecondsPerSecond
     /// A cause may be logged so long before its first effect.
     static let lead = 30 * second
+    /// The errors of one failure begin within this time, even where traffic is rare.
+    static let episode = 600 * second
     /// A pause of this length separates two incidents.
     private static let pause = 45 * second
     private static let stepsPerWindow = 20
@@ -46,7 +48,8 @@ struct Onset: Sendable {
         }
         let earlier = counts[..<window.lowerBound].drop { $0 == 0 }.sorted()
         var usual = earlier.isEmpty ? 0 : earlier[earlier.count / 3]
-        if level(at: peak) < max(1.5 * usual, usual + 2 * usual.squareRoot()) { usual = 0 }
+        let total = counts[window].reduce(0, +)
+        if !Excess.isSignificant(total, expected: usual * Double(window.count)) { usual = 0 }
         let raised = usual + (level(at: peak) - usual) / 3
         var best = (step: 0, sum: 0.0)
         var sum = 0.0

@@ -1,112 +1,99 @@
 import LogEngine
 import LogModel
-import LogQL
 import PlainSearch
 
 /// The errors of one service and headline that have occurred during an alert.
 struct Suspect: Sendable {
-    /// What a proxy or a client logs when another service has failed.
-    private static let relayWords = [
-        "upstream", "backend", "gateway", "proxy", "dial tcp", "econn", "connection refused",
-        "connection reset", "timed out", "timeout", "deadline exceeded", "unavailable",
-        " 500", " 502", " 503", " 504",
-    ]
-    private static let unreachableWords = [
-        "connection refused", "econnrefused", "no such host", "enotfound", "no route to host",
-    ]
-    private static let fatalLevels = ["fatal", "panic", "critical", "crit", "emerg", "emergency"]
+    /// How closely it matches the alert's failures.
+    enum Fit: Comparable, Sendable {
+        case none
+        /// It has begun with them, and is about as frequent.
+        case count
+        /// It is logged for the same requests or jobs.
+        case request
+    }
 
+    /// Empty for a warning, which has no group.
     var keys: [ErrorKey]
+    let example: ExaminedLine
     var count: Int
     var first: Timestamp
     var last: Timestamp
-    /// Whether it is much more frequent than before the alert.
-    let hasRisen: Bool
-    var change = Cause.CountedError.Change.increased
+    /// How often it would have occurred if nothing had changed.
+    var expected: Double
+    /// Whether it is logged at the moments of the failures.
+    var accompanies = false
+
+    // An ``Attribution`` sets the rest.
+    var fit = Fit.none
+    /// Whether it can explain a good part of the failures.
+    var isMajor = false
+    /// Whether it has begun with the failures, or before them.
+    var isTimely = false
+    /// Whether its service fell silent after it.
+    var isCrash = false
     var isCoincident = false
-    let line: TailLine
-    let quote: Quote
-    let kind: String
-    /// Whether it says no more than that a request has failed.
-    let isStatus: Bool
+    var change = Cause.CountedError.Change.increased
 
-    init(_ row: ErrorRow, line: TailLine, hasRisen: Bool) {
-        keys = [row.key]
-        count = row.count
-        first = row.inRange.first
-        last = row.inRange.last
-        self.hasRisen = hasRisen
-        self.line = line
-        quote = line.quote
-        kind = quote.kind
-        isStatus = !quote.isException && (row.isStatus || quote.isFailedRequest)
-    }
+    var service: String { example.service }
 
-    var service: String { line.service }
-
-    var pointsElsewhere: Bool {
-        let headline = quote.headline.lowercased()
-        return isStatus || Self.relayWords.contains { headline.contains($0) }
-    }
-
-    /// Whether the other service is gone, so that it logs no error for each request.
-    var hasReachedNobody: Bool {
-        let headline = quote.headline.lowercased()
-        return Self.unreachableWords.contains { headline.contains($0) }
-    }
-
-    /// Whether it says that yet another service has responded with 5xx.
-    var relaysStatus: Bool { quote.headline.contains(/(?i)(status|code|http)\W{1,3}50[0234]\b/) }
-
-    var asCoincident: Suspect {
-        var suspect = self
-        suspect.isCoincident = true
-        return suspect
-    }
-
-    var isFatal: Bool {
-        let level = line.allLabels["detected_level"]?.lowercased() ?? ""
-        return Self.fatalLevels.contains(level) || quote.headline.hasPrefix("panic")
-    }
-
-    /// An exception names a cause, and a proxy's message only an effect.
-    var rank: Int { isStatus ? 0 : quote.isException ? 3 : pointsElsewhere ? 1 : 2 }
+    /// A single occurrence of an error that does not otherwise occur is a rise too.
+    var hasRisen: Bool { Excess.isSignificant(Double(count), expected: expected, minimum: 1) }
+    var isFrequent: Bool { Excess.isSignificant(Double(count), expected: expected) }
 
     mutating func merge(_ other: Suspect) {
         keys += other.keys
         count += other.count
+        expected += other.expected
         first = min(first, other.first)
         last = max(last, other.last)
-    }
-
-    /// Whether it has most of another one's words, as an exception has those of the database.
-    func restates(_ other: Suspect) -> Bool {
-        let words = other.quote.words
-        return words.count >= 3 && 4 * words.count(where: quote.words.contains) >= 3 * words.count
+        accompanies = accompanies || other.accompanies
     }
 
     func counted(isCause: Bool, ownServices: Set<String>) -> Cause.CountedError {
-        let term = ErrorTerm(
-            fingerprint: keys[0].fingerprint, variant: keys[0].variant, service: service)
+        let term = keys.first.map {
+            ErrorTerm(fingerprint: $0.fingerprint, variant: $0.variant, service: service).text
+        }
         return Cause.CountedError(
-            quote: quote, service: service, isOfOtherService: !ownServices.contains(service),
-            isCoincident: isCoincident, term: term.text, count: count,
-            change: isCause ? change : .unrelated)
+            quote: example.quote, service: service,
+            isOfOtherService: !ownServices.contains(service), isCoincident: isCoincident,
+            term: term ?? "", count: count, change: isCause ? change : .unrelated)
     }
 }
 
-extension Quote {
-    /// The headline without numbers and IDs.
-    var words: [Substring] {
-        headline.split { !$0.isLetter && !$0.isNumber }.filter { !$0.contains(where: \.isNumber) }
-    }
+extension [Suspect] {
+    private static let causesMax = 3
 
-    var kind: String { words.joined(separator: " ") }
+    /// Returns those with the best evidence, the best cause first, without repetitions.
+    var best: [Suspect] {
+        var chosen = self
+        func prefer(_ isBetter: (Suspect) -> Bool) {
+            if chosen.contains(where: isBetter) { chosen = chosen.filter(isBetter) }
+        }
+        prefer { !$0.example.isSymptom }
+        prefer(\.isMajor)
+        prefer(\.hasRisen)
+        prefer(\.isTimely)
+        // The errors of other routes and jobs give way to one that matches the failures.
+        let matched = Set(
+            chosen.filter { $0.fit != .none && $0.example.rank >= .message }.map(\.service))
+        prefer { $0.fit != .none || $0.isCrash || !matched.contains($0.service) }
+        if chosen.contains(where: { !$0.isCoincident && $0.example.rank >= .message }) {
+            prefer { !$0.isCoincident }
+        }
 
-    /// Whether the headline has the form `GET /cart 502`.
-    var isFailedRequest: Bool {
-        let parts = headline.split(separator: " ")
-        guard parts.count == 3, parts[0].allSatisfy(\.isUppercase) else { return false }
-        return (500..<600).contains(Int(parts[2]) ?? 0)
+        chosen.sort {
+            ($0.isCoincident ? 0 : 1, $0.fit, $0.count) > (
+                $1.isCoincident ? 0 : 1, $1.fit, $1.count
+            )
+        }
+        var distinct: [Suspect] = []
+        for suspect in chosen.rankedAsCauses(\.example) {
+            let isRepeated = distinct.contains {
+                $0.example.kind == suspect.example.kind || $0.example.restates(suspect.example)
+            }
+            if !isRepeated { distinct.append(suspect) }
+        }
+        return Array(distinct.prefix(Self.causesMax))
     }
 }

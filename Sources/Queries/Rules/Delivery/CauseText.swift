@@ -6,9 +6,11 @@ struct CauseText {
     private var errors: [[Cause.CountedError]] = []
     private let deployments: [Cause.Deployment]
     private let namesServices: Bool
+    private let isIncomplete: Bool
 
     init(_ notices: [AlertNotice]) {
         let causes = notices.filter { !$0.isResolved }.compactMap(\.cause)
+        isIncomplete = causes.contains(where: \.isIncomplete)
         var seen: Set<[String]> = []
         deployments = causes.compactMap(\.deployment).filter {
             seen.insert([$0.service, $0.version]).inserted
@@ -28,8 +30,10 @@ struct CauseText {
     }
 
     func rows(_ times: MessageTime, countMax: Int, headlineMax: Int) -> [MessageRow] {
-        errors.prefix(countMax).map { row(of: $0, headlineMax: headlineMax) }
+        let note: MessageRow = [.literal("The search for the cause did not finish")]
+        return errors.prefix(countMax).map { row(of: $0, headlineMax: headlineMax) }
             + deployments.prefix(countMax).map { row(of: $0, times) }
+            + (isIncomplete && countMax > 0 ? [note] : [])
     }
 
     private mutating func add(_ error: Cause.CountedError) {

@@ -3,10 +3,11 @@ import LogQL
 
 /// Lays out the ``ErrorEvent``s of one notification for people.
 ///
-///     🔥 2 new errors in shop, nginx
+///     🔥 2 new errors in shop, mail
 ///     • shop (production): KeyError: 'quantity'
 ///     cart/views.py:12 in post · 3 times · version 41 · open
-///     • nginx: POST /cart 500 · 3 times · open
+///     1 related error: cannot add to the cart (worker)
+///     • mail: the template is missing · once · open
 struct ErrorDigest: Sendable {
     typealias Row = MessageRow
 
@@ -18,11 +19,14 @@ struct ErrorDigest: Sendable {
     }
 
     private static let titleServicesMax = 3
-    /// The errors that keep their links when there is no room for all.
+    /// The errors that keep their links when there is no room for all, and the related errors
+    /// that are named.
     private static let linkedMin = 3
 
-    /// The most telling first.
+    /// The most telling first, without those that follow one of these.
     let notices: [AlertNotice]
+    /// The other errors of the same failure, by their leader's term.
+    private let related: [String?: [AlertNotice]]
     private let inboxLink: String
     /// Whether all have the same service and environment, which only the heading then names.
     private let hasOneOrigin: Bool
@@ -30,7 +34,12 @@ struct ErrorDigest: Sendable {
     /// Nil for a notification of alerts.
     init?(_ notification: Notification) {
         guard notification.isDigest else { return nil }
-        notices = Self.ranked(notification.notices)
+        let all = Self.ranked(notification.notices)
+        let terms = Set(all.compactMap(\.event).filter { $0.leader == nil }.map(\.term))
+        related = Dictionary(grouping: all) { notice in
+            notice.event?.leader.flatMap { terms.contains($0) ? $0 : nil }
+        }
+        notices = related[nil] ?? []
         inboxLink = notification.inboxLink
         hasOneOrigin = Set(notices.map(\.origin)).count == 1
     }
@@ -93,6 +102,9 @@ struct ErrorDigest: Sendable {
             let isLinked = position < layout.linked
             let headlineMax = position == 0 && isLinked ? ChatMessage.lineMax : layout.headlineMax
             rows += self.rows(of: notice, isLinked: isLinked, headlineMax: headlineMax)
+            if let term = notice.event?.term, let others = related[term] {
+                rows.append(row(ofRelated: others, namedMax: isLinked ? Self.linkedMin : 0))
+            }
         }
         if layout.linked >= notices.count { return rows }
         if notices.count == 1 { return rows + [[.link(title: "open", url: notices[0].link)]] }
@@ -102,6 +114,15 @@ struct ErrorDigest: Sendable {
             footer = [rest, MessageSpan.separator] + footer
         }
         return rows + [footer]
+    }
+
+    private func row(ofRelated others: [AlertNotice], namedMax: Int) -> Row {
+        var row: Row = [.text("\(others.count) related error" + (others.count > 1 ? "s" : ""))]
+        for (position, other) in others.prefix(namedMax).enumerated() {
+            row += [.text(position == 0 ? ": " : ", "), .code(other.headline.cut(to: 60))]
+            row.append(.text(" (\(other.service))"))
+        }
+        return row
     }
 
     /// Such as "New error", or "2 new, 1 returned errors".

@@ -30,8 +30,8 @@ public struct RuleEvaluation: Sendable {
     public var stateMemory: MemoryPool
     /// Nil in backtests and rule tests, which have all their lines and notify nobody.
     public var late: LateSource?
-    /// Returns a test of whether anybody would be told of an event now.
-    public var routing: @Sendable () -> (Alert) -> Bool = { { _ in true } }
+    /// Returns a lookup of the receivers that would be told of an event now.
+    public var routing: @Sendable () -> (Alert) -> [String] = { { _ in [""] } }
     /// Returns nil if no outage can claim the errors that begin now.
     public var incidentOutlook: @Sendable () -> IncidentOutlook? = { nil }
     /// Returns the names of the labels that the tenant's routes test, and then those that its silences do.

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 import LogQL
 
@@ -94,8 +95,5 @@ extension IncidentMember {
 
 extension Labels {
     /// Whether these are the labels of an error that says no more than a request's status.
-    var isOfFailedRequests: Bool {
-        let title = self[ErrorLabel.title] ?? ""
-        return title.hasPrefix("HTTP ") && Int(title.dropFirst(5)) != nil
-    }
+    var isOfFailedRequests: Bool { BareFailure.isTitle(self[ErrorLabel.title] ?? "") }
 }

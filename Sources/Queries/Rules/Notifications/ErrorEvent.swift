@@ -13,6 +13,8 @@ public struct ErrorEvent: Equatable, Sendable {
         public var version = ""
         /// Of a surge, the usual count in an equally long period.
         public var usualCount: Double?
+        /// The term of the error that best explains the same failure, if that is another one.
+        public var leader: String?
     }
 
     /// The labels and annotations from the rule. Its value is the number of occurrences.

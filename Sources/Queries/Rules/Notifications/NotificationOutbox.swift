@@ -144,6 +144,7 @@ extension ErrorEvent.Facts {
         object.string("environment", environment)
         object.string("version", version)
         if let usualCount { object.string("usual", GoNumber.general(usualCount)) }
+        if let leader { object.string("related_to", leader) }
     }
 
     fileprivate init(_ json: JSONValue) throws(FormatError) {
@@ -152,5 +153,6 @@ extension ErrorEvent.Facts {
         environment = try json.required("environment", \.string)
         version = try json.required("version", \.string)
         usualCount = try json.optional("usual", \.string).flatMap { Double($0) }
+        leader = try json.optional("related_to", \.string)
     }
 }

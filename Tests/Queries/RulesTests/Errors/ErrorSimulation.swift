@@ -25,6 +25,12 @@ final class ErrorSimulation: StoredErrors {
     var hasTime = true
     let isComplete = true
     var linesRead = 0
+    /// Nil: the relations between errors are not examined.
+    var scope: RelatedErrors.Scope?
+    var recipients: (ErrorKey) -> Set<String> = { _ in ["chat"] }
+    /// The news of the last digest that follows another error.
+    private(set) var followers: Set<ErrorID> = []
+    private(set) var examples: [ErrorKey: TailLine] = [:]
     private(set) var ledger: ErrorLedger?
     private var arrivals = Arrivals(since: 0)
     private var additions = Arrivals(since: 0)
@@ -72,8 +78,11 @@ final class ErrorSimulation: StoredErrors {
     func forEach(_ query: LogQuery, in time: TimeRange, _ body: (ErrorOccurrences) -> Void) {
         for (key, found) in Dictionary(grouping: lines.filter { time.contains($0.time) }, by: \.key)
         {
+            let outcome = examples[key]?.outcome
+            let bareTitle = outcome?.status.map { "HTTP \($0)" } ?? "job failed"
+            let title = outcome?.isBare == true ? bareTitle : "failed"
             var errors = ErrorOccurrences(
-                key, title: "failed", times: found.map(\.time).sorted()[...])
+                key, title: title, times: found.map(\.time).sorted()[...])
             errors.resolved = resolutions[key]
             linesRead += found.count
             body(errors)
@@ -81,6 +90,27 @@ final class ErrorSimulation: StoredErrors {
     }
 
     func hasReturned(_ errors: ErrorOccurrences) -> Bool { true }
+
+    func line(of query: LogQuery, at time: Timestamp) -> TailLine? {
+        examples.first { $0.key.query == query }?.value
+    }
+
+    /// Logs a text at some seconds of the minute that the next evaluation ends.
+    func log(
+        _ service: String, _ text: String, at seconds: some Sequence<Double>,
+        level: String = "error", environment: String = ""
+    ) {
+        let variant = AlertNotice.hash([AlertNotice.hash([service, text])])
+        let key = ErrorKey(
+            service: service, fingerprint: "f", variant: variant, environment: environment)
+        let labels = Labels([Label("service_name", service), Label("detected_level", level)])
+        examples[key] = TailLine(
+            labels: labels, entry: ResultEntry(time: 0, line: Array(text.utf8)))
+        let times = seconds.map { now + Timestamp($0 * 1e9) }
+        lines += times.map { Line(key: key, time: $0) }
+        arrivals.add(times: times, mark: arrivals.mark + 1)
+        additions.add(times: times, mark: arrivals.mark)
+    }
 
     func push(_ key: ErrorKey, count: Int = 1, minutesAgo: Int = 0) {
         let numbers = pushedCount + 1...pushedCount + max(1, count)
@@ -165,7 +195,18 @@ final class ErrorSimulation: StoredErrors {
         let news = try await current.read(
             LogQuery(matchers: []), from: self, after: restores, at: now)
         defer { ledger = current }
-        return current.select(news, at: now, interval: Self.minute)
+        guard let scope else { return current.select(news, at: now, interval: Self.minute) }
+        let related = RelatedErrors(
+            ledger: current, query: LogQuery(matchers: []), store: self, scope: scope)
+        var selection = ErrorSelection(relations: try await related.find(among: news, at: now))
+        for sighting in news.map(\.sighting) + selection.knownLeaders {
+            selection.recipients[sighting.id] = recipients(sighting.latest.key)
+        }
+        let independent = selection.sort(news, &current)
+        var due = current.select(independent, at: now, interval: Self.minute)
+        due += selection.followers(of: due, &current)
+        followers = Set(due.filter { selection.leader(of: $0) != nil }.map(\.sighting.id))
+        return due
     }
 
     /// Returns the digests that are not empty.

@@ -20,6 +20,11 @@ extension ErrorID {
             AlertNotice.hash([errors.key.service, errors.key.environment ?? ""]).suffix(12))
         variant = errors.key.variant
     }
+
+    /// The narrowest first.
+    var families: [ErrorID] {
+        ErrorFamily.all(of: variant).map { ErrorID(source: source, variant: $0.description) }
+    }
 }
 
 /// The errors that one rule knows, and how far it has read (decision 0079).
@@ -34,7 +39,8 @@ struct ErrorLedger: Sendable {
         /// The latest occurrence when a surge or a return was announced.
         var surged: Timestamp?
         var isRepeated = false
-        /// It was silenced or had no receiver, so a later occurrence is announced.
+        /// It was silenced, had no receiver or belonged to another error, so a later occurrence
+        /// is news.
         var isUntold = false
         /// The running review has not found a line of it yet.
         var isUnconfirmed = false
@@ -75,10 +81,7 @@ struct ErrorLedger: Sendable {
         let own = ErrorID(errors)
         if self[own] != nil { return own }
         let oldest = (errors.times.first ?? .min).saturatingSubtract(Self.familyLifetime)
-        let families = ErrorFamily.all(of: own.variant).lazy.map {
-            ErrorID(source: own.source, variant: $0.description)
-        }
-        return families.first { id in self[id].map { $0.last >= oldest } ?? false } ?? own
+        return own.families.first { id in self[id].map { $0.last >= oldest } ?? false } ?? own
     }
 
     /// Returns the variants of a source that began within a day of this time.

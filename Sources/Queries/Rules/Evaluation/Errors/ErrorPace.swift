@@ -104,13 +104,19 @@ extension ErrorLedger {
         let sent = inTurns.prefix(Self.digestErrorsMax).map(\.element)
         waiting += inTurns.dropFirst(Self.digestErrorsMax).map(\.element)
         for news in sent { record(news, isTold: true) }
-        let times = waiting.map { TimeRange(first: $0.sighting.first, last: $0.sighting.last) }
-        position.setUnread(position.unread + times)
+        postpone(waiting)
         trim(at: now)
         return sent
     }
 
-    /// Records news that no receiver takes. Returns false if it was skipped before.
+    /// Leaves news to be read again by the next evaluation.
+    mutating func postpone(_ news: [ErrorNews]) {
+        let times = news.map { TimeRange(first: $0.sighting.first, last: $0.sighting.last) }
+        position.setUnread(position.unread + times)
+    }
+
+    /// Records news that is not announced by itself. Returns false if it was skipped before.
+    @discardableResult
     mutating func skip(_ news: ErrorNews) -> Bool {
         if self[news.sighting.id]?.isUntold == true { return false }
         record(news, isTold: false)

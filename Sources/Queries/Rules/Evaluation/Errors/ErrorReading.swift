@@ -7,9 +7,11 @@ public struct ErrorReading: Sendable {
     public let query: LogQuery
     let start: ErrorRuleStart
     let clock: WallClock
+    let scope: RelatedErrors.Scope
     /// Nil before the rule's first reading.
     var ledger: ErrorLedger?
     var news: [ErrorNews] = []
+    var relations: [ErrorID: RelatedErrors.Relation] = [:]
     /// The tenant's imports and restores.
     var imports: [ImportRange] = []
 
@@ -18,7 +20,10 @@ public struct ErrorReading: Sendable {
         let restores = ErrorRestores(imports, startMark: start.mark)
         var current = ledger ?? ErrorLedger(start, store: store.outline, after: restores, at: now)
         let news = try await current.read(query, from: store, after: restores, at: now)
-        return ErrorReading(query: query, start: start, clock: clock, ledger: current, news: news)
+        let related = RelatedErrors(ledger: current, query: query, store: store, scope: scope)
+        return ErrorReading(
+            query: query, start: start, clock: clock, scope: scope, ledger: current, news: news,
+            relations: try await related.find(among: news, at: now))
     }
 }
 

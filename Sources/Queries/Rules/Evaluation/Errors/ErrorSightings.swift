@@ -30,6 +30,8 @@ struct ErrorSighting: Sendable {
         if last > errors.resolved ?? .max { afterResolution = [latest] }
     }
 
+    var latestTime: Timestamp { latest.times.last ?? last }
+
     mutating func merge(_ other: ErrorSighting) {
         if (other.last, other.latest.key) > (last, latest.key) { latest = other.latest }
         first = min(first, other.first)

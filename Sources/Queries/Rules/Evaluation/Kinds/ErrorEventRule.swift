@@ -92,30 +92,35 @@ struct ErrorEventRule: RuleKind {
         // This also reads the resolutions and mutes that another node has just accepted.
         let imports = await source.imports()
         var reading = ErrorReading(
-            query: range.log, start: start, clock: step.evaluation.clock, ledger: ledger,
+            query: range.log, start: start, clock: step.evaluation.clock,
+            scope: step.group.formsIncidents ? .all : .harmlessLevels, ledger: ledger,
             imports: imports)
         do { reading = try await reader(reading) } catch { throw RuleRun.Failure(error) }
         guard var ledger = reading.ledger else { preconditionFailure("a reading has no ledger") }
-        let isRouted = step.evaluation.routing()
+        let recipients = step.evaluation.routing()
         var factory = AlertFactory(compiled, step, known: book)
         var alerts: [ErrorID: Alert] = [:]
-        var routed: [ErrorNews] = []
-        var skipped: [Alert] = []
-        for news in reading.news {
+        var selection = ErrorSelection(relations: reading.relations)
+        for news in reading.news where selection.needsAlert(news) {
             var alert = try await factory.expand(news.sample, at: time)
             describe(news, in: &alert)
-            if !isRouted(alert) {
-                if ledger.skip(news) { skipped.append(alert) }
-            } else {
-                alerts[news.sighting.id] = alert
-                routed.append(news)
-            }
+            alerts[news.sighting.id] = alert
+            selection.recipients[news.sighting.id] = Set(recipients(alert))
         }
+        for leader in selection.knownLeaders {
+            let alert = try await factory.expand(
+                ErrorNews(kind: .new, sighting: leader).sample, at: time)
+            selection.recipients[leader.id] = Set(recipients(alert))
+        }
+        let routed = selection.sort(reading.news, &ledger)
         let hold = ErrorHold(matchers: range.log.matchers, step: step)
         let ready = await hold.released(of: routed, &ledger)
         let due = ledger.select(ready, at: step.evaluation.clock.now(), interval: source.interval)
-        let events = due.compactMap { news in
-            alerts[news.sighting.id].map { news.event($0, query: range.log) }
+        let skipped = selection.unrouted.compactMap { alerts[$0.sighting.id] }
+        let events = (due + selection.followers(of: due, &ledger)).compactMap { news in
+            alerts[news.sighting.id].map {
+                news.event($0, query: range.log, leader: selection.leader(of: news))
+            }
         }
         let output = RuleOutput(events: events + renewals)
 
@@ -192,17 +197,23 @@ extension ErrorNews {
         return RuleSample(Labels(labels.filter { !$0.value.isEmpty }), Double(count))
     }
 
-    fileprivate func event(_ alert: Alert, query: LogQuery) -> ErrorEvent {
+    fileprivate func event(_ alert: Alert, query: LogQuery, leader: ErrorSighting?) -> ErrorEvent {
         let key = sighting.latest.key
-        let family = ErrorKey(service: key.service, fingerprint: "", variant: sighting.id.variant)
         let facts = ErrorEvent.Facts(
-            kind: kind, term: key.variant == family.variant ? key.term : family.term,
-            environment: key.environment ?? "", version: sighting.latest.version,
-            usualCount: surge?.usualCount)
-        let time = sighting.latest.times.last ?? sighting.last
+            kind: kind, term: sighting.term, environment: key.environment ?? "",
+            version: sighting.latest.version, usualCount: surge?.usualCount, leader: leader?.term)
+        let time = sighting.latestTime
         let lines = LineQuery(
             query: key.lines(among: query), times: TimeRange(first: time, last: time))
         return ErrorEvent(alert: alert, facts: facts, lines: lines)
+    }
+}
+
+extension ErrorSighting {
+    fileprivate var term: String {
+        let key = latest.key
+        let family = ErrorKey(service: key.service, fingerprint: "", variant: id.variant)
+        return key.variant == family.variant ? key.term : family.term
     }
 }
 
@@ -212,7 +223,7 @@ extension ErrorKey {
     }
 
     /// The rule's selector keeps the quoted line within what its owner may read.
-    fileprivate func lines(among rule: LogQuery) -> LogQuery {
+    func lines(among rule: LogQuery) -> LogQuery {
         LogQuery(matchers: rule.matchers + query.matchers, stages: query.stages)
     }
 }

@@ -66,7 +66,10 @@ function errorRow({ term, headline, place, service, count, change }, range) {
     return el(
         "li",
         {},
-        quoted("a", { href: linkTo("error", { term, ...range }) }, headline),
+        // A warning has no page of its own.
+        term
+            ? quoted("a", { href: linkTo("error", { term, ...range }) }, headline)
+            : quoted("span", {}, headline),
         el("b", {}, `${number(count)}×`),
         el("div", { class: "origin" }, origin),
     );

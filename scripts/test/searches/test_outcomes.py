@@ -8,13 +8,13 @@ from client import LOKI, MINUTE, PLAIN, SECOND, SIGYN
 from harness import ProcessTest
 
 ALL = '{service_name=~".+"}'
-RESULTS = {200: "ok", 404: "rejected", 499: "abandoned", 502: "failed"}
+RESULTS = {200: "ok", 403: "rejected", 499: "abandoned", 502: "failed"}
 TERMS = {
     "is:outcome": lambda line: "status" in line,
     "is:ok": lambda line: line.get("status") == 200,
     "is:failed": lambda line: line.get("status") == 502,
     "is:(failed OR abandoned)": lambda line: line.get("status") in (499, 502),
-    "is:rejected": lambda line: line.get("status") == 404,
+    "is:rejected": lambda line: line.get("status") == 403,
     "is:job": lambda line: False,
     "is:5xx": lambda line: line.get("status") == 502,
     '"timeout"': lambda line: line["note"] == "timeout",

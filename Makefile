@@ -172,8 +172,8 @@ drill: build      ## run a real shop through 13 incidents, with Sigyn as install
 weeks: build      ### play a healthy week and one with outages to the recommended rules; 8 minutes [SEEDS=1,2]
 	@$(PYTEST) -n 2 -rPfE scripts/test/weeks -m weeks
 
-recordings: build ### replay recorded incidents of two real systems to the recommended rules, and score them [HELD=1 ONLY=word RULES=dir]
-	@env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m recordings $(if $(HELD),--held) $(if $(RULES),--rules $(RULES)) $(ONLY)
+recordings: build ### replay recorded incidents of two real systems to the recommended rules, and score them [PART=open ONLY=word RULES=dir]
+	@env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m recordings $(if $(PART),--part $(PART)) $(if $(RULES),--rules $(RULES)) $(ONLY)
 
 record:           ### record the scenarios that have no recording, in real time; needs root [ONLY=word records these again]
 	@scripts/setup/system-packages record

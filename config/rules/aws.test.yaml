@@ -3,10 +3,10 @@ tests:
   - name: one request in four fails for ten minutes
     lines:
       - stream: '{job="aws_alb", lb="app/shop"}'
-        metadata: {status: "200"}
+        metadata: {method: GET, path: /, status: "200"}
         values: {0s..20m/5s: GET /}
       - stream: '{job="aws_alb", lb="app/shop"}'
-        metadata: {status: "502", target_status: "502"}
+        metadata: {method: GET, path: /, status: "502", target_status: "502"}
         values: {5m..15m/15s: GET /pay}
     alerts:
       - {at: 4m, alert: LoadBalancerErrors, firing: [], pending: []}
@@ -19,15 +19,15 @@ tests:
 
   - name: neither two failed requests at night nor a deployment pages
     lines:
-      - {stream: '{job="aws_alb", lb="quiet"}', metadata: {status: "502"}, values: {1m: GET /, 5m: GET /}}
-      - {stream: '{job="aws_alb", lb="deployed"}', metadata: {status: "503"}, values: {1m30s..2m20s/1s: GET /}}
+      - {stream: '{job="aws_alb", lb="quiet"}', metadata: {method: GET, path: /, status: "502"}, values: {1m: GET /, 5m: GET /}}
+      - {stream: '{job="aws_alb", lb="deployed"}', metadata: {method: GET, path: /, status: "503"}, values: {1m30s..2m20s/1s: GET /}}
     alerts:
       - {at: 8m, alert: LoadBalancerErrors, firing: []}
 
   - name: an origin that is down
     lines:
       - stream: '{job="aws_cloudfront", distribution="E1"}'
-        metadata: {status: "504"}
+        metadata: {method: GET, path: /, status: "504"}
         values: {0s..1h/20s: GET /}
     alerts:
       - {at: 5m, alert: CloudFrontErrors, firing: [], pending: [{labels: {distribution: E1, severity: warning}}]}

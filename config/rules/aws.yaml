@@ -7,12 +7,12 @@ groups:
     incidents: true
     rules:
       - alert: LoadBalancerErrors
-        search: '{job="aws_alb"}'
-        measure: count(status=5xx) / count() as error_rate
+        search: '{job="aws_alb"} | outcomes'
+        measure: failure_rate
         by: lb
         above: 5%
         window: 2m
-        filter: count(status=5xx) >= 5
+        filter: count(is:failed OR is:abandoned) >= 5
         # Longer than the window, so that the failures of a deployment leave it in time.
         for: 3m
         keep_firing_for: 5m
@@ -31,12 +31,12 @@ groups:
     incidents: true
     rules:
       - alert: CloudFrontErrors
-        search: '{job="aws_cloudfront"}'
-        measure: count(status=5xx) / count() as error_rate
+        search: '{job="aws_cloudfront"} | outcomes'
+        measure: failure_rate
         by: distribution
         above: 5%
         window: 5m
-        filter: count(status=5xx) >= 10
+        filter: count(is:failed OR is:abandoned) >= 10
         for: 10m
         keep_firing_for: 15m
         labels: {severity: warning}

@@ -14,6 +14,8 @@ from recordings.replay import Result, replay
 from recordings.score import scores_of
 from server_process import ROOT
 
+PARTS = {"open": OPEN, "held": HELD}
+
 
 def notifications_of(result: Result) -> Iterator[str]:
     yield f"\n{result.recording.name}"
@@ -26,12 +28,13 @@ def notifications_of(result: Result) -> Iterator[str]:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("word", nargs="?", help="only these recordings, with their notifications")
-    parser.add_argument("--held", action="store_true", help="replay the held incidents instead")
+    parser.add_argument("--part", choices=PARTS, help="only this part of the recordings")
     parser.add_argument("--rules", type=Path, default=Path(ROOT, "config/rules"))
     parser.add_argument("--hours", type=int, default=1, help="of ordinary life before each one")
     parser.add_argument("--jobs", type=int, default=2, help="servers that run at once")
     arguments = parser.parse_args()
-    recordings = recordings_in(HELD if arguments.held else OPEN)
+    folders = [PARTS[arguments.part]] if arguments.part else PARTS.values()
+    recordings = [each for folder in folders for each in recordings_in(folder)]
     recordings = [each for each in recordings if (arguments.word or "") in each.name]
     if not recordings:
         parser.error("no recording has such a name")

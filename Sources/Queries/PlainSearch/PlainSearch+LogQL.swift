@@ -101,6 +101,28 @@ extension PlainSearch {
         return logQL + "\n" + Stage.autoparse.description
     }
 
+    /// Puts the parser where a plain search has it, if only filters on outcomes follow. After
+    /// `outcomes` it could fill in a missing `operation`, which no summary has.
+    static func parsingBeforeOutcomes(_ logQL: String) -> String? {
+        guard case .log(var log)? = try? Query(parsing: logQL),
+            !log.stages.contains(where: \.isParser),
+            let place = log.stages.firstIndex(of: .outcomes)
+        else { return nil }
+        func testsOutcomes(_ filter: LabelFilter) -> Bool {
+            switch filter {
+            case .string(let matcher): OutcomeLabel.all.contains(matcher.name)
+            case .and(let left, let right), .or(let left, let right):
+                testsOutcomes(left) && testsOutcomes(right)
+            default: false
+            }
+        }
+        for stage in log.stages[(place + 1)...] {
+            guard case .labelFilter(let filter) = stage, testsOutcomes(filter) else { return nil }
+        }
+        log.stages.insert(.autoparse, at: place)
+        return Query.log(log).description
+    }
+
     /// The label that names a stream's service.
     public static func serviceLabel(among labels: [String]) -> String {
         usualServiceLabels.first(where: labels.contains) ?? labels.first ?? serviceName

@@ -101,7 +101,11 @@ public struct StatsSearch: Sendable {
         // Without a parser, counts by service or level need not read the lines.
         let parsed = names.flatMap(\.parsedLabels) + tested
         let needsParser = parsed.contains { $0 != PlainSearch.patternField }
-        var parts = [needsParser ? PlainSearch.extractingFields(from: lines) : lines]
+        var parts = [lines]
+        if needsParser {
+            parts[0] =
+                PlainSearch.parsingBeforeOutcomes(lines) ?? PlainSearch.extractingFields(from: lines)
+        }
         parts += FieldName.reportParsers(for: parsed).map(\.description)
         if parsed.contains(PlainSearch.patternField) { parts.append(PlainSearch.patternStages) }
         return (parts + names.stages.map(\.description)).joined(separator: "\n")

@@ -151,6 +151,7 @@ import Testing
                         table.differences(from: expected.stats, tolerance: stats.tolerance) == [],
                         "seed \(seed): \(stats.text) in \(time)")
                     savedBlocks += expected.stats.blocksRead - table.blocksRead
+                    savedBlocks += expected.metric.blocksRead - series.blocksRead
                 }
             }
         }

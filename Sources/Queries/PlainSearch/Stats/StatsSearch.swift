@@ -104,7 +104,8 @@ public struct StatsSearch: Sendable {
         var parts = [lines]
         if needsParser {
             parts[0] =
-                PlainSearch.parsingBeforeOutcomes(lines) ?? PlainSearch.extractingFields(from: lines)
+                PlainSearch.parsingBeforeOutcomes(lines)
+                ?? PlainSearch.extractingFields(from: lines)
         }
         parts += FieldName.reportParsers(for: parsed).map(\.description)
         if parsed.contains(PlainSearch.patternField) { parts.append(PlainSearch.patternStages) }

@@ -2,6 +2,8 @@ import LogModel
 
 /// Decides whether an entry ends a request or a job, and how (docs/reference/outcomes.md). Its
 /// buffers are reused.
+///
+/// A change to its results must raise `OutcomeSummaryObject.edition`, since they are stored.
 public struct OutcomeReader: Sendable {
     /// The structured metadata that can describe a request or a job beside the line.
     public static let attributeNames: [String] =

@@ -79,15 +79,29 @@ import Testing
     }
 
     private func push(_ round: Int, to store: Store, _ generator: inout Generator) async throws {
-        for stream in ["0", "1", "r\(round)"] {
+        // Some rounds repeat rows that an earlier segment has.
+        let repeated = (0..<Int64(5)).map {
+            (Generator.start + 2 * $0 * Store.minute, Store.request("/cart", status: 500))
+        }
+        let earlier = generator.random.oneIn(3) ? [] : repeated
+        let attributes = [
+            Label("duration_ms", "40"), Label("method", "PUT"), Label("path", "/card"),
+            Label("status", "502"),
+        ]
+        // A stream label hides the metadata of its name, and an outcome replaces it.
+        let own = generator.pick(Label("status", "x"), Label("operation", "x"), Label("zone", "a"))
+        for stream in [[Label("s", "0")], [Label("s", "1")], [Label("s", "r\(round)"), own]] {
             let rows = (0..<100).map { _ in (generator.time(), generator.line()) }
-            var metadata: [Int: [Label]] = [:]
-            for row in rows.indices where generator.random.oneIn(6) {
-                metadata[row] = [generator.pick(Label("zone", "a"), Label("outcome", "own"))]
-            }
-            // Twice the rows of a summary on either side of midnight, of which some are duplicates.
+            // Enough rows for a summary on either side of midnight, with some duplicates.
             let more = (0..<200).map { ($0 < 5 ? rows[$0] : (generator.time(), generator.line())) }
-            try await store.node.push(rows + more, stream: stream, metadata: metadata)
+            var entries = EntryColumns()
+            for (time, line) in rows + more + (stream == [Label("s", "1")] ? earlier : []) {
+                let rare = generator.pick([Label("zone", "a")], [Label("outcome", "x")], attributes)
+                let metadata = generator.random.oneIn(5) ? rare : []
+                entries.append(time: time, line: line, metadata: metadata)
+            }
+            let batch = StreamBatch(labels: Labels(stream), entries: entries)
+            try await store.node.store.append([batch], tenant: "t")
         }
     }
 

@@ -92,7 +92,7 @@ import Testing
     @Test func `too many names cost only the lines of their minutes`() async throws {
         let store = try Store(blockRows: 500)
         let scanned = (0..<OutcomeSummaryBuilder.seriesPerStreamMax + 100).map {
-            (day + hour + Int64($0 + 1), Store.request("/\(Store.word($0))", status: 404))
+            (day + hour + Int64($0 + 1), Store.request("/\(Store.word($0))"))
         }
         let usual = (0..<Int64(2000)).map { (day + $0 * 20 * Store.second, Store.request("/cart")) }
         try await store.node.push(scanned + usual)

@@ -19,7 +19,7 @@ extension GroupState {
 }
 
 extension QuoteReader {
-    /// After the deadline, the lack of errors proves nothing, so such a cause is left out.
+    /// After a failure or the deadline, the lack of errors proves nothing, so such a cause is left out.
     fileprivate func causes(
         of queries: [CauseQuery], until deadline: Int64
     ) async -> [CauseQuery: Cause] {
@@ -32,11 +32,11 @@ extension QuoteReader {
         }
         let lookup = QuoteLookup(notices, in: logs)
         await lookup.run(nanoseconds: max(0, deadline - clock.monotonic()))
-        let isComplete = clock.monotonic() < deadline
         var causes: [CauseQuery: Cause] = [:]
         for (query, var notice) in zip(queries, notices) {
             lookup.apply(to: &notice)
-            if isComplete || notice.cause?.errors.isEmpty == false { causes[query] = notice.cause }
+            guard let cause = notice.cause else { continue }
+            if !cause.isIncomplete || !cause.errors.isEmpty { causes[query] = cause }
         }
         return causes
     }

@@ -65,6 +65,13 @@ import Testing
                 route("api", 7..<9, onset: 6, cause: "pool"),
             ], [], ["pager": "2+api 7~api 10-api", "chat": "2+api 10-api"]),
         Row(
+            "quiet services with vague onsets",
+            [
+                Failure(.outage, "proxy", 8..<12, onset: 1),
+                Failure(.outage, "api", 9..<12, onset: 7, cause: "locked"),
+                Failure(.outage, "shop", 11..<12, onset: 5),
+            ], [], ["pager": "8+proxy 9~proxy 11~proxy 12-proxy"]),
+        Row(
             "the proxy's report of a later route",
             [api, route("api", 7..<9, onset: 6, cause: "disk"), route("proxy", 7..<9, onset: 6)],
             [], ["pager": "2+api 7~api 10-api"]),

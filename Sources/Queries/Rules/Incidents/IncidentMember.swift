@@ -44,11 +44,10 @@ public struct IncidentMember: Sendable {
         return (kind, -severity.rawValue, alert.series.pairs.count, -share, start, alert.labels)
     }
 
+    /// The onsets of quiet services are vague, so it is enough that they were noticed together.
     func began(with incident: IncidentMembership) -> Bool {
-        let together = IncidentMembership.together
-        if start.isWithin(together, of: incident.start) { return true }
-        let isEstimated = onset != nil && incident.onset != nil
-        return !isEstimated && noticedAt.isWithin(together, of: incident.noticedAt)
+        start.isWithin(IncidentMembership.together, of: incident.start)
+            || noticedAt.isWithin(IncidentMembership.together, of: incident.noticedAt)
     }
 
     /// - Parameter time: the evaluation up to which lines are examined.

@@ -66,7 +66,9 @@ struct OngoingIncident {
         }
         // No page is lost if a warning joins the wrong incident.
         let isWarning = other.severity <= .warning
-        let isNear = other.start.isWithin(IncidentMembership.forming, of: membership.start)
+        let isNear =
+            other.start.isWithin(IncidentMembership.forming, of: membership.start)
+            || membership.start <= other.start && other.start <= membership.noticedAt
         if isNear && (isWarning || !isExplained) { return true }
         guard let service = alert.service, failingServices.contains(service) else { return false }
         return isWarning || other.start.isWithin(other.uncertainty, of: membership.start)

@@ -17,7 +17,7 @@ from sharing.users import TOKEN_PREFIX, SharingTest, User
 
 SAMPLES = Path(__file__).parent / "errors"
 RULES = (Path(ROOT) / "config/rules/errors.yaml").read_text()
-EXPRESSION = RULES.split("expr: |\n")[1].split("        labels")[0]
+EXPRESSION = RULES.split("expr: ")[1].split("        labels")[0]
 RELEASED_EXPRESSION = (SAMPLES / "released-rule.yaml").read_text().split("expr: |\n")[1].split("        keep_firing_for")[0]
 TRACEBACKS = [json.loads(line) for line in (SAMPLES / "tracebacks.jsonl").read_text().splitlines()]
 # One paragraph for each error.

@@ -143,6 +143,8 @@ struct MessagePattern {
             rest = rest.dropFirst(max(1, word.count))
             if isStamped && name.count > 2 && name.allSatisfy(\.isUppercase) && levels.contains(name) { return rest }
             if !word.isEmpty { plainWords = word.allSatisfy { $0.isLowercase || $0.isUppercase } ? plainWords + 1 : 0 }
+            // A pair is no prose: `tid=zzq`.
+            if rest.begins("=") { plainWords = 0 }
         }
         return nil
     }

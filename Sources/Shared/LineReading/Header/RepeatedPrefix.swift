@@ -31,9 +31,9 @@ public struct RepeatedPrefix: Sendable {
         var rest = entry
         guard let first = rest.popLine()?.buffer else { return nil }
         for _ in 0..<Self.linesMax {
-            guard let line = rest.popLine()?.buffer,
-                let prefix = RepeatedPrefix(line, repeating: first)
-            else { return nil }
+            guard let line = rest.popLine()?.buffer else { return nil }
+            // Sidekiq logs a message of several lines, and then its frames.
+            guard let prefix = RepeatedPrefix(line, repeating: first) else { continue }
             if TraceLine(line[...].dropFirst(prefix.end).buffer) == .frame {
                 self = prefix
                 return

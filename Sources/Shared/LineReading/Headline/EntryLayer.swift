@@ -82,6 +82,12 @@ struct EntryLayer: Sendable {
             }
             return
         }
+        // Sidekiq has the job's name in its header.
+        if message.equals("fail"), let job = JobLine(line)?.name {
+            OneLine.append(job, to: &content.message)
+            OneLine.append(message, to: &content.message, after: ": ")
+            return
+        }
         var first = message.before(" {\"exception\":\"[object]").without(suffix: " []").without(
             suffix: " []")
         if SlowQueryLine(head) != nil {

@@ -2,9 +2,8 @@ import LogModel
 
 /// Reads what the text of an access log has besides the parts of its ``Request``.
 extension OutcomeFacts {
-    /// Returns nil if the line reports no request that this service has served.
-    init?(_ request: Request, in line: UnsafeRawBufferPointer) {
-        self.init()
+    /// Returns false if the line reports no request that this service has served.
+    mutating func take(_ request: Request, in line: UnsafeRawBufferPointer) -> Bool {
         isAccessLog = true
         method = request.method.map { line[$0] }
         target = request.target.map { line[$0] }
@@ -35,9 +34,9 @@ extension OutcomeFacts {
             let before = line[..<request.status.lowerBound].trimmed.afterLast { $0 == 0x20 }
             microseconds = LoggedDuration.first(in: rest) ?? LoggedDuration.microseconds(before)
         case .words: readWords(request, line)
-        case .fields: return nil
+        case .fields: return false
         }
-        if status == nil || isForeign { return nil }
+        return status != nil && !isForeign
     }
 
     private mutating func readWords(_ request: Request, _ line: UnsafeRawBufferPointer) {
@@ -47,7 +46,7 @@ extension OutcomeFacts {
         if before.cut(at: "Request finished HTTP/") != nil { return }
         isForeign = target.begins("http") || OutcomeWords.namesOutgoingCall(before)
         let word = before.trimmed.afterLast { $0 <= 0x20 }
-        hasCause = word.first?.isLowercase == true && !OutcomeWords.saysNothing(word)
+        if word.first?.isLowercase == true && !OutcomeWords.saysNothing(word) { hasCause = true }
     }
 
     private mutating func readQuoted(_ request: Request, _ line: UnsafeRawBufferPointer) {

@@ -1,7 +1,7 @@
 import LogModel
 
 /// What an entry says about a request or a job. Of several values of one kind, the first valid one
-/// counts.
+/// counts. It is large, so it is passed as `inout`, which never copies it.
 struct OutcomeFacts {
     /// 0 if no response was sent.
     var status: Int?
@@ -86,6 +86,14 @@ struct OutcomeFacts {
         case .type: isJob = isJob || value.equals("platform.report")
         case .response, .headers, .data: break
         }
+    }
+
+    mutating func take(_ line: JobLine) {
+        isJob = true
+        jobResult = line.result
+        job = line.name
+        microseconds = line.microseconds
+        hasCause = hasCause || line.hasCause
     }
 
     private mutating func takeDuration(_ value: LineText, unit: LoggedDuration.Unit?) {

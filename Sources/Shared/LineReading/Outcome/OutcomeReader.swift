@@ -59,7 +59,7 @@ public struct OutcomeReader: Sendable {
         if outcome == nil {
             var facts = OutcomeFacts()
             facts.message = line[...]
-            outcome = conclude(facts, line)
+            outcome = conclude(&facts, line)
         }
         attributes.removeAll(keepingCapacity: true)
         attributeBytes.removeAll(keepingCapacity: true)
@@ -79,18 +79,16 @@ public struct OutcomeReader: Sendable {
         while end > 0 && Bytes.isSpace(entry[end - 1]) { end -= 1 }
         let line = entry[..<end].buffer
         let cues = OutcomeCues(line)
-        if cues.mayHaveJob || OutcomeFacts.endsAsSidekiq(line[...]),
-            var facts = OutcomeFacts(jobLine: line[...])
-        {
-            facts.hasCause = facts.hasCause || hasMoreLines
-            return conclude(facts, line)
+        var facts = OutcomeFacts()
+        facts.hasCause = hasMoreLines
+        if cues.mayHaveJob || JobLine.endsAsSidekiq(line[...]), let job = JobLine(line[...]) {
+            facts.take(job)
+            return conclude(&facts, line)
         }
         if cues.mayHaveRequest || line[...].contains(UInt8(ascii: "\"")),
             let request = Request(text: line)
         {
-            guard var facts = OutcomeFacts(request, in: line) else { return nil }
-            facts.hasCause = facts.hasCause || hasMoreLines
-            return conclude(facts, line)
+            return facts.take(request, in: line) ? conclude(&facts, line) : nil
         }
         guard LineStructure(line).mayHaveFields else { return nil }
         // A quoted message, or JSON behind a header, may have the text of a request or a job.
@@ -98,10 +96,8 @@ public struct OutcomeReader: Sendable {
             (cues.mayHaveRequest || cues.mayHaveJob)
             && (line.end(of: "msg=\"") != nil || line[...].ends("\"}"))
         guard mayNest || OutcomeCues.mayHaveKeys(line) else { return nil }
-        var facts = OutcomeFacts()
-        facts.hasCause = hasMoreLines
         facts.readText(fieldsOf: line)
-        return conclude(facts, line) ?? read(messageOf: facts, layer: layer)
+        return conclude(&facts, line) ?? read(messageOf: &facts, layer: layer)
     }
 
     private mutating func read(object line: UnsafeRawBufferPointer, layer: Int) -> Outcome? {
@@ -111,12 +107,12 @@ public struct OutcomeReader: Sendable {
         }
         var facts = OutcomeFacts()
         facts.readJSON(line, from: 0)
-        return conclude(facts, line) ?? read(messageOf: facts, layer: layer)
+        return conclude(&facts, line) ?? read(messageOf: &facts, layer: layer)
     }
 
     /// Reads a message, or a wrapped line, as an entry of its own.
     private mutating func read(
-        messageOf facts: OutcomeFacts, layer: Int
+        messageOf facts: inout OutcomeFacts, layer: Int
     ) -> Outcome? {
         guard !facts.isForeign, let message = facts.message, layer < Self.layersMax else {
             return nil
@@ -148,17 +144,17 @@ public struct OutcomeReader: Sendable {
     }
 
     /// Completes the facts of the line with those of the metadata.
-    private mutating func conclude(_ facts: OutcomeFacts, _ line: UnsafeRawBufferPointer)
+    private mutating func conclude(_ facts: inout OutcomeFacts, _ line: UnsafeRawBufferPointer)
         -> Outcome?
     {
-        if attributes.isEmpty { return verdict.decide(facts, line) }
+        if attributes.isEmpty { return verdict.decide(&facts, line) }
         let bytes = attributeBytes
         return bytes.withUnsafeBytes { bytes in
             var all = facts
             for (key, value) in attributes { all.take(key, bytes[value]) }
             // Without a method, `path` may name the log's file.
             if facts.target == nil && all.method == nil && facts.status != nil { all.target = nil }
-            return verdict.decide(all, line)
+            return verdict.decide(&all, line)
         }
     }
 }

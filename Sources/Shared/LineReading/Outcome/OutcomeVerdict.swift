@@ -19,9 +19,9 @@ struct OutcomeVerdict: Sendable {
         isBare = false
     }
 
-    mutating func decide(_ facts: OutcomeFacts, _ line: UnsafeRawBufferPointer) -> Outcome? {
+    mutating func decide(_ facts: inout OutcomeFacts, _ line: UnsafeRawBufferPointer) -> Outcome? {
         if facts.isForeign { return nil }
-        guard let outcome = job(facts) ?? grpcCall(facts) ?? request(facts, line) else {
+        guard let outcome = job(&facts) ?? grpcCall(&facts) ?? request(&facts, line) else {
             return nil
         }
         // Only errors and rejections are asked about.
@@ -31,7 +31,7 @@ struct OutcomeVerdict: Sendable {
         return outcome
     }
 
-    private mutating func job(_ facts: OutcomeFacts) -> Outcome? {
+    private mutating func job(_ facts: inout OutcomeFacts) -> Outcome? {
         var result = facts.jobResult
         var job = facts.job
         if facts.hasJobID, let jobClass = facts.jobClass {
@@ -48,7 +48,7 @@ struct OutcomeVerdict: Sendable {
         return Outcome(.job, result, microseconds: facts.duration)
     }
 
-    private mutating func grpcCall(_ facts: OutcomeFacts) -> Outcome? {
+    private mutating func grpcCall(_ facts: inout OutcomeFacts) -> Outcome? {
         guard let code = facts.grpcCode, let result = Outcome.Result(grpcCode: code) else {
             return nil
         }
@@ -65,13 +65,14 @@ struct OutcomeVerdict: Sendable {
             isProbe ? .probe : .request, result, microseconds: isStream ? nil : facts.duration)
     }
 
-    private mutating func request(_ facts: OutcomeFacts, _ line: UnsafeRawBufferPointer) -> Outcome?
+    private mutating func request(_ facts: inout OutcomeFacts, _ line: UnsafeRawBufferPointer)
+        -> Outcome?
     {
         // pino-http has this message, and the status that was about to be sent or none.
         let isAborted = facts.message?.equals("request aborted") == true
         let code = facts.method == nil ? nil : facts.code
         guard let status = isAborted ? 0 : facts.status ?? code,
-            facts.isAccessLog || Self.isServedRequest(facts, status: status)
+            facts.isAccessLog || Self.isServedRequest(&facts, status: status)
         else { return nil }
         self.status = status
         var isProbe = facts.userAgent?.begins(anyOf: Self.probeAgents) == true
@@ -88,13 +89,13 @@ struct OutcomeVerdict: Sendable {
             if Self.isChosenByClient(status) { name.removeAll(keepingCapacity: true) }
         }
         var microseconds = isStream ? nil : facts.duration
-        if microseconds != nil && Self.isLongResponse(facts, line) { microseconds = nil }
+        if microseconds != nil && Self.isLongResponse(&facts, line) { microseconds = nil }
         let result = facts.isAbandoned ? .abandoned : Outcome.Result(status: status)
         return Outcome(isProbe ? .probe : .request, result, microseconds: microseconds)
     }
 
     /// Whether fields with a status describe a request that this service has served.
-    private static func isServedRequest(_ facts: OutcomeFacts, status: Int) -> Bool {
+    private static func isServedRequest(_ facts: inout OutcomeFacts, status: Int) -> Bool {
         let hasPath = facts.target != nil || facts.route != nil
         // Other programs have a status 0 too.
         if status == 0 && !(hasPath && facts.method != nil) { return false }
@@ -119,7 +120,7 @@ struct OutcomeVerdict: Sendable {
         }
     }
 
-    private static func isLongResponse(_ facts: OutcomeFacts, _ line: UnsafeRawBufferPointer)
+    private static func isLongResponse(_ facts: inout OutcomeFacts, _ line: UnsafeRawBufferPointer)
         -> Bool
     {
         facts.method?.equals("CONNECT") == true || line.end(of: "event-stream") != nil

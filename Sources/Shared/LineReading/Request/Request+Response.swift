@@ -48,7 +48,7 @@ extension Request {
 
     @inline(__always)
     static func responseWordEnd(_ text: UnsafeRawBufferPointer, at start: Int) -> Int? {
-        func end(of word: StaticString) -> Int? {
+        @inline(__always) func end(of word: StaticString) -> Int? {
             text.has(word, at: start) ? start + word.utf8CodeUnitCount : nil
         }
         return end(of: "Completed ") ?? end(of: "Sent ") ?? end(of: "Chunked ")

@@ -214,7 +214,9 @@ public struct EntryShape: Sendable {
         guard line.header.hasTime else {
             return line.role == .other || line.role == .possibleHeader
         }
-        return lineCount == 1 && first.hasTime && line.header.syntax == .text
+        // The message of an exception may have several lines before its frames.
+        let mayPrecedeFrames = lineCount == 1 || isProblem && !hasFrames
+        return mayPrecedeFrames && first.hasTime && line.header.syntax == .text
             && TraceCue.isIn(text) && (line.role == .other || line.role == .possibleHeader)
     }
 

@@ -93,6 +93,14 @@ struct ErrorSelectionTests {
         #expect(Self.identity(of: line).title.contains(" is "))
     }
 
+    @Test func `the thread of Sidekiq does not split a group`() {
+        let titles = ["zzq", "5di"].map {
+            Self.identity(of: "2026-08-20T10:00:05Z pid=7 tid=\($0) WARN: Shop::Closed: no seat")
+                .title
+        }
+        #expect(titles[0] == titles[1])
+    }
+
     @Test func `each task that exceeds its time limit has one group`() {
         func variant(_ task: String) -> [UInt8] {
             Self.identity(of: "ERROR Hard time limit (30s) exceeded for \(task)").variant

@@ -9,7 +9,10 @@ import Testing
 
     private let store = ErrorSimulation()
     /// About one failure a second, at uneven times.
-    private let busy = (0..<55).map { Double($0) + Double($0 * $0 * 37 % 89) / 100 }
+    private let busy = (0..<55).map { (second: Int) -> Double in
+        let hundredths: Int = second * second * 37 % 89
+        return Double(second) + Double(hundredths) / 100
+    }
 
     init() async throws {
         store.scope = .all

@@ -85,18 +85,9 @@ struct ExaminedLine: Sendable {
         return Self.fatalLevels.contains(level) || quote.headline.hasPrefix("panic")
     }
 
-    /// Whether two lines give the same reason, as an exception repeats the database's message.
+    /// Symptoms give no reason, so they restate nothing.
     func restates(_ other: ExaminedLine) -> Bool {
-        if isSymptom || other.isSymptom { return false }
-        return kind == other.kind || hasReason(of: other) || other.hasReason(of: self)
-    }
-
-    /// The reason follows the last colon. One or two words could be those of any error.
-    private func hasReason(of other: ExaminedLine) -> Bool {
-        let headline = other.quote.headline
-        var reason = (headline.split(separator: ": ").last ?? "").plainWords
-        if headline.hasSuffix("\u{2026}") { _ = reason.popLast() }
-        return reason.count > 2 && " \(kind) ".contains(" \(reason.joined(separator: " ")) ")
+        !isSymptom && !other.isSymptom && quote.restates(other.quote)
     }
 }
 
@@ -127,4 +118,18 @@ extension StringProtocol {
 extension Quote {
     var words: [Substring] { headline.plainWords }
     var kind: String { words.joined(separator: " ") }
+
+    /// Whether two lines give the same reason, as an exception repeats the database's message.
+    func restates(_ other: Quote) -> Bool {
+        let kinds = (own: kind, other: other.kind)
+        return kinds.own == kinds.other || other.hasReason(in: kinds.own)
+            || hasReason(in: kinds.other)
+    }
+
+    /// The reason follows the last colon. One or two words could be those of any error.
+    private func hasReason(in kind: String) -> Bool {
+        var reason = (headline.split(separator: ": ").last ?? "").plainWords
+        if headline.hasSuffix("\u{2026}") { _ = reason.popLast() }
+        return reason.count > 2 && " \(kind) ".contains(" \(reason.joined(separator: " ")) ")
+    }
 }

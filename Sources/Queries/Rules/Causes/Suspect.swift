@@ -41,6 +41,9 @@ struct Suspect: Sendable {
     var hasRisen: Bool { Excess.isSignificant(Double(count), expected: expected, minimum: 1) }
     var isFrequent: Bool { Excess.isSignificant(Double(count), expected: expected) }
 
+    /// Whether all of its occurrences are at one moment.
+    var isBurst: Bool { last.isWithin(.nanosecondsPerSecond, of: first) }
+
     mutating func merge(_ other: Suspect) {
         keys += other.keys
         count += other.count
@@ -73,6 +76,9 @@ extension [Suspect] {
         prefer { !$0.example.isSymptom }
         prefer(\.isMajor)
         prefer(\.hasRisen)
+        // A burst that has ended gives way to an error of the same service that goes on.
+        let lasting = Set(chosen.filter { !$0.isBurst }.map(\.service))
+        prefer { !$0.isBurst || $0.isCrash || !lasting.contains($0.service) }
         prefer(\.isTimely)
         // The errors of other routes and jobs give way to one that matches the failures.
         let matched = Set(

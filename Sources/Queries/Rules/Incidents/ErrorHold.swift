@@ -14,7 +14,7 @@ public struct IncidentOutlook: Sendable {
     /// - Parameter runs: the tenant's groups.
     public init?(_ runs: [GroupRun], _ routes: AlertRoutes, at now: Timestamp) {
         let rules = runs.filter(\.group.formsIncidents).flatMap(\.rules)
-        let alerting = rules.filter { $0.kind is AlertingRule }
+        let alerting = rules.filter { $0.kind.rule.kind == .alert && $0.kind.status.isNotifying }
         guard !alerting.isEmpty, routes.direct.contains(where: \.gathersMembers) else { return nil }
         isForming = alerting.flatMap(\.kind.book.alerts.values).contains {
             $0.state == .pending && $0.activeAt.isWithin(IncidentMembership.forming, of: now)

@@ -51,10 +51,13 @@ public struct IncidentAssignment {
                 $0.formerIncident = nil
             }
         }
+        let byTerm = Dictionary(events.map { ($0.facts.term, $0) }) { first, _ in first }
         for (index, event) in events.enumerated() where !event.isForAlertmanagers {
-            guard let incident = assignment.incidents.first(where: { $0.explains(event) }) else {
-                continue
+            let leader = event.facts.leader.flatMap { byTerm[$0] }
+            let incident = assignment.incidents.first {
+                $0.explains(event) || leader.map($0.explains) == true
             }
+            guard let incident else { continue }
             var membership = incident.membership
             membership.rule = ""
             events[index].alert.membership = membership
@@ -125,7 +128,7 @@ public struct IncidentAssignment {
         if own.isEmpty || earlier.isEmpty { return .unknown(isExplained: !earlier.isEmpty) }
         // The errors of an ongoing incident may be blamed for a second one too, beside its own.
         let isKnown = own.allSatisfy { error in
-            earlier.contains { $0.quote.kind == error.quote.kind }
+            earlier.contains { $0.quote.restates(error.quote) }
         }
         return isKnown ? .same : .different
     }

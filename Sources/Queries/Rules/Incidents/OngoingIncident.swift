@@ -47,9 +47,13 @@ struct OngoingIncident {
         }
     }
 
-    /// Whether an alert is a route of a service that fails as a whole.
+    /// Whether an alert is a route of a service that fails as a whole, or another rule's view of the
+    /// failures that the incident already had.
     func covers(_ other: IncidentMember) -> Bool {
-        guard let service = other.alert.service, !other.route.isEmpty else { return false }
+        guard let service = other.alert.service else { return false }
+        if other.route.isEmpty {
+            return failingServices.contains(service) && other.start <= membership.noticedAt
+        }
         return totalFailures[service, default: []].contains { $0.severity >= other.severity }
     }
 
@@ -64,11 +68,11 @@ struct OngoingIncident {
         {
             return true
         }
+        // A quiet service is noticed late, but its failures began before anybody was told.
+        if membership.start <= other.start && other.start <= membership.noticedAt { return true }
         // No page is lost if a warning joins the wrong incident.
         let isWarning = other.severity <= .warning
-        let isNear =
-            other.start.isWithin(IncidentMembership.forming, of: membership.start)
-            || membership.start <= other.start && other.start <= membership.noticedAt
+        let isNear = other.start.isWithin(IncidentMembership.forming, of: membership.start)
         if isNear && (isWarning || !isExplained) { return true }
         guard let service = alert.service, failingServices.contains(service) else { return false }
         return isWarning || other.start.isWithin(other.uncertainty, of: membership.start)

@@ -63,6 +63,8 @@ public enum HarmlessErrors {
         #"Worker \(pid: ?\d+\) was sent SIG(?:TERM|HUP)!"#,
         // The exception is in the next entry, after Rails' header or Sidekiq's context.
         #"FATAL -- \S*:(?:\s|\[[^\]\s]*\])*$"#, #"WARN: \{"context":"Job raised exception""#,
+        // Another of Sidekiq's threads has logged between an exception and its frames.
+        #"^[^\n]* WARN: \S+:\d+:in [`'][^'\n]*'\n"#,
     ]
 
     /// An entry's own exception comes early. A later one may only be part of its trace.

@@ -89,7 +89,8 @@ import Testing
         for expected in [["+nginx", "nginx"], []] {
             store.log("nginx", Lines.refused, at: busy)
             store.log("nginx", Lines.access(502), at: busy)
-            #expect(try await digest() == expected)
+            let found = try await digest()
+            #expect(found == expected)
         }
     }
 
@@ -114,8 +115,11 @@ import Testing
         #expect(try await digest().filter { !$0.hasSuffix("staged") } == ["cart", "mail", "shop"])
         for minute in 0..<3 {
             store.log("shop", Lines.keyError, at: busy)
-            if minute == 2 { store.log("api", Lines.node("Error: mail timed out"), at: busy) }
-            #expect(try await digest() == (minute == 2 ? ["api"] : []))
+            if minute == 2 {
+                store.log("api", Lines.node("Error: mail timed out"), at: busy.map { 55 - $0 })
+            }
+            let found = try await digest()
+            #expect(found == (minute == 2 ? ["api"] : []))
         }
     }
 

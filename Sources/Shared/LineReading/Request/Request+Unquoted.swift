@@ -141,10 +141,15 @@ extension Request {
         guard isTarget(target) else { return nil }
         // Tornado writes the status first.
         var status = head[..<method.startIndex].dropLast().afterLast { $0 == 0x20 }
+        // ASP.NET Core 5 to 7 write the size of the request's body before the status and its dash.
+        let needsDash = head[..<method.startIndex].cut(at: "Request finished HTTP/") != nil
+        var followsDash = false
         var follows = false
         var hasMeasurement = false
         while case let word = popWord(&rest), !word.isEmpty {
-            if !follows && LogLevel.status(word.buffer) != nil {
+            let mayBeStatus = needsDash ? followsDash : !follows
+            followsDash = word.count == 1 && word.begins("-")
+            if mayBeStatus && LogLevel.status(word.buffer) != nil {
                 status = word
                 follows = true
             }

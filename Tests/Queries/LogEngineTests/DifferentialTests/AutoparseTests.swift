@@ -38,6 +38,7 @@ struct AutoparseTests {
         #"INFO: 10.0.0.#:# - "GET /% HTTP/1.1" # OK status=#"#, #"a - - [t#] "% /# HTTP/#" # - "%" "%""#, #"got "%" # user=%"#,
         "I, [t# p#] INFO -- : [a#] Completed # OK in #ms (%: #ms) status=#", "[info] Sent # in #ms", "% # % in #ms",
         "info: Hosting[#]\n      Request finished HTTP/1.1 GET http://a/% - # - #ms", "Request finished in #ms # %",
+        "Request finished HTTP/1.1 POST http://a/% application/json # - # # - #ms",
         #"t# "GET http://a/% HTTP/1.1" from 10.0.0.#:# - # #B in #ms"#, #"10.0.0.# -  #/Aug/2026:10:00:00 +0000 "GET /%" #"#,
         #"[t#Z] "GET /% HTTP/1.1" 0 DC # # # - "%""#, "2026-08-20 10:00:00 10.0.0.1 GET /% - # % 10.0.0.# % - # # # #",
     ]

@@ -80,6 +80,9 @@
 {"alerts/history.js", (const unsigned char[]){
 #embed "page/alerts/history.js" suffix(, 0)
 }},
+{"alerts/incident-row.js", (const unsigned char[]){
+#embed "page/alerts/incident-row.js" suffix(, 0)
+}},
 {"alerts/incident.js", (const unsigned char[]){
 #embed "page/alerts/incident.js" suffix(, 0)
 }},

@@ -67,6 +67,7 @@ class SingleNodeTests(UpgradeTest):
         comparison = self.logq(node, "upgrade", "--since", "16h", status=1)
         self.assertRegex(comparison, r"ServiceOutage +0 +1 +replaced")
         self.assertRegex(comparison, r"ServiceSlow +0 +0 +new")
+        self.assertIn("Pages: 0 with the installed rules, about 1 with the new ones", comparison)
         self.assertIn('service_name="shop"', comparison)
         self.assertEqual(listing(node), before)
 

@@ -202,5 +202,19 @@ def incident_page(web):
     expect(region(view.page, "Top errors")).to_contain_text(HEADLINE)
     expect(region(view.page, "Curve")).to_contain_text("limit 2%")
     look(web, view, "incident")
+
+    view.page.get_by_role("button", name="Silence all 2 for 2 hours").click()
+    undo = view.page.get_by_role("button", name="Undo")
+    expect(undo).to_be_visible()
+    assert server.get("/sigyn/api/v1/alerts/count")["silenced"] == 1
+    assert server.get("/sigyn/api/v1/alerts/count")["firing"] == 0
+    undo.click()
+    expect(undo).to_have_count(0)
+    assert server.get("/sigyn/api/v1/alerts/count")["firing"] == 1
+
+    view.page.goto(f"{server.url}/#/alerts")
+    expect(region(view.page, "Now").get_by_role("listitem")).to_have_count(1)
+    web.picture(view, "incident-row")
+    view.page.get_by_role("link", name="Open incident").click()
     members.last.click()
     expect(view.page).to_have_url(re.compile("#/alerts/"))

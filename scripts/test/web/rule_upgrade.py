@@ -17,6 +17,7 @@ def new_rules_are_compared_and_applied(web):
     click(view.page, "Compare with the new rules")
     dialog = view.page.get_by_role("dialog", name="New recommended rules")
     expect(dialog.get_by_role("status")).to_contain_text("would have raised", timeout=120_000)
+    expect(dialog.get_by_role("status")).to_contain_text("0 pages, and the new ones about 1.")
     outage = dialog.get_by_role("row").filter(has_text="replaced").filter(has_text="ServiceOutage")
     expect(outage.get_by_role("cell")).to_have_text(["0", "1"])
     expect(dialog.get_by_label("Edited here: LogsStopped")).to_have_value("keep")

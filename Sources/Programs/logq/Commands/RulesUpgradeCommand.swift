@@ -124,6 +124,9 @@ struct RulesUpgradeCommand: ParsableCommand {
         func shown(_ time: String) -> String {
             Int64(time).map { output.seconds(Int($0 / .nanosecondsPerSecond)) } ?? ""
         }
+        if Int64(backtest.word("start")) ?? 0 > now.saturatingSubtract(lookback / 2) {
+            Notes.print(["the server has shortened the backtest, because it would take too long"])
+        }
         OutputBuffer.print("Alerts since \(shown(backtest.word("start"))):\n\n")
         Table(names: ["rule"] + Self.sides + ["change"], rows: rows).print(as: .table)
         for side in Self.sides {
@@ -138,7 +141,14 @@ struct RulesUpgradeCommand: ParsableCommand {
             }
             Table(names: ["rule", "start", "end", "labels"], rows: rows).print(as: .table)
         }
-        OutputBuffer.print("\nThe new rules send alerts that begin together as one incident.\n")
+        let pages = Self.sides.map { backtest[$0]?["pages"]?.text ?? "0" }
+        OutputBuffer.print(
+            """
+
+            Pages: \(pages[0]) with the installed rules, about \(pages[1]) with the new ones, \
+            which send alerts that begin together as one incident.
+
+            """)
     }
 
     private static func subject(of episode: JSONValue) -> String {

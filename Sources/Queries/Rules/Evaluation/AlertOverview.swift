@@ -93,12 +93,14 @@ public struct AlertOverview {
         }
     }
 
-    /// Adds the number of alerts in each state. All events of errors count as one.
+    /// Adds the number of alerts in each state. All events of errors count as one, as do the members of an incident.
     package func writeCounts(to object: inout JSONObject) {
         for state in State.allCases {
             let alerts = items.filter { $0.state == state }
             let events = alerts.count(where: \.alert.isEvent)
-            object.int(state.rawValue, alerts.count - events + min(events, 1))
+            let incidents = alerts.filter { !$0.alert.isEvent }.compactMap(\.alert.membership?.id)
+            let singles = alerts.count - events - incidents.count
+            object.int(state.rawValue, singles + Set(incidents).count + min(events, 1))
         }
         if isRestricted { object.bool("restricted", true) }
     }
@@ -124,6 +126,7 @@ public struct AlertOverview {
             object.raw("undecided", Undecided(since: alert.missingSince ?? alert.activeAt, reason: reason).json)
         }
         if alert.isEvent { object.bool("event", true) }
+        if let membership = alert.membership { object.string("incident", membership.id) }
         if let end = item.silencedUntil { object.string("silencedUntil", TimeText.rfc3339(end)) }
         guard let (namespace, group, revision, rule) = item.origin else { return }
         if rule.meaning.isSearch, let statement = rule.meaning.statement(of: alert.value) {

@@ -102,7 +102,7 @@ class AlertPage {
         this.incident = incident;
         this.context = context;
         this.subject = subject;
-        this.silencer = new Silencer(context.session, () => this.#reload());
+        this.silencer = new Silencer(context.session, () => this.#reload(), Boolean(incident));
         const caption = el("div", { class: "caption" }, this.#value, this.#periodButtons());
         this.chart = el(
             "section",

@@ -44,7 +44,7 @@ function membersSection({ state, startsAt, endsAt, memberCount, members, warning
     return section(
         "Incident",
         el("span", { class: `pill ${state}` }, state),
-        el("p", {}, state === "firing" ? `Since ${start}` : `From ${start}${end}`),
+        el("p", {}, state === "firing" ? `Began ${start}` : `From ${start}${end}`),
         warnings.map((warning) => problem(warning)),
         el("ul", { class: "others" }, members.map(memberRow)),
         omitted > 0 && el("p", {}, `… and ${omitted} more`),

@@ -4,6 +4,7 @@ import {send} from "../common/api.js";
 import {byId, el, notice, toast} from "../common/dom.js";
 import {pageLink} from "../common/links.js";
 import {episodeTable, loadHistory, withCurrent} from "./history.js";
+import {incidentRow} from "./incident-row.js";
 import {ruleRow} from "./rules.js";
 import {openSilence, silenceRow} from "./silences.js";
 import {linkTo, range, scope} from "../common/state.js";
@@ -80,8 +81,15 @@ function eventsRow(events, isUnrouted) {
 function alertList(unroutedSelectors, page) {
     const isUnrouted = (/** @type {Alert} */ {labels}) => unroutedSelectors.has(selector(labels));
     const events = page.alerts.filter(({event}) => event);
-    const shown = page.alerts.filter((alert) => !alert.event || alert === events[0]);
-    return list(shown, (alert) => (alert.event ? eventsRow(events, events.some(isUnrouted)) : alertRow(alert, isUnrouted(alert), page)));
+    // An alert with a warning or a silence of its own keeps its row.
+    const gathered = page.alerts.filter((alert) => alert.incident && alert.state === "firing" && !alert.event && !alert.annotations.sigyn_held);
+    const members = (/** @type {Alert} */ alert) => (gathered.includes(alert) ? gathered.filter(({incident}) => incident === alert.incident) : [alert]);
+    const shown = page.alerts.filter((alert) => alert === (alert.event ? events : members(alert))[0]);
+    return list(shown, (alert) => {
+        if (alert.event) return eventsRow(events, events.some(isUnrouted));
+        const all = members(alert);
+        return all.length > 1 ? incidentRow(all, all.some(isUnrouted)) : alertRow(alert, isUnrouted(alert), page);
+    });
 }
 
 /** @type {(receiver: Receiver, page: Page) => HTMLElement} */

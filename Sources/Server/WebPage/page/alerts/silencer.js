@@ -3,7 +3,7 @@ import { el, notice } from "../common/dom.js";
 import { linkTo } from "../common/state.js";
 import { may } from "../errors/api.js";
 import { button, problem } from "../errors/parts.js";
-import { instant, selector } from "./api.js";
+import { instant, ownLabels, selector } from "./api.js";
 import { expireSilence, openSilence, saveSilence, standardDuration } from "./silences.js";
 import { timeText } from "./status.js";
 
@@ -20,6 +20,9 @@ function targetOf({ name, labels, matching }) {
     return { alertname: name, ...Object.fromEntries(shared) };
 }
 
+/** @type {(alert: import("./api.js").Alert) => Labels} */
+const exactTarget = ({ labels }) => ({ alertname: labels.alertname, ...ownLabels(labels) });
+
 /** @type {(silence: import("./silences.js").Silence, target: Labels) => boolean} */
 const isExactly = ({ matchers }, target) =>
     matchers.length === Object.keys(target).length &&
@@ -30,16 +33,18 @@ const isExactly = ({ matchers }, target) =>
 export class Silencer {
     action = el("div", {});
     banner = el("div", { role: "status" });
-    /** The silence that was added here. */
-    #id = "";
+    /** @type {string[]} the silences that were added here */
+    #ids = [];
     #isBusy = false;
     #failure = "";
 
     /**
      * @param {import("../common/routes.js").State} session
      * @param {() => Promise<void>} refresh
+     * @param {boolean} isForIncident whether the other members are silenced too
      */
-    constructor(session, refresh) {
+    constructor(session, refresh, isForIncident) {
+        this.isForIncident = isForIncident;
         this.author = session.name ?? "";
         this.isAllowed = may(session, "rules");
         this.refresh = refresh;
@@ -64,17 +69,23 @@ export class Silencer {
         this.#isBusy = false;
     }
 
+    /** @param {Subject} subject returns the other alerts that a tap silences */
+    #companions(subject) {
+        return this.isForIncident ? subject.companions : [];
+    }
+
     /** @param {Subject} subject */
     #offer(subject) {
-        const silence = {
-            matchers: selector(targetOf(subject)),
-            duration: standardDuration,
-            createdBy: this.author,
-        };
+        const others = this.#companions(subject).filter(({ silencedUntil }) => !silencedUntil);
+        const settings = { duration: standardDuration, createdBy: this.author };
         const add = async () => {
-            this.#id = await saveSilence(silence);
+            this.#ids = [];
+            // The page's own alert comes last, so that the button stays if a request fails.
+            for (const target of [...others.map(exactTarget), targetOf(subject)]) {
+                this.#ids.push(await saveSilence({ matchers: selector(target), ...settings }));
+            }
         };
-        const { length } = subject.matching;
+        const length = subject.matching.length + others.length;
         const text = `Silence ${length > 1 ? `all ${length} ` : ""}for ${standardDuration}`;
         return button(text, () => this.#change("silence it", add), {
             class: length > 0 && "strong",
@@ -83,12 +94,23 @@ export class Silencer {
         });
     }
 
-    /** @param {import("./silences.js").Silence} silence */
-    #controls(silence) {
-        const end = () => this.#change("end the silence", () => expireSilence(silence.id));
+    /** @type {(silence: import("./silences.js").Silence, subject: Subject) => unknown[]} */
+    #controls(silence, subject) {
+        const targets = this.#companions(subject).map(exactTarget);
+        const others = subject.silences.filter(
+            (other) =>
+                other.status.state === "active" &&
+                targets.some((target) => isExactly(other, target)),
+        );
+        const expire = async () => {
+            for (const { id } of [...others, silence]) await expireSilence(id);
+        };
+        const end = () => this.#change("end the silence", expire);
         return [
-            button(silence.id === this.#id ? "Undo" : "End", end),
-            button("Change", () => openSilence(silence, this)),
+            button(this.#ids.includes(silence.id) ? "Undo" : "End", end),
+            others.length
+                ? el("a", { href: linkTo("alerts") }, "Show the silences")
+                : button("Change", () => openSilence(silence, this)),
         ];
     }
 
@@ -99,7 +121,7 @@ export class Silencer {
         // A wider silence covers other alerts too, so a tap here must not end it.
         const own = silences
             .filter(({ status }) => status.state === "active")
-            .find((silence) => silence.id === this.#id || isExactly(silence, target));
+            .find((silence) => silence.id === this.#ids.at(-1) || isExactly(silence, target));
         const until = alert?.silencedUntil ?? own?.endsAt;
         const isOffered = !until && !subject.mayBeHidden && (alert || rule || isSelfAlert);
         this.action.replaceChildren(isOffered ? this.#offer(subject) : "");
@@ -108,7 +130,7 @@ export class Silencer {
         const author = own?.createdBy ? ` by ${own.createdBy}` : "";
         const text = el("span", {}, `Silenced until ${timeText(instant(until))}${author}`);
         const link = el("a", { href: linkTo("alerts") }, "Show the silences");
-        const controls = own && this.isAllowed ? this.#controls(own) : link;
+        const controls = own && this.isAllowed ? this.#controls(own, subject) : link;
         this.banner.prepend(el("div", { class: "silenced-until" }, text, controls));
     }
 }

@@ -82,6 +82,10 @@ export async function loadSubject(state, signal) {
         labels,
         alert,
         matching,
+        /** The other alerts of its incident. */
+        companions: overview.alerts
+            .filter(({ incident, event }) => incident && incident === alert?.incident && !event)
+            .filter((other) => !matching.includes(other)),
         silences,
         historyError,
         episode,

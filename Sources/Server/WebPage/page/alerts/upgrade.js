@@ -4,7 +4,7 @@ import { api, messageOf, styles, table, warnings } from "../admin/parts.js";
 import { el, toast } from "../common/dom.js";
 import { manualLink } from "../common/links.js";
 import { scope } from "../common/state.js";
-import { number } from "../common/text.js";
+import { number, plural } from "../common/text.js";
 import { nowNanoseconds, second, spoken } from "../common/time.js";
 import { get } from "./api.js";
 import { episodeTable } from "./history.js";
@@ -12,7 +12,7 @@ import { episodeTable } from "./history.js";
 /**
  * @typedef {{name: string, action: string, note: string}} Change
  * @typedef {{offered: boolean, revision: string, changes: Change[], obstacle: string | null}} Offer
- * @typedef {{alerts: Record<string, number>, failures: string[],
+ * @typedef {{pages: number, alerts: Record<string, number>, failures: string[],
  *     episodes: (import("./history.js").Episode & {rule: string})[]}} Side
  * @typedef {{start: string, installed: Side, recommended: Side}} Backtest
  */
@@ -59,11 +59,18 @@ async function showBacktest(changes, place, signal) {
             `backtest?recommended=true&start=${now - lookback}&end=${now}`,
             signal,
         );
+        const start = BigInt(backtest.start);
+        const { installed, recommended } = backtest;
+        const sentences = [
+            `Since ${spoken(start, scope.zone)}, the installed rules would have sent ${plural(installed.pages, "page")}, and the new ones about ${number(recommended.pages)}.`,
+            start > now - lookback / 2n && "A backtest of the whole week would take too long.",
+            "Alerts that each version would have raised:",
+        ];
         show(
-            `Alerts that each version would have raised since ${spoken(BigInt(backtest.start), scope.zone)}:`,
+            sentences.filter(Boolean).join(" "),
             backtest,
-            episodeList("Latest alerts of the installed rules", backtest.installed),
-            episodeList("Latest alerts of the new rules", backtest.recommended),
+            episodeList("Latest alerts of the installed rules", installed),
+            episodeList("Latest alerts of the new rules", recommended),
         );
     } catch (error) {
         if (!signal.aborted) show(`The backtest has failed: ${messageOf(error)}`);

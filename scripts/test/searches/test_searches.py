@@ -133,7 +133,10 @@ def test_a_rare_array_is_found_in_columns_and_in_the_cache(logs: Logs, wrap: Any
 def test_patterns(logs: Logs, search: str) -> None:
     result = logs.stats(search + " | stats count() by pattern")
     # A logged cause is part of the message.
-    wanted = Counter((line.message, line.cause) for line in LINES if line.service == "shop")
+    lines = [line for line in LINES if line.service == "shop"]
+    # A failed request that gives no reason has the pattern of its status.
+    bare = [x for x in lines if x.code == 500 and x.message.startswith("GET") and not x.cause]
+    wanted = Counter("HTTP 500" if x in bare else (x.message, x.cause) for x in lines)
     assert sorted(column(result).values()) == sorted(wanted.values())
     for row in result["rows"]:
         assert logs.stats(row["search"] + " | stats count()")["lines"] == row["values"][0]

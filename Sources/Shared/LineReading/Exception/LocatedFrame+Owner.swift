@@ -41,7 +41,8 @@ extension LocatedFrame {
                 frame.function.includes("log")
                 && logFunctions.contains(frame.function.afterLast { $0 == UInt8(ascii: ".") })
             return isLogger ? .passage : .presumed
-        case .rust: return rustOwner(path: path)
+        // Node's native frames look like Rust's, and end with their program: `[node]`.
+        case .rust: return frame.function.ends("]") ? .runtime : rustOwner(path: path)
         case .node:
             return path.includes("prisma") && path.includes("runtime") ? .library : .presumed
         case .python:

@@ -94,6 +94,14 @@ struct EntryLayer: Sendable {
             while first.begins("#") || first.begins("SET timestamp") || first.begins("use "),
                 let next = lines.next()
             { first = next.line }
+        } else if first.begins("<--- Last few GCs") {
+            // Node says below its collections that the heap is full.
+            var following = lines
+            while let next = following.next()?.line {
+                if next.begins("FATAL ERROR: ") {
+                    return OneLine.append(next, to: &content.message)
+                }
+            }
         } else if line.prefix(message.startIndex - line.startIndex).includes(", "),
             LineHeader(EntryLine.withoutPrefix(head)).isJavaLogging, let next = lines.next()
         {

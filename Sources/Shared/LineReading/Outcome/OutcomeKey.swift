@@ -81,7 +81,8 @@ enum OutcomeKey: Sendable {
             .error,
             """
             err error errors exception exc_info stack stack_trace @x error.message error.type \
-            exception.type exception.message
+            exception.type exception.message cause reason panic thrown throwable err_msg \
+            error_msg error_kind error_class error_code exception_class stacktrace traceback backtrace
             """
         ),
         (.side, "span.kind grpc.component"),

@@ -115,7 +115,7 @@ struct OutcomeVerdict: Sendable {
     /// Whether a client gets this status for any path that it makes up.
     private static func isChosenByClient(_ status: Int) -> Bool {
         switch status {
-        case 400, 404, 405, 414, 444, 501: true
+        case 400, 404, 405, 414, 444, 501, 505: true
         default: false
         }
     }

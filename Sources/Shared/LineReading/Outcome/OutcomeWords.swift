@@ -84,10 +84,11 @@ extension Outcome.Result {
     }
 
     /// - Parameter status: 0 if no response was sent. 460 is AWS's status for that, and 499 nginx's.
+    ///   Any client can cause 501 and 505, with an unknown method or protocol.
     init(status: Int) {
         switch status {
         case 0, 460, 499: self = .abandoned
-        case 400..<500: self = .rejected
+        case 400..<500, 501, 505: self = .rejected
         case 500...: self = .failed
         default: self = .ok
         }

@@ -57,7 +57,15 @@ extension MetricQuery {
             query.rangeAggregations.contains { $0.offset == offset }
         }
         if case .range(let range) = self { return range.operation == .absentOverTime }
+        func needsLines(_ query: MetricQuery) -> Bool {
+            guard case .binary(let comparison) = query, comparison.op == .greater,
+                case .literal(let limit) = comparison.right
+            else { return false }
+            return limit >= 0 && isRecent(query) && !query.holdsOnSilence(atOffset: offset)
+        }
         if case .binary(let binary) = self {
+            // `errors > 4 and requests == 0` needs lines, although its filter does not.
+            if binary.op == .and && needsLines(binary.left) { return false }
             let falls =
                 switch binary.op {
                 case .less, .lessOrEqual: isRecent(binary.left)

@@ -59,7 +59,27 @@ struct Attribution: Sendable {
             let isBlamed =
                 other.isCrash || isRepeatedException || other.isMajor && isPlausible
                 || other.isFrequent && isLinked
+                || other.example.isFatal && other.hasRisen && other.isTimely
             return isBlamed ? suspect : nil
+        }
+    }
+
+    /// Returns the crashes that began shortly before unanswered requests, and still recur.
+    func crashLoops(among selector: [Matcher], in logs: any CauseLogs) async throws -> [Suspect] {
+        guard !lines.isSilence, 2 * sample.count(where: \.isUnreachable) > sample.count else {
+            return []
+        }
+        let start = onset.time.start.saturatingSubtract(Onset.episode)
+        let earlier = ErrorSearch(
+            onset: Onset(time: TimeRange(start: start, end: onset.time.end)), end: search.end,
+            failures: [], exclusions: search.exclusions)
+        let current = search.end.saturatingSubtract(lines.range)
+        return try await earlier.errors(among: selector, in: logs).compactMap { error in
+            guard error.example.isFatal, error.isFrequent, error.last >= current else { return nil }
+            var crash = error
+            crash.isCrash = true
+            crash.isCoincident = !sample.contains { $0.service == error.service }
+            return crash
         }
     }
 

@@ -8,7 +8,7 @@ import PlainSearch
 public struct CauseFinder: Sendable {
     /// In the order in which they must run. The result is true after each, so a caller can stop.
     public enum Step: CaseIterable, Sendable {
-        case quote, lastLine, errors, members, neighbours, warnings, novelty, deployment
+        case quote, lastLine, errors, members, neighbours, crashLoops, warnings, novelty, deployment
 
         /// A message without these has a cause all the same.
         var isDetail: Bool { self == .novelty || self == .deployment }
@@ -120,6 +120,7 @@ public struct CauseFinder: Sendable {
         case .errors: try await findErrors()
         case .members: try await findErrorsOfMembers()
         case .neighbours: try await findErrorsOfNeighbours()
+        case .crashLoops: try await findCrashLoops()
         case .warnings: try await findWarnings()
         case .novelty: try await findNewErrors()
         case .deployment: try await findDeployment()
@@ -307,6 +308,12 @@ public struct CauseFinder: Sendable {
         let blamed = try await attribution.neighbours(
             others, of: candidates, among: selector, in: logs)
         candidates += blamed
+    }
+
+    /// A proxy's retries can hide a crash loop for minutes, so it has begun before the alert's onset.
+    private mutating func findCrashLoops() async throws {
+        guard let attribution, causes.allSatisfy(\.example.isSymptom) else { return }
+        candidates += try await attribution.crashLoops(among: readable, in: logs)
     }
 
     private mutating func findWarnings() async throws {

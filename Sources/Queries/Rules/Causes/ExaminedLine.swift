@@ -82,7 +82,9 @@ struct ExaminedLine: Sendable {
 
     var isFatal: Bool {
         let level = line.allLabels["detected_level"]?.lowercased() ?? ""
-        return Self.fatalLevels.contains(level) || quote.headline.hasPrefix("panic")
+        let headline = quote.headline.lowercased()
+        return Self.fatalLevels.contains(level)
+            || ["panic", "fatal error"].contains(where: headline.hasPrefix)
     }
 
     /// Symptoms give no reason, so they restate nothing.
@@ -126,9 +128,10 @@ extension Quote {
             || hasReason(in: kinds.other)
     }
 
-    /// The reason follows the last colon. One or two words could be those of any error.
+    /// The reason follows the last colon or dash. One or two words could be those of any error.
     private func hasReason(in kind: String) -> Bool {
-        var reason = (headline.split(separator: ": ").last ?? "").plainWords
+        let clause = headline.split(separator: ": ").last ?? ""
+        var reason = (clause.split(separator: " - ").last ?? "").plainWords
         if headline.hasSuffix("\u{2026}") { _ = reason.popLast() }
         return reason.count > 2 && " \(kind) ".contains(" \(reason.joined(separator: " ")) ")
     }

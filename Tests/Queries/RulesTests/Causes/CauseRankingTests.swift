@@ -20,6 +20,7 @@ import Testing
         (Lines.railsCompleted, .outcome), (Lines.sidekiqFail, .outcome),
         (#"[GIN] 2026/03/01 - 10:00:03 | 500 |  2.6ms |  127.0.0.1 | GET  "/rates/4""#, .outcome),
         (#"{"level":"info","method":"GET","path":"/cart","status":503}"#, .outcome),
+        (#"{"method":"GET","path":"/cart","status":500,"reason":"no stock"}"#, .relay),
         (Lines.refused, .effect), (Lines.timedOut, .effect),
         ("haproxy[126]: backend api has no server available!", .effect),
         ("AH01114: HTTP: failed to make connection to backend: 10.0.1.4", .effect),

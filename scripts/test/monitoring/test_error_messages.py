@@ -1,6 +1,7 @@
 """What each kind of receiver gets about an exception, also after it has been down."""
 
 import json
+import itertools
 import re
 import time
 from pathlib import Path
@@ -16,6 +17,10 @@ from server_process import ROOT
 RULES = Path(ROOT, "config/rules/errors.yaml").read_text()
 LIBRARY = '  File "/usr/lib/python3/site-packages/web/base.py", line 7, in run\n    step()\n'
 HEADLINE = "ProgrammingError: column discount does not exist"
+UNRELATED = {
+    f"job{number}": f"ERROR the disk sd{letters[0]}{letters[1]} is full"
+    for number, letters in enumerate(itertools.product("abcdef", "abcdefghij"))
+}
 
 
 def traceback(exception: str = HEADLINE) -> str:
@@ -100,8 +105,7 @@ class ErrorMessageTests(ProcessTest):
     def test_a_burst_is_one_message_and_one_incident(self) -> None:
         self.start(pagerduty=[self.hook("pager", routing_key="key")])
         self.watch_errors()
-        others = {f"job{number}": "ERROR the disk is full" for number in range(60)}
-        self.push(shop=traceback(), **others)
+        self.push(shop=traceback(), **UNRELATED)
         text = self.only("chat")["text"]
         self.assertIn(HEADLINE, text.splitlines()[1])
         self.assertEqual(text.count("•"), 61)
@@ -112,7 +116,7 @@ class ErrorMessageTests(ProcessTest):
         self.endpoint.bytes_max = {"chat": 2500}
         self.start()
         self.watch_errors()
-        self.push(**{f"job{number}": "ERROR the disk is full" for number in range(60)})
+        self.push(**UNRELATED)
         text = self.only("chat")["text"]
         self.assertRegex(text, rf"and {60 - text.count('•')} more · <http\S+/#/errors\?")
 

@@ -33,8 +33,8 @@ struct ErrorHold {
 
     /// Returns the news that need not wait. The errors of one service are released together.
     func released(of news: [ErrorNews], _ ledger: inout ErrorLedger) async -> [ErrorNews] {
-        let starts = news.map { ($0.sighting.latest.key.service, $0.sighting.first) }
-        let services = await heldServices(among: Dictionary(starts, uniquingKeysWith: min))
+        let byService = Dictionary(grouping: news.map(\.sighting), by: \.latest.key.service)
+        let services = await heldServices(among: byService)
         if services.isEmpty { return news }
         let held = news.map(\.sighting).filter { services.contains($0.latest.key.service) }
         let times = held.map { TimeRange(first: $0.first, last: $0.last) }
@@ -43,38 +43,36 @@ struct ErrorHold {
     }
 
     /// Returns the services whose errors wait.
-    ///
-    /// - Parameter starts: by service, the first occurrence of the errors that are to be announced.
-    private func heldServices(among starts: [String: Timestamp]) async -> Set<String> {
+    private func heldServices(among errors: [String: [ErrorSighting]]) async -> Set<String> {
         let now = step.evaluation.clock.now()
-        let recent = starts.filter { $0.value.isWithin(IncidentMembership.forming, of: now) }
+        let recent = errors.compactMapValues { $0.map(\.first).min() }.filter {
+            $0.value.isWithin(IncidentMembership.forming, of: now)
+        }
         guard step.group.formsIncidents, !recent.isEmpty,
             let outlook = step.evaluation.incidentOutlook()
         else { return [] }
-        let unclaimed = recent.filter { _, start in
-            !outlook.open.contains { $0.began(withErrorAt: start) }
+        let unclaimed = Set(
+            recent.filter { _, start in !outlook.open.contains { $0.began(withErrorAt: start) } }
+                .keys)
+        if outlook.isForming || unclaimed.isEmpty { return unclaimed }
+        // The requests that an error fails are often those of a proxy or a client.
+        if await hasFailures(at: now) { return unclaimed }
+        // A service without requests is judged by its errors.
+        return unclaimed.filter { service in
+            Double(errors[service, default: []].reduce(0) { $0 + $1.count }) >= Excess.countMin
         }
-        if outlook.isForming || unclaimed.isEmpty { return Set(unclaimed.keys) }
-        let failing = await failingServices(among: Array(unclaimed.keys), at: now)
-        let times = failing.compactMap { unclaimed[$0] }
-        // A database has no requests, but its error begins with that of its client.
-        let held = unclaimed.filter { _, start in
-            times.contains { $0.isWithin(Onset.lead, of: start) }
-        }
-        return Set(held.keys)
     }
 
     /// If the query fails, nothing is held.
-    private func failingServices(among services: [String], at now: Timestamp) async -> [String] {
+    private func hasFailures(at now: Timestamp) async -> Bool {
         let isFailure = Matcher(OutcomeLabel.result, .matches, "failed|abandoned")
         let lines = LogQuery(
-            matchers: matchers + [Matcher(services: services)],
-            stages: [.outcomes, .labelFilter(.string(isFailure))])
+            matchers: matchers, stages: [.outcomes, .labelFilter(.string(isFailure))])
         let range = DurationText.prometheus(IncidentMembership.together)
-        let text = "sum by (\(ErrorLabel.service)) (count_over_time(\(lines) [\(range)]))"
+        let text = "sum(count_over_time(\(lines) [\(range)]))"
         guard case .metric(let query)? = try? Query(parsing: text),
             case .samples(let samples) = await step.evaluation.query(query, now)
-        else { return [] }
-        return samples.compactMap { $0.labels[ErrorLabel.service] }
+        else { return false }
+        return !samples.isEmpty
     }
 }

@@ -94,6 +94,17 @@ import Testing
         }
     }
 
+    @Test func `the reason of a withheld error is no news in a later service`() async throws {
+        let denial = "password authentication failed for user shop"
+        store.log("postgres", Lines.postgres("terminating connection"), at: busy)
+        store.log("postgres", Lines.postgres(denial), at: busy.map { $0 + 0.001 })
+        #expect(try await digest() == ["+postgres", "postgres"])
+        for _ in 0..<2 {
+            store.log("shop", Lines.python("OperationalError: FATAL: " + denial), at: [10])
+            #expect(try await digest() == [])
+        }
+    }
+
     @Test func `a crash loop is its exception`() async throws {
         for minute in 0..<30 {
             store.log("rates", Lines.goPanic, at: [5, 35])

@@ -124,9 +124,11 @@ extension ErrorLedger {
     }
 
     private mutating func record(_ news: ErrorNews, isTold: Bool) {
+        // An old error that is first announced in a burst must not surge a minute later.
+        let isLateBurst = self[news.sighting.id]?.isUntold == true && news.isFrequent
         add(news.sighting)
         self[news.sighting.id]?.isUntold = !isTold && news.kind != .surging
-        if news.kind != .new { self[news.sighting.id]?.surged = news.sighting.last }
+        if news.kind != .new || isLateBurst { self[news.sighting.id]?.surged = news.sighting.last }
     }
 
     /// For each news of one source, the recent errors with which it may yet be folded.

@@ -97,7 +97,13 @@ struct RelatedErrors {
         }
         // A leader among the news comes first, so that the message can name its followers.
         let leader = (eligible.filter { $0.news != nil } + eligible).first(where: explains)
-        return leader.map { .follows($0.sighting, isNews: $0.news != nil) }
+        if let leader { return .follows(leader.sighting, isNews: leader.news != nil) }
+        // An earlier error that was withheld has been named with its leader.
+        let named = all.first {
+            isWithheld($0) && tests.byLeader[$0.id] != nil && group.line.restates($0.line)
+                && $0.onsets.min() ?? .max < group.onsets.min() ?? .min
+        }
+        return named.map { .follows($0.sighting, isNews: false) }
     }
 
     /// - Parameter leader: has begun shortly before the group, or with it.

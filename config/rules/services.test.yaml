@@ -99,6 +99,16 @@ tests:
         alert: ServiceSlow
         firing: [{labels: {service_name: api, operation: GET /seats, severity: warning}}]
 
+  - name: without routes, a service warns if a part of its requests has become far slower
+    lines:
+      - stream: '{service_name="rails"}'
+        values:
+          0s..15m/1s: Completed 200 OK in 30ms
+          10m1s..15m/4s: Completed 200 OK in 8000ms
+    alerts:
+      - {at: 9m, alert: ServiceSlow, firing: []}
+      - {at: 13m, alert: ServiceSlow, firing: [{labels: {service_name: rails, severity: warning}}]}
+
   - name: a service is dead until it comes back; a job just ends
     lines:
       - {stream: '{service_name="shop"}', values: {0s..4h/15s: alive, 5h: a stray line, 7h..8h/15s: alive}}

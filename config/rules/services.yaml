@@ -57,10 +57,22 @@ groups:
     rules:
       - alert: ServiceSlow
         search: is:outcome operation_kind=request service!~"aws_(alb|cloudfront|s3_access)"
-        measure: median(operation_seconds)
+        measure: median(operation_seconds) as median_duration
         by: service, operation
         above: 1s
         window: 2m
+        unusual: true
+        keep_firing_for: 5m
+        labels: {severity: warning}
+
+      # The same for Rails and others whose lines name no route: a tenth of all requests is slow.
+      - alert: ServiceSlow
+        search: is:outcome operation_kind=request -operation=* service!~"aws_(alb|cloudfront|s3_access)"
+        measure: p90(operation_seconds) as p90_duration
+        by: service
+        above: 1s
+        window: 2m
+        min_count: 50
         unusual: true
         keep_firing_for: 5m
         labels: {severity: warning}

@@ -74,6 +74,8 @@ class Fault:
     dies_after: int | None = None
     # It happens again this many minutes after the repair.
     returns_after: int | None = None
+    # The time in which it must page.
+    page_minutes: int = 2
 
 
 FAULTS = (
@@ -82,7 +84,7 @@ FAULTS = (
     Fault("a tenth fails", API, 10, share=0.12, traffic=300),
     Fault("an outage at night", BILLING, 12, hours=(0, 1), traffic=8),
     Fault("an outage with late lines", GATEWAY, 8),
-    Fault("an outage above chronic errors", SEARCH, 10, share=0.9),
+    Fault("an outage above chronic errors", SEARCH, 10, share=0.9, page_minutes=4),
     Fault("an outage that flaps", API, 27, flaps_every=3),
     Fault("an outage of five hours", BILLING, 300),
     Fault("an outage that ends in silence", WORKER, 90, dies_after=4),

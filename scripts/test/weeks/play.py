@@ -35,6 +35,8 @@ def steps(week: Week, *, is_thorough: bool) -> list[int]:
     for period in (*week.outages, *week.busy_deploys):
         times += [period.start + offset for offset in range(-STEP, 2 * MINUTE + 1, STEP)]
     for outage in week.outages:
+        due = outage.fault.page_minutes * MINUTE
+        times += [outage.start + offset for offset in range(0, due + 1, STEP)]
         times += [outage.end + offset for offset in range(0, 9 * MINUTE, MEDIUM_STEP)]
         if outage.fault.dies_after is not None:
             times += [

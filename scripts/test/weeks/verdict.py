@@ -7,7 +7,6 @@ from weeks.company import LOAD_BALANCER, MINUTE, PROXY, SHOP
 from weeks.week import Outage, Week
 
 WARNINGS_MAX = 2
-PAGE_SECONDS_MAX = 2 * MINUTE
 CLOSE_SECONDS_MAX = 9 * MINUTE
 SILENCE_SECONDS_MAX = 15 * MINUTE
 # For the load balancer, whose files are late.
@@ -81,6 +80,7 @@ def _judge_page(outage: Outage, pages: list[Page]) -> tuple[str, bool]:
         return f"{name}: never closes", False
     paged, closed = page.time - outage.start, page.closed - outage.end
     slack = LATE_SECONDS_MAX if LOAD_BALANCER in _affected(outage) else 0
-    is_timely = paged <= PAGE_SECONDS_MAX and 0 < closed <= CLOSE_SECONDS_MAX + slack
+    is_prompt = paged <= outage.fault.page_minutes * MINUTE
+    is_timely = is_prompt and 0 < closed <= CLOSE_SECONDS_MAX + slack
     text = f"{name}: pages after {paged:.0f} s, closes after {closed:.0f} s: {page.summary}"
     return text, is_timely and "(limit " in page.summary

@@ -65,6 +65,10 @@ import Testing
                 route("api", 7..<9, onset: 6, cause: "pool"),
             ], [], ["pager": "2+api 7~api 10-api", "chat": "2+api 10-api"]),
         Row(
+            "a later, higher share does not become the subject",
+            [api, Failure(.outage, "queue", 3..<12, onset: 1, share: 1)], [],
+            ["pager": "2+api 3~api 12-api", "chat": "2+api 12-api"]),
+        Row(
             "quiet services with vague onsets",
             [
                 Failure(.outage, "proxy", 8..<12, onset: 1),

@@ -60,6 +60,7 @@ public struct IncidentAssignment {
             guard let incident else { continue }
             var membership = incident.membership
             membership.rule = ""
+            membership.value = nil
             events[index].alert.membership = membership
             for number in lists.lists.indices {
                 lists.update(event.alert.labels, of: .list(number)) { $0.membership = membership }
@@ -107,6 +108,7 @@ public struct IncidentAssignment {
         var member = member
         member.alert.membership = incidents[position].membership
         member.alert.membership?.rule = member.rule?.definitionHash ?? ""
+        member.alert.membership?.value = member.alert.value
         incidents[position].add(member)
         assigned.append(member)
     }

@@ -36,12 +36,15 @@ public struct IncidentMember: Sendable {
         onset.map(noticedAt.saturatingSubtract) ?? rule?.meaning.window ?? 0
     }
 
-    /// The most telling is the lowest: the gravest, then a whole service before its routes, and the
-    /// highest share before a count.
-    var rank: (Int, Int, Int, Double, Timestamp, Labels) {
-        let share = isShare && alert.value.isFinite ? alert.value : -1
-        let kind = alert.isEvent ? 1 : 0
-        return (kind, -severity.rawValue, alert.series.pairs.count, -share, start, alert.labels)
+    var firstValue: Double { alert.membership?.value ?? alert.value }
+
+    /// The most telling is the lowest: the gravest, then the first to fire, a whole service before its
+    /// routes, and the highest share before a count. So an incident keeps its subject until it ends.
+    var rank: (Int, Timestamp, Int, Double, Timestamp, Labels) {
+        let share = isShare && firstValue.isFinite ? firstValue : -1
+        let gravity = alert.isEvent ? .max : -severity.rawValue
+        let firedAt = alert.firedAt ?? alert.activeAt
+        return (gravity, firedAt, alert.series.pairs.count, -share, start, alert.labels)
     }
 
     /// The onsets of quiet services are vague, so it is enough that they were noticed together.

@@ -17,6 +17,8 @@ struct IncidentMembership: Equatable, Sendable {
     var noticedAt: Timestamp
     /// The alert's own ``CompiledRule/definitionHash``, for its history.
     var rule = ""
+    /// The alert's value when it joined. Its last one is that of the recovery.
+    var value: Double?
 
     var start: Timestamp { onset ?? noticedAt }
 
@@ -51,6 +53,7 @@ extension IncidentMembership {
         onset = try json.optional("onset", \.integer)
         noticedAt = try json.required("noticed", \.integer)
         rule = try json.required("rule", \.string)
+        value = try json.optional("value", \.string).flatMap { Double($0) }
     }
 
     func write(to object: inout JSONObject) {
@@ -58,6 +61,7 @@ extension IncidentMembership {
         if let onset { object.int("onset", Int(onset)) }
         object.int("noticed", Int(noticedAt))
         object.string("rule", rule)
+        if let value { object.string("value", "\(value)") }
     }
 }
 

@@ -112,7 +112,12 @@ public struct IncidentReport: Sendable {
             guard let json = try? JSONValue(parsing: line.text), let id = json["incident"]?.string,
                 let entry = entry(of: json, line)
             else { continue }
-            if entries[id]?[entry.key] == nil { entries[id, default: [:]][entry.key] = entry }
+            // The oldest line of an alert has the value with which it fired.
+            var known = entries[id]?[entry.key] ?? entry
+            if known.member.alert.membership == nil {
+                known.member.alert.value = entry.member.alert.value
+            }
+            entries[id, default: [:]][entry.key] = known
         }
     }
 
@@ -186,8 +191,9 @@ public struct IncidentReport: Sendable {
         object.string("namespace", entry.key.namespace)
         object.string("group", entry.key.group)
         if let revision = entry.revision { object.string("revision", revision) }
-        object.string("value", GoNumber.scientific(alert.value))
-        if !alert.isEvent, let statement = member.rule?.meaning.statement(of: alert.value) {
+        let value = member.isFailing ? alert.value : member.firstValue
+        object.string("value", GoNumber.scientific(value))
+        if !alert.isEvent, let statement = member.rule?.meaning.statement(of: value) {
             object.string("statement", statement)
         }
         object.string("startsAt", TimeText.rfc3339(member.start))

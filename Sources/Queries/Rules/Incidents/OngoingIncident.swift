@@ -13,8 +13,8 @@ struct OngoingIncident {
     private var labelSets: Set<Labels> = []
     /// The services of the members whose conditions hold.
     private var failingServices: Set<String> = []
-    /// By service, the members that say that it fails as a whole.
-    private var totalFailures: [String: [IncidentMember]] = [:]
+    /// By service, the failing members that are about all of its routes.
+    private var wholeFailures: [String: [IncidentMember]] = [:]
     /// By ``IncidentMember/route``, when it began to fail.
     private var routeStarts: [Labels: Timestamp] = [:]
 
@@ -42,19 +42,23 @@ struct OngoingIncident {
         failingServices.insert(service)
         if !member.route.isEmpty {
             routeStarts[member.route] = member.start
-        } else if member.isShare && member.alert.value >= Self.totalFailureShare {
-            totalFailures[service, default: []].append(member)
+        } else {
+            wholeFailures[service, default: []].append(member)
         }
     }
 
-    /// Whether an alert is a route of a service that fails as a whole, or another rule's view of the
-    /// failures that the incident already had.
+    /// Whether an alert is a route of a service that fails as a whole, another rule's view of the
+    /// failures that the incident already had, or a warning about a failing service.
     func covers(_ other: IncidentMember) -> Bool {
         guard let service = other.alert.service else { return false }
+        if other.severity <= .warning && failingServices.contains(service) { return true }
         if other.route.isEmpty {
-            return failingServices.contains(service) && other.start <= membership.noticedAt
+            return wholeFailures[service, default: []].contains { $0.severity >= other.severity }
+                || failingServices.contains(service) && other.start <= membership.noticedAt
         }
-        return totalFailures[service, default: []].contains { $0.severity >= other.severity }
+        return wholeFailures[service, default: []].contains {
+            $0.isShare && $0.alert.value >= Self.totalFailureShare && $0.severity >= other.severity
+        }
     }
 
     /// Whether a later alert joins although no cause links it, unless it has another cause.
@@ -75,7 +79,7 @@ struct OngoingIncident {
         let isNear = other.start.isWithin(IncidentMembership.forming, of: membership.start)
         if isNear && (isWarning || !isExplained) { return true }
         guard let service = alert.service, failingServices.contains(service) else { return false }
-        return isWarning || other.start.isWithin(other.uncertainty, of: membership.start)
+        return other.start.isWithin(other.uncertainty, of: membership.start)
     }
 
     /// Whether an error belongs to it. A new one that began after the incident's message was made

@@ -81,7 +81,13 @@ extension Notification {
         guard validity == 0 else { return }
         for index in notices.indices
         where !notices[index].isResolved && !notices[index].labels.isEmpty {
-            notices[index].silenceURL = links.silenceURL(for: notices[index].labels)
+            let notice = notices[index]
+            // An incident's page silences all of its members.
+            let hasMembers = notice.annotations.contains {
+                $0.name == AlertNotice.membersAnnotation
+            }
+            notices[index].silenceURL =
+                hasMembers ? notice.link : links.silenceURL(for: notice.labels)
         }
         for index in context.indices {
             context[index].silenceURL = links.silenceURL(for: context[index].labels)

@@ -11,7 +11,7 @@ import { quote } from "../logql/query.js";
  * @typedef {Record<string, string>} Labels
  * @typedef {{state: string, labels: Labels, annotations: Labels, value: string, activeAt: string,
  *     event?: boolean, silencedUntil?: string, namespace?: string, group?: string,
- *     revision?: string, incident?: string}} Alert a self-alert has no namespace
+ *     revision?: string, incident?: string, statement?: string}} Alert a self-alert has no namespace
  * @typedef {{search: string, measure?: string, by?: string[], above?: string, below?: string,
  *     window?: string, min_count?: number, filter?: string, unusual?: boolean}} Condition
  *     the keys of a search rule

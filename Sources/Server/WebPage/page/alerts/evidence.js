@@ -59,7 +59,7 @@ function loading(load, signal) {
 /** @type {(error: CountedError, range: Range) => HTMLElement} */
 function errorRow({ term, headline, place, service, count, change }, range) {
     const origin = [
-        el("span", { class: change ? "state new" : "state" }, change || "known"),
+        el("span", { class: change ? "state new" : "state" }, change || "other"),
         quoted("span", { class: "service" }, service),
         place && quoted("code", { class: "place" }, place),
     ];

@@ -23,10 +23,13 @@ export function incidentRow(members, isUnrouted) {
     const href = linkTo("incident", { id: incident });
     const services = listed(members.map(({ labels }) => labels.service_name));
     const rules = listed(members.map(({ labels }) => labels.alertname));
+    const lead = members.findLast(({ labels }) => !labels.operation) ?? members[members.length - 1];
+    const subject = [lead.labels.service_name, lead.labels.operation].filter(Boolean).join(" ");
+    const age = lasting(nowNanoseconds() - instant(activeAt));
     const content = [
         el("a", { class: "subject", href }, services ? `Incident in ${services}` : "Incident"),
-        el("p", {}, `${plural(members.length, "alert")}: ${rules}`),
-        el("small", {}, `for ${lasting(nowNanoseconds() - instant(activeAt))}`),
+        el("p", {}, lead.statement && [subject, lead.statement].filter(Boolean).join(": ")),
+        el("small", {}, `for ${age} · ${plural(members.length, "alert")}: ${rules}`),
     ];
     if (isUnrouted) {
         const text = "No receiver takes some of these alerts, so nobody is told of them. ";

@@ -85,7 +85,9 @@ function alertList(unroutedSelectors, page) {
     const gathered = page.alerts.filter((alert) => alert.incident && alert.state === "firing" && !alert.event && !alert.annotations.sigyn_held);
     const members = (/** @type {Alert} */ alert) => (gathered.includes(alert) ? gathered.filter(({incident}) => incident === alert.incident) : [alert]);
     const shown = page.alerts.filter((alert) => alert === (alert.event ? events : members(alert))[0]);
-    return list(shown, (alert) => {
+    // An outage comes before the errors.
+    const rank = (/** @type {Alert} */ {incident, event, state}) => (incident && !event && state === "firing" ? 0 : 1);
+    return list(shown.sort((a, b) => rank(a) - rank(b)), (alert) => {
         if (alert.event) return eventsRow(events, events.some(isUnrouted));
         const all = members(alert);
         return all.length > 1 ? incidentRow(all, all.some(isUnrouted)) : alertRow(alert, isUnrouted(alert), page);

@@ -40,9 +40,10 @@ extension StorageMetrics {
             "sigyn_error_index_pending_segments",
             "Segments whose errors or outcomes this node has yet to index.",
             Double(errorIndexBacklog))
-        let summarizing = "sigyn_outcome_summary_cpu_seconds_total"
-        page.family(summarizing, .counter, "CPU time of flushes and merges for outcome summaries.")
-        page.sample(summarizing, outcomeSummarySeconds)
+        page.family(
+            "sigyn_outcome_summary_cpu_seconds_total", .counter,
+            "CPU time of flushes and merges for outcome summaries.")
+        page.sample("sigyn_outcome_summary_cpu_seconds_total", outcomeSummarySeconds)
         page.gauge("sigyn_head_bytes", "Bytes of unflushed lines, metadata and labels.", Double(headBytes))
         page.gauge("sigyn_head_entries", "Unflushed entries.", Double(headEntries))
         page.gauge("sigyn_head_streams", "Streams with unflushed entries.", Double(headStreams))

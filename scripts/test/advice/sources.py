@@ -61,6 +61,7 @@ EXEMPT = {
     "`sigyn activate`": "backups.test_passive runs the command",
     "restore with --passive": "backups.test_passive follows the plan of a restore",
     "to undo it, add --at": "backups.test_rotation follows the plan of an undo",
+    "`logq rules upgrade`": "upgrades.test_recommended_rules runs doctor, and then the command",
     "was made without --segments": "names the origin of a backup",
 }
 

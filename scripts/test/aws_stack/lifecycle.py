@@ -44,7 +44,7 @@ class InstanceTest(NodeCase):
         self.orders.append(name)
         self.alb_lines += self.deliver_alb_file(name, age_seconds)
         self.check_lines()
-        self.until(lambda: f"lb={name}: 100 % of requests fail" in received())
+        self.until(lambda: f"lb={name}: failure rate is 100 %" in received())
 
     def push(self, app):
         client = Client(URL, {"Authorization": f"Bearer {self.token('Push')}"})

@@ -124,7 +124,7 @@ class StackTest(AccountTest):
         self.check_metrics_task(second)
 
         # NewError fires too, since this log has only errors.
-        self.until(lambda: "LoadBalancerErrors: lb=shop: 100 % of requests fail" in received())
+        self.until(lambda: "LoadBalancerErrors: lb=shop: failure rate is 100 %" in received())
 
         request(second.url, "POST", "/flush", None, second.tokens["admin"]).checked("the flush")
         stored = [s3.head_object(Bucket=self.resources["Bucket"], Key=entry["Key"]) | entry

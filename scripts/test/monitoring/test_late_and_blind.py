@@ -48,13 +48,14 @@ class LateAndBlindTest(SharingTest):
         client.send("POST", LOKI + "rules/aws", group.encode(), {"Content-Type": "application/yaml"}).checked("the group")
         start = time.time_ns() - 3 * HOUR
         stream = {"job": "aws_alb", "lb": "shop"}
-        client.push([(start + n * 2 * SECOND, stream, "GET /", {"status": "502" if 300 <= n < 600 else "200"}) for n in range(900)])
+        line = "method=GET path=/ status={}"
+        client.push([(start + n * 2 * SECOND, stream, line.format(502 if 300 <= n < 600 else 200)) for n in range(900)])
         self.until(lambda: self.firings("lb"), equals=["shop"])
         alert = self.received()[0]
         self.assertAlmostEqual(nanoseconds(alert["annotations"]["sigyn_period_start"]), start + 8 * MINUTE, delta=MINUTE)
         self.assertAlmostEqual(nanoseconds(alert["annotations"]["sigyn_period_end"]), start + 22 * MINUTE, delta=MINUTE)
         self.assertEqual(float(alert["value"]), 1)
-        self.assertEqual(alert["line"], "GET /")
+        self.assertEqual(alert["line"], line.format(502))
 
     def test_old_logs_and_restarts_notify_nobody(self):
         server = self.node(**self.settings)

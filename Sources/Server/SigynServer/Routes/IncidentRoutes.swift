@@ -29,9 +29,7 @@ enum IncidentRoutes {
         var report = try await report(call)
         let body = try await report.json(id: id, withCause: withCause)
         try Budget.check()
-        guard let body else {
-            throw APIError(404, "cannot find the incident \(GoQuote.quoted(id))\n")
-        }
+        guard let body else { throw APIError(404, "cannot find the incident\n") }
         return .json(body)
     }
 

@@ -88,6 +88,14 @@ class SharedIncidentTest(SharingTest):
         self.start()
         self.until(lambda: sum("ENOSPC" in text for text in self.texts("chat")), equals=1)
 
+    def test_an_error_waits_while_a_proxy_has_failures(self) -> None:
+        self.log(("api", DISK, [20]), ("proxy", access(499), range(1, 7)))
+        time.sleep(3)
+        self.log(("proxy", access(499), range(7, 20)))
+        self.until(lambda: self.texts("warnings"), "the error is released")
+        self.until(lambda: self.texts("chat"), "the incident is sent")
+        self.assertEqual(["Outage" in text for text in self.texts("chat")], [True])
+
     def test_one_failure_is_one_incident_with_a_lasting_address(self) -> None:
         self.log(("api", DISK, [40]), ("api", access(500), [40]))
         time.sleep(3)
@@ -120,6 +128,10 @@ class SharedIncidentTest(SharingTest):
         self.assertEqual(stranger.send("GET", path).status, 404)
         self.assertEqual(stranger.get(SIGYN + "incidents")["incidents"], [])
 
+        # The rate falls, but an ended incident shows that of its outage.
+        self.log(("api", access(201), range(1, 30)))
+        self.until(lambda: float(self.user.get(path, cause="false")["members"][0]["value"]) < 1)
+
         # Without the groups, only the history has the members.
         self.user.send("DELETE", LOKI + "rules/test").checked("the removal")
         self.until(lambda: len(self.texts("chat")), equals=2)
@@ -129,5 +141,7 @@ class SharedIncidentTest(SharingTest):
         self.until(lambda: "endsAt" in self.user.get(path), "the history has the end")
         members = self.members(self.user, path)
         self.assertEqual(sorted(members[:2]), ["resolved api", "resolved proxy"])
+        values = [float(each["value"]) for each in self.user.get(path)["members"][:2]]
+        self.assertEqual(sorted(values), [0.5, 1])
         self.assertEqual(edge.get(path)["services"], ["proxy"])
         self.assertEqual(len(self.user.get(SIGYN + "incidents")["incidents"]), 1)

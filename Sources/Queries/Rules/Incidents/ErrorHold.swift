@@ -51,28 +51,36 @@ struct ErrorHold {
         guard step.group.formsIncidents, !recent.isEmpty,
             let outlook = step.evaluation.incidentOutlook()
         else { return [] }
-        let unclaimed = Set(
-            recent.filter { _, start in !outlook.open.contains { $0.began(withErrorAt: start) } }
-                .keys)
-        if outlook.isForming || unclaimed.isEmpty { return unclaimed }
-        // The requests that an error fails are often those of a proxy or a client.
-        if await hasFailures(at: now) { return unclaimed }
-        // A service without requests is judged by its errors.
-        return unclaimed.filter { service in
-            Double(errors[service, default: []].reduce(0) { $0 + $1.count }) >= Excess.countMin
+        let unclaimed = recent.filter { _, start in
+            !outlook.open.contains { $0.began(withErrorAt: start) }
         }
+        if outlook.isForming || unclaimed.isEmpty { return Set(unclaimed.keys) }
+        let failures = await failureCounts(at: now)
+        // The requests that an error fails may be those of a proxy.
+        if failures.values.contains(where: { $0 >= Excess.countMin }) { return Set(unclaimed.keys) }
+        // A service without requests is judged by its errors.
+        let suspected = unclaimed.filter { service, _ in
+            let count = errors[service, default: []].reduce(0) { $0 + $1.count }
+            return failures[service] != nil || Double(count) >= Excess.countMin
+        }
+        // A database has no requests, but its error begins with that of its client.
+        let held = unclaimed.filter { _, start in
+            suspected.values.contains { $0.isWithin(Onset.lead, of: start) }
+        }
+        return Set(held.keys)
     }
 
-    /// If the query fails, nothing is held.
-    private func hasFailures(at now: Timestamp) async -> Bool {
+    /// Counts the last minute's failed requests and jobs by service. A failed query finds none.
+    private func failureCounts(at now: Timestamp) async -> [String: Double] {
         let isFailure = Matcher(OutcomeLabel.result, .matches, "failed|abandoned")
         let lines = LogQuery(
             matchers: matchers, stages: [.outcomes, .labelFilter(.string(isFailure))])
         let range = DurationText.prometheus(IncidentMembership.together)
-        let text = "sum(count_over_time(\(lines) [\(range)]))"
+        let text = "sum by (\(ErrorLabel.service)) (count_over_time(\(lines) [\(range)]))"
         guard case .metric(let query)? = try? Query(parsing: text),
             case .samples(let samples) = await step.evaluation.query(query, now)
-        else { return false }
-        return !samples.isEmpty
+        else { return [:] }
+        let counts = samples.map { ($0.labels[ErrorLabel.service] ?? "", $0.value) }
+        return Dictionary(counts, uniquingKeysWith: +)
     }
 }

@@ -60,7 +60,8 @@ struct ErrorCandidates {
             if wanted.harmlessLevels.contains(level) { verdict = .harmless }
             if wanted.openLevels.contains(level) { verdict = .decidedByLine }
             for label in set where label.name != ErrorIndex.levelName {
-                let mayFail = Array(label.value.utf8).withUnsafeBytes(wanted.failures.mayFailByValue)
+                let bytes = Array(label.value.utf8)
+                let mayFail = bytes.withUnsafeBytes(wanted.failures.mayFailByValue)
                 // The words of errors are also looked for in metadata.
                 if mayFail || verdict == .decidedByLine { verdict = .kept }
             }

@@ -1,7 +1,7 @@
 """What each kind of receiver gets about an exception, also after it has been down."""
 
-import json
 import itertools
+import json
 import re
 import time
 from pathlib import Path

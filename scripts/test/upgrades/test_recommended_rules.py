@@ -110,7 +110,7 @@ class SingleNodeTests(UpgradeTest):
         [errors] = stored(node, "NewError")
         self.assertEqual((errors["state"], "error_title" in errors["expr"]), ("paused", False))
         counts = [len(stored(node, name)) for name in ("Mine", "ServiceSlow", "LogsStopped")]
-        self.assertEqual(counts, [1, 1, 0])
+        self.assertEqual(counts, [1, 2, 0])
         self.assertIn("interval: 45s", listing(node))
         self.assertFalse(offer(node)["offered"])
 

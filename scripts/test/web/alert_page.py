@@ -195,7 +195,8 @@ def incident_page(web):
     server.send("POST", "/loki/api/v1/rules/n", group).checked("the group")
     until(receiver.bodies, "the notification arrives")
     receiver.close()
-    (address,) = re.findall(r"#/incidents/\w+", receiver.bodies()[0]["text"])
+    address, silence = re.findall(r"#/incidents/\w+", receiver.bodies()[0]["text"])
+    assert silence == address
     view = web.view(f"{server.url}/{address}")
     members = region(view.page, "Incident").get_by_role("link")
     expect(members).to_have_count(2)

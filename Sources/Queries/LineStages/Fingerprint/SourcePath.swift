@@ -28,7 +28,9 @@ enum SourcePath {
             if !isInModule && isCheckout(in: rest, isAbsolute: path.begins("/")) { return }
             body(name)
             // Next.js names a directory after a route's parameter.
-            guard layers.contains(name) || SlugFinder.isAPIVersion(name) || name.begins("[") else { return }
+            guard layers.contains(name) || SlugFinder.isAPIVersion(name) || name.begins("[") else {
+                return
+            }
         }
     }
 

@@ -37,6 +37,7 @@ private struct OutcomeCollector {
                 // A stream label hides the metadata of its name.
                 let isHidden =
                     hasAttributes ? OutcomeReader.attributeNames.map(streams[run.stream].has) : []
+                // swift-format-ignore: ReplaceForEachWithForLoop
                 Self.rows(of: run, in: batch).forEach { row in
                     if hasAttributes {
                         for (attribute, var value) in sets[batch.metadataCode(row)]

@@ -64,7 +64,8 @@ extension AlertNotice {
     var notes: [String] {
         let steps = runbookURL == nil ? runbook.map { "Runbook: " + $0 } : nil
         let held = annotation(Alert.heldAnnotation).map { "Undecided: " + $0 }
-        return texts.dropFirst() + [annotation(Self.membersAnnotation), steps, held].compactMap(\.self)
+        let notes = [annotation(Self.membersAnnotation), steps, held]
+        return texts.dropFirst() + notes.compactMap(\.self)
     }
 
     // MARK: where

@@ -33,7 +33,7 @@ struct Flusher: Sendable {
             }
             var change = CatalogChange(adding: try write(head), flushedLog: head.flushedLog)
             do { try indexer.index(change.adding, flushedFrom: head) } catch {
-                report(StorageEvent(.debug, "cannot index errors or outcomes during a flush, the segment is indexed later", ["error": "\(error)"]))
+                report(StorageEvent(.debug, "cannot index a segment during its flush, it is indexed later", ["error": "\(error)"]))
             }
             let storedBytes = change.adding.reduce(0) { $0 + $1.storedBytes }
             change.node = state.withLock { $0.cluster.node }

@@ -23,7 +23,8 @@ export function incidentRow(members, isUnrouted) {
     const href = linkTo("incident", { id: incident });
     const services = listed(members.map(({ labels }) => labels.service_name));
     const rules = listed(members.map(({ labels }) => labels.alertname));
-    const lead = members.findLast(({ labels }) => !labels.operation) ?? members[members.length - 1];
+    const lead =
+        members.filter(({ labels }) => !labels.operation).at(-1) ?? members[members.length - 1];
     const subject = [lead.labels.service_name, lead.labels.operation].filter(Boolean).join(" ");
     const age = lasting(nowNanoseconds() - instant(activeAt));
     const content = [

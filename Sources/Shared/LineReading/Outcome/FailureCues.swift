@@ -30,6 +30,8 @@ public enum FailureCues {
         var at = 1
         while at < line.count {
             var fives = ByteLanes(padding: line, at: at).equal(to: "5")
+            // Most fives follow a digit.
+            fives &= ~ByteLanes(padding: line, at: at &- 1).within("0"..."9")
             while fives != 0 {
                 let start = at &+ ByteLanes.first(fives)
                 fives &= fives &- 1

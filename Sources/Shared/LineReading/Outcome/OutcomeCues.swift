@@ -3,21 +3,31 @@ struct OutcomeCues {
     private(set) var mayHaveRequest = false
     private(set) var mayHaveJob = false
 
+    /// The starts of the words that ``note(_:at:)`` looks for. User agents have many other capitals.
+    private static let starts = PairFilter(
+        "Co Ch CO DE DO FA Fa GE HE Ha Jo JI OP PO PU PA Pr Re RE Se Ta Wo")
+
     init(_ line: UnsafeRawBufferPointer) {
+        let starts = Self.starts
+        // No cue is so short that it begins in the last two bytes.
+        let end = line.count &- 2
         var at = 0
-        while at < line.count {
-            // The last step overlaps the one before it.
-            let start = max(0, min(at, line.count &- ByteLanes.count))
-            var capitals = ByteLanes(padding: line, at: start).within("A"..."Z")
+        while at &+ ByteLanes.count < line.count {
+            var capitals = ByteLanes(line, at: at).capitals
             while capitals != 0 {
-                note(line, at: start &+ ByteLanes.first(capitals))
+                let start = at &+ ByteLanes.first(capitals)
+                if starts.mayContain(line[start], line[start &+ 1]) { note(line, at: start) }
                 capitals &= capitals &- 1
             }
             at &+= ByteLanes.count
         }
+        while at < end {
+            if starts.mayContain(line[at], line[at &+ 1]) { note(line, at: at) }
+            at &+= 1
+        }
     }
 
-    @inline(__always)
+    @inline(never)
     private mutating func note(_ line: UnsafeRawBufferPointer, at start: Int) {
         @inline(__always) func has(_ word: StaticString) -> Bool { line.has(word, at: start) }
         switch Unicode.Scalar(line[start]) {
@@ -49,4 +59,25 @@ struct OutcomeCues {
     static func mayHaveKeys(_ line: UnsafeRawBufferPointer) -> Bool {
         Request.mayHaveKeys(line) || line.end(of: "utcome") != nil || line.end(of: "jid") != nil
     }
+}
+
+/// Rules out most pairs of bytes that are not among some given ones.
+private struct PairFilter {
+    private var bits = SIMD4<UInt64>()
+
+    init(_ pairs: String) {
+        for pair in pairs.utf8.split(separator: 0x20).map(Array.init) {
+            let bit = Self.bit(pair[0], pair[1])
+            bits[bit >> 6] |= 1 &<< UInt64(bit)
+        }
+    }
+
+    @inline(__always)
+    func mayContain(_ first: UInt8, _ second: UInt8) -> Bool {
+        let bit = Self.bit(first, second)
+        return bits[bit >> 6] &>> UInt64(bit) & 1 == 1
+    }
+
+    @inline(__always)
+    private static func bit(_ first: UInt8, _ second: UInt8) -> Int { Int(first &* 29 &+ second) }
 }

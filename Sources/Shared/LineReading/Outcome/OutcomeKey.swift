@@ -103,6 +103,16 @@ enum OutcomeKey: Sendable {
     private static let nameBytesMax = 28
     private static let slotCount = 1024
 
+    /// By the first letter of a name, a bit for its last one. Most other keys are not hashed.
+    private static let ends: SIMD32<UInt32> = {
+        var ends = SIMD32<UInt32>()
+        for name in spellings.flatMap({ $0.names.utf8.split(separator: 0x20) }) {
+            let letters = name.filter { !Vocabulary.isIgnored($0) }
+            ends[Int(letters[0] & 31)] |= 1 &<< UInt32(letters[letters.count - 1])
+        }
+        return ends
+    }()
+
     /// An open-addressed table by the hash of a name.
     private static let slots: [(hash: UInt64, key: OutcomeKey?)] = {
         var slots = [(hash: UInt64, key: OutcomeKey?)](repeating: (0, nil), count: slotCount)
@@ -121,7 +131,11 @@ enum OutcomeKey: Sendable {
     }
 
     init?(_ name: LineText) {
-        guard name.count <= Self.nameBytesMax else { return nil }
+        guard name.count <= Self.nameBytesMax,
+            let first = name.buffer.first(where: { !Vocabulary.isIgnored($0) }),
+            let last = name.buffer.last(where: { !Vocabulary.isIgnored($0) }),
+            Self.ends[Int(first & 31)] &>> UInt32(last) & 1 == 1
+        else { return nil }
         let hash = Vocabulary.hash(name.buffer)
         var slot = Self.firstSlot(of: hash)
         while let key = Self.slots[slot].key {

@@ -75,7 +75,7 @@ struct OutcomeVerdict: Sendable {
             facts.isAccessLog || Self.isServedRequest(&facts, status: status)
         else { return nil }
         self.status = status
-        var isProbe = facts.userAgent?.begins(anyOf: Self.probeAgents) == true
+        var isProbe = facts.userAgent.map(Self.isProbe(agent:)) ?? false
         var isStream = facts.isStream || status == 101
         if let path = (facts.route ?? facts.target).flatMap(OperationPath.init) {
             if let method = facts.method, Request.isMethod(method) {
@@ -92,6 +92,11 @@ struct OutcomeVerdict: Sendable {
         if microseconds != nil && Self.isLongResponse(&facts, line) { microseconds = nil }
         let result = facts.isAbandoned ? .abandoned : Outcome.Result(status: status)
         return Outcome(isProbe ? .probe : .request, result, microseconds: microseconds)
+    }
+
+    /// Most requests are those of browsers.
+    private static func isProbe(agent: LineText) -> Bool {
+        !agent.begins("Mozilla/") && agent.begins(anyOf: probeAgents)
     }
 
     /// Whether fields with a status describe a request that this service has served.

@@ -29,7 +29,7 @@ public struct Vocabulary: Sendable {
         Int((first | 0x20) &* 29 &+ (last | 0x20))
     }
 
-    private static func isIgnored(_ byte: UInt8) -> Bool {
+    static func isIgnored(_ byte: UInt8) -> Bool {
         byte == UInt8(ascii: ".") || byte == UInt8(ascii: "_") || byte == UInt8(ascii: "-")
     }
 

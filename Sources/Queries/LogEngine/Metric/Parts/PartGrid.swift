@@ -9,6 +9,8 @@ struct PartGrid: Sendable {
     private static let minute = 60 * second
     private static let hour = 60 * minute
     private static let longRangeMin = 6 * hour
+    /// Rules with such a short window run several times a minute, and each run reuses whole panes.
+    private static let shortWindow = (lengthMax: 2 * minute, pane: 10 * second)
     private static let panesPerSection: Int64 = 24
     /// The start of a window has a pane for each of so many seconds. Blocks span minutes, so
     /// reading a few seconds again would cost as much as a segment.
@@ -28,6 +30,8 @@ struct PartGrid: Sendable {
     /// Those of a long window end with the clock's, as Loki's windows do, or begin with them.
     private var clockPhase: Int64 = 1
     private var mayCutFirstRun = true
+    /// Of a single window that is not long.
+    private var paneWidth = Self.minute
 
     /// Nil if nothing is won.
     ///
@@ -44,6 +48,9 @@ struct PartGrid: Sendable {
         if grid.isInstant {
             guard range > (isRecurring ? Self.minute : Self.second) else { return nil }
             guard length / UTCDay.nanoseconds < StepGrid.pointsMax else { return nil }
+            if isRecurring && range <= Self.shortWindow.lengthMax {
+                paneWidth = Self.shortWindow.pane
+            }
             return
         }
         let width = Self.greatestDivisor(grid.step, range)
@@ -67,7 +74,7 @@ struct PartGrid: Sendable {
         if let steps { return bounded(lead + Self.multiples(steps.width, steps.phase, in: time)) }
         guard isLong else {
             let phase = keepsMinutes ? clockPhase : time.start
-            return bounded(lead + Self.multiples(Self.minute, phase, in: time))
+            return bounded(lead + Self.multiples(paneWidth, phase, in: time))
         }
         var edges = lead
         var rest = [time]

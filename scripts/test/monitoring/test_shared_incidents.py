@@ -79,7 +79,7 @@ class SharedIncidentTest(SharingTest):
     def test_a_held_error_is_sent_if_no_outage_follows(self) -> None:
         self.log(
             ("api", DISK, [95]),
-            ("api", access(499), [1]),
+            ("api", access(499), [1, 2, 3]),
             ("mail", "ERROR the template is missing", [1]),
         )
         self.until(lambda: self.texts("chat"), "an error without failed requests is sent")

@@ -114,6 +114,16 @@ struct Attribution: Sendable {
             }
             weighed.append(suspect)
         }
+        // A supervisor may take seconds to give up after its worker's exception.
+        let crashes = weighed.filter(\.isCrash)
+        for (index, error) in weighed.enumerated() where error.example.rank == .exception {
+            let precedesCrash = crashes.contains {
+                $0.service == error.service && (0...Onset.lead).contains($0.first - error.first)
+            }
+            guard precedesCrash else { continue }
+            weighed[index].isCrash = true
+            weighed[index].isMajor = true
+        }
         return weighed
     }
 

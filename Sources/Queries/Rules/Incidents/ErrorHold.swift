@@ -59,9 +59,11 @@ struct ErrorHold {
         // The requests that an error fails may be those of a proxy.
         if failures.values.contains(where: { $0 >= Excess.countMin }) { return Set(unclaimed.keys) }
         // A service without requests is judged by its errors.
-        let suspected = unclaimed.filter { service, _ in
+        let suspected = unclaimed.filter { service, start in
             let count = errors[service, default: []].reduce(0) { $0 + $1.count }
-            return failures[service] != nil || Double(count) >= Excess.countMin
+            // Rarer failures cannot raise an alert in time, unless they have only just begun.
+            let failuresMin = start.isWithin(Onset.lead, of: now) ? 1 : Excess.countMin / 2
+            return failures[service] ?? 0 >= failuresMin || Double(count) >= Excess.countMin
         }
         // A database has no requests, but its error begins with that of its client.
         let held = unclaimed.filter { _, start in

@@ -16,7 +16,7 @@ import Testing
     private static let ratio = "- {alert: Ratio, expr: '\(errors) / \(lines) > 0.5', for: 2m}\n"
     private static let few = "- {alert: Few, expr: '(\(lines) or 0 * \(known)) < 4'}\n"
     private static let unusual = """
-        - {alert: Unusual, search: '{job="app"}', measure: 'count("502") / count()', by: service, above: 5%, window: 4m, unusual: true}
+        - {alert: Unusual, search: '{job="app"}', measure: 'count("502") / count()', by: service, above: 5%, window: 4m, unusual: true, keep_firing_for: 3m}
 
         """
     private static let record = "- {record: lines, expr: '\(lines)'}\n"

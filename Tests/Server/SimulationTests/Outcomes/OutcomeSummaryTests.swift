@@ -98,7 +98,7 @@ import Testing
         try await store.node.push(scanned + usual)
         try await store.node.flush()
         let summary = try #require(try OutcomeSummary.build(from: store.snapshot))
-        #expect(summary.series.count == 3)
+        #expect(summary.series.count == 2, "the usual route, and the minute without names")
 
         let log = #"{s="a"} | outcomes"#
         let cart = log + #" | operation="GET /cart" | stats count()"#

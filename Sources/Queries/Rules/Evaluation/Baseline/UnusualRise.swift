@@ -199,7 +199,10 @@ struct UnusualRise {
     private mutating func wasServing() async throws(Failure) -> Bool {
         var span = Span(length: Span.hour, offset: Span.hour / 2)
         if try await before.count(.ofEverySeries, in: span) == 0 { span.offset = 0 }
-        return try await Self.tally(span, form, .infinity, &before).good >= Excess.countMin
+        // A database logs a few lines an hour, so after its errors it is as silent as before.
+        let windows = form == .count ? max(1, Double(span.length) / Double(window)) : 1
+        let good = try await Self.tally(span, form, .infinity, &before).good
+        return good >= Excess.countMin * windows
     }
 
     // MARK: counts

@@ -40,9 +40,6 @@ public struct HeadColumns: Sendable {
         var end: UInt32
         /// The stream's next run, -1: there is none.
         var next: Int32 = -1
-        var previous: Int32
-        /// The latest time in the stream's earlier runs.
-        var latestBefore: Timestamp
     }
 
     /// The extent of the chunks at one moment.
@@ -116,14 +113,12 @@ public struct HeadColumns: Sendable {
                 streams.append(Stream(labels: stream.labels))
             }
             let bytes = byteCount(of: stream.rows, in: pushed.columns)
-            let latestBefore = streams[number].last
             streams[number].note(pushed.columns, stream.rows, bytes: bytes)
             if !streams[number].isActive, streams[number].last >= activeSince {
                 streams[number].isActive = true
                 activeStreams += 1
             }
-            let rows = stream.rows.lowerBound + start..<stream.rows.upperBound + start
-            link(Run(chunk: chunk, rows: rows), to: number, after: latestBefore)
+            link(Run(chunk: chunk, rows: stream.rows.lowerBound + start..<stream.rows.upperBound + start), to: number)
         }
     }
 
@@ -144,35 +139,24 @@ public struct HeadColumns: Sendable {
         return (open, start)
     }
 
-    private mutating func link(_ run: Run, to stream: Int, after latestBefore: Timestamp) {
+    private mutating func link(_ run: Run, to stream: Int) {
         let last = Int(streams[stream].lastRun)
         if last >= 0 && Int(links[last].chunk) == run.chunk && Int(links[last].end) == run.rows.lowerBound {
             links[last].end = UInt32(run.rows.upperBound)
             return
         }
         let added = Int32(links.count)
-        links.append(
-            Link(
-                chunk: UInt32(run.chunk), start: UInt32(run.rows.lowerBound), end: UInt32(run.rows.upperBound),
-                previous: Int32(last), latestBefore: latestBefore))
+        links.append(Link(chunk: UInt32(run.chunk), start: UInt32(run.rows.lowerBound), end: UInt32(run.rows.upperBound)))
         if last >= 0 { links[last].next = added } else { streams[stream].firstRun = added }
         streams[stream].lastRun = added
     }
 
-    /// Returns the stream's first run that may have an entry from this time on. It searches from the end, since rules read the last seconds.
-    private func firstLink(of stream: Int, from start: Timestamp) -> Int {
-        if start <= streams[stream].first { return Int(streams[stream].firstRun) }
-        var at = Int(streams[stream].lastRun)
-        while links[at].previous >= 0 && links[at].latestBefore >= start { at = Int(links[at].previous) }
-        return at
-    }
-
     /// Calls `body` with each run of the stream, in the order they arrived.
     ///
-    /// - Parameter time: runs outside of it may be skipped.
+    /// - Parameter time: chunks outside of it are skipped.
     @inline(__always)
     public func forEachRun<E: Error>(of stream: Int, near time: TimeRange = .all, _ body: (Run) throws(E) -> Void) throws(E) {
-        var at = firstLink(of: stream, from: time.start)
+        var at = Int(streams[stream].firstRun)
         while at >= 0 {
             let link = links[at]
             at = Int(link.next)

@@ -97,7 +97,7 @@ class SharedIncidentTest(SharingTest):
         self.assertEqual(["Outage" in text for text in self.texts("chat")], [True])
 
     def test_one_failure_is_one_incident_with_a_lasting_address(self) -> None:
-        self.log(("api", DISK, [40]), ("api", access(500), [40]))
+        self.log(("api", DISK, [40]), ("api", access(500), [40, 41, 42]))
         time.sleep(3)
         self.server.stop()
         self.start()

@@ -13,7 +13,7 @@ struct OngoingIncident {
     private var labelSets: Set<Labels> = []
     /// The services of the members whose conditions hold.
     private var failingServices: Set<String> = []
-    /// By service, the failing members that are about all of its routes.
+    /// By service, the firing members that are about all of its routes.
     private var wholeFailures: [String: [IncidentMember]] = [:]
     /// By ``IncidentMember/route``, when it began to fail.
     private var routeStarts: [Labels: Timestamp] = [:]
@@ -38,13 +38,11 @@ struct OngoingIncident {
         guard member.isFiring else { return }
         labelSets.insert(member.alert.labels)
         ruleNames.insert(member.alert.name)
-        guard member.isFailing, let service = member.alert.service else { return }
+        guard let service = member.alert.service else { return }
+        if member.route.isEmpty { wholeFailures[service, default: []].append(member) }
+        guard member.isFailing else { return }
         failingServices.insert(service)
-        if !member.route.isEmpty {
-            routeStarts[member.route] = member.start
-        } else {
-            wholeFailures[service, default: []].append(member)
-        }
+        if !member.route.isEmpty { routeStarts[member.route] = member.start }
     }
 
     /// Whether an alert is a route of a service that fails as a whole, another rule's view of the
@@ -57,7 +55,8 @@ struct OngoingIncident {
                 || failingServices.contains(service) && other.start <= membership.noticedAt
         }
         return wholeFailures[service, default: []].contains {
-            $0.isShare && $0.alert.value >= Self.totalFailureShare && $0.severity >= other.severity
+            $0.isFailing && $0.isShare && $0.alert.value >= Self.totalFailureShare
+                && $0.severity >= other.severity
         }
     }
 

@@ -181,6 +181,15 @@ ROUTE = (' | label_format route=`{{ regexReplaceAll %s .path "/:id" }}`' % json.
 ROUTE_LABELS = "route, route_regex"
 
 
+def failure_rate(lines):
+    """The definition of Sigyn's own pages and recommended alerts."""
+    outcomes = lines + ' | outcomes | operation_kind!="probe"'
+    count = "sum(count_over_time(%s [$__range]))"
+    query = "(%s or vector(0)) / %s" % (count % (outcomes + ' | outcome=~"failed|abandoned"'), count % outcomes)
+    return stat("Failure rate", "Failed and abandoned requests and jobs as a fraction of all, without health checks.", query,
+                "percentunit", [(None, "green"), (0.01, "orange"), (0.05, "red")])
+
+
 def all_logs():
     levels = '{service_name=~"$service"} |~ `(?i)${search:raw}` | detected_level=~"$level"'
     only = ("Only this service", page("sigyn-logs", service="${__field.labels.service_name:percentencode}"))
@@ -211,9 +220,7 @@ def errors():
         [source("logs", "Logs", "loki"), values("service", "service_name", "", "service"), SEARCH, filters()],
         [stat("Errors", "Error lines, including stack traces without a level, in the time range.", "sum(count_over_time(%s [$__range]))" % selector,
               thresholds=[(None, "green"), (1, "orange"), (100, "red")]),
-         stat("Error ratio", "Error lines as a fraction of all lines of these services.",
-              "sum(count_over_time(%s [$__range])) / sum(count_over_time({service_name=~\"$service\"} [$__range]))" % selector,
-              "percentunit", [(None, "green"), (0.01, "orange"), (0.05, "red")]),
+         failure_rate('{service_name=~"$service"}'),
          stat("Services with errors", "Services with at least one error line.",
               "count(sum by (service_name) (count_over_time(%s [$__range])))" % selector),
          stat("Errors per second", "Average over the time range.", "sum(rate(%s [$__range]))" % selector, "cps"),
@@ -244,9 +251,7 @@ def alb():
         [source("logs", "Logs", "loki"), values("lb", "lb", '{job="aws_alb"}', "load balancer"), PATH, filters()],
         [stat("Requests", "In the access logs of the time range. AWS delivers them every five minutes.",
               "sum(count_over_time(%s [$__range]))" % selector),
-         stat("5xx ratio", "Fraction of requests with a 5xx response from the load balancer or a target.",
-              'sum(count_over_time(%s | status=~"5.." [$__range])) / sum(count_over_time(%s [$__range]))' % (selector, selector),
-              "percentunit", [(None, "green"), (0.001, "orange"), (0.01, "red")]),
+         failure_rate(selector),
          stat("p95 latency", "95th percentile of the target processing time.",
               "max(quantile_over_time(0.95, %s | unwrap target_s [$__range]) by ())" % timed, "s"),
          stat("Sent", "Response bytes, including headers.", "sum(sum_over_time(%s | unwrap bytes_out [$__range]))" % selector, "bytes"),
@@ -290,9 +295,7 @@ def cloudfront():
          stat("Cache hit ratio", "Hit and RefreshHit as a fraction of all requests.",
               "sum(count_over_time(%s [$__range])) / sum(count_over_time(%s [$__range]))" % (hits, selector),
               "percentunit", [(None, "red"), (0.5, "orange"), (0.8, "green")]),
-         stat("5xx ratio", "Fraction of requests with a 5xx response from CloudFront or the origin.",
-              'sum(count_over_time(%s | status=~"5.." [$__range])) / sum(count_over_time(%s [$__range]))' % (selector, selector),
-              "percentunit", [(None, "green"), (0.001, "orange"), (0.01, "red")]),
+         failure_rate(selector),
          stat("Sent", "Billable bytes sent to clients, including headers.",
               "sum(sum_over_time(%s | unwrap bytes [$__range]))" % selector, "bytes"),
          graph("Hits and misses", "Requests per step, by cache result (x-edge-result-type).",

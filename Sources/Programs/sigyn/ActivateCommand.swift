@@ -35,7 +35,8 @@ struct ActivateCommand: ParsableCommand {
         let contacts = OutsideContacts.list(loaded.config, rules: rules)
         for line in RestoreSummary.contactLines(contacts) { print(line) }
         let pending = try loaded.pendingDestruction(
-            in: admin.catalogWithNewGracePeriods(), objects: admin.objects, clock: .system)
+            in: admin.catalogWithNewGracePeriods(), records: rules, objects: admin.objects,
+            clock: .system)
         for item in pending where item.kind.isRequest || item.needsAttention {
             print("pending: \(item)")
         }

@@ -19,8 +19,10 @@ struct RetentionCommand: ParsableCommand {
 
         func run() throws {
             let loaded = try store.load()
-            let status = try CommandFailure.wrapping { try StoreAdmin(loaded.config).retentionStatus(loaded.retentionPolicy()) }
-            let pending = try CommandFailure.wrapping { try loaded.pendingDestruction(in: status) }
+            let admin = try CommandFailure.wrapping { try StoreAdmin(loaded.config) }
+            let overrides = try CommandFailure.wrapping { try loaded.startingOverrides(with: admin.records()) }
+            let status = try CommandFailure.wrapping { try admin.retentionStatus(overrides.retention) }
+            let pending = loaded.pendingDestruction(in: status, under: overrides)
             for item in pending { print(item) }
             if pending.contains(where: { $0.kind == .ageRule }) { print("for rules, `logq usage age-rules` shows what they will change") }
             if status.pending.isEmpty { print("no deletion is waiting for the grace period") }
@@ -38,8 +40,10 @@ struct RetentionCommand: ParsableCommand {
 
         func run() throws {
             let loaded = try store.load()
-            let status = try CommandFailure.wrapping { try StoreAdmin(loaded.config).confirmRetention(loaded.retentionPolicy()) }
-            let pending = try CommandFailure.wrapping { try loaded.pendingDestruction(in: status) }
+            let admin = try CommandFailure.wrapping { try StoreAdmin(loaded.config) }
+            let overrides = try CommandFailure.wrapping { try loaded.startingOverrides(with: admin.records()) }
+            let status = try CommandFailure.wrapping { try admin.confirmRetention(overrides.retention) }
+            let pending = loaded.pendingDestruction(in: status, under: overrides)
             for var item in pending where item.kind.waitsForGracePeriod {
                 if item.takesEffect != nil { item.takesEffect = status.now }
                 print("confirmed: \(item.effect)")

@@ -157,6 +157,13 @@ extension Baseline {
             earlierCount: tally.baseCount, isMarginal: !isClear)
     }
 
+    /// Tests whether a version is one that the baseline lacks. A rollback makes it too brief for the other tests.
+    public func deployment(of tally: FactTally) -> Finding? {
+        guard comparesTimes, tally.baseCount == 0, tally.times.events >= Self.burstEventsMin else { return nil }
+        let score = Evidence.information(share(of: tally).value, against: Evidence.Share(count: 0, total: all.baseCount))
+        return Finding(change: .new, expected: 0, score: score, novelty: .new, isMarginal: true)
+    }
+
     /// Tests whether a fact floods a moment, although its share of the whole range may be as usual.
     ///
     /// Among many facts, one always has its highest bin in the compared range. So an ordinary fact must cause a burst of all lines.

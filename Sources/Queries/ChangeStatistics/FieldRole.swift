@@ -17,6 +17,11 @@ public enum FieldRole: Sendable {
         "seconds", "bytes", "size", "length", "len", "memory",
     ]
 
+    /// Whether a field names the release of an application.
+    public static func isVersion(name: String) -> Bool {
+        ["version", "release", "revision", "commit", "sha", "build"].contains(where: name.lowercased().hasSuffix)
+    }
+
     public init(name: String) {
         var snakeCase = ""
         var followsLowercase = false

@@ -10,6 +10,7 @@ extension ErrorListing {
     package func write(filter: Filter, to object: inout JSONObject) {
         object.objects("groups", groups) { $0.write(to: &$1) }
         object.int("total", counts[filter] ?? 0)
+        object.strings("services", services)
         object.object("counts") { object in
             for filter in Filter.allCases { object.int(filter.rawValue, counts[filter] ?? 0) }
         }
@@ -89,15 +90,25 @@ extension ErrorRow {
         return !isRefined && isStatus
     }
 
+    /// Returns a headline with `<_>` for each run of words that another one lacks.
+    private static func template(of headline: String, _ other: String) -> String {
+        let shared = Set(other.split(separator: " "))
+        var words: [Substring] = []
+        for word in headline.split(separator: " ")
+        where shared.contains(word) || words.last != "<_>" {
+            words.append(shared.contains(word) ? word : "<_>")
+        }
+        return headline == other || words == ["<_>"] ? headline : words.joined(separator: " ")
+    }
+
     private func writeExample(to object: inout JSONObject) {
         let line = String(decoding: example?.entry.line ?? [], as: UTF8.self)
-        let metadata = (example?.entry.structuredMetadata ?? Labels()).pairs.map {
-            ($0.name, $0.value)
-        }
-        let summary = EntrySummary(line, metadata: Dictionary(metadata) { $1 })
+        let summary = example?.summary ?? EntrySummary("", metadata: [:])
         let frame = summary.frame?.isApplication == true ? summary.frame : nil
-        object.string(
-            "headline", summary.headline.isEmpty || spansRoutes ? title : summary.headline)
+        let isTitled = summary.headline.isEmpty || spansRoutes
+        object.string("headline", isTitled ? title : summary.headline)
+        let first = firstExample?.summary.headline ?? summary.headline
+        object.string("template", isTitled ? title : Self.template(of: summary.headline, first))
         object.string("exception", summary.exception?.type ?? "")
         object.string("message", summary.exception?.message ?? summary.message)
         object.string("file", frame?.path ?? "")

@@ -32,6 +32,8 @@ public struct IngestRule: Sendable {
     public var age: Int64?
     /// A hash of all settings but the name.
     public var fingerprint = ""
+    /// Whether it was applied over the API, and is not from the overrides file.
+    public var isStored = false
 
     public init(name: String, selector: RuleSelector?, action: Action) {
         self.name = name

@@ -26,7 +26,7 @@ public struct IngestRuleSet: Sendable {
 
     private let redacting: [IngestRule]
     private let thinning: [IngestRule]
-    private let isInvalid: Bool
+    public let isInvalid: Bool
 
     /// Leaves out the rules that have an age.
     public init(_ rules: [IngestRule]) { self.init(rules: rules, isInvalid: false) }

@@ -14,6 +14,24 @@ extension QueryEngine {
         }
     }
 
+    /// Traffic, failures and latency by service.
+    public func readServices(
+        _ request: ServiceRequest, over snapshot: any LogSnapshot
+    ) async throws(QueryError) -> ([ServiceHealth], QueryStatistics) {
+        try await run(over: snapshot, plain: request.isPlain) { (context) async throws(QueryError) in
+            try await ServiceEvaluator(request: request, context: context).run()
+        }
+    }
+
+    /// New versions and starts of services, the newest first.
+    public func findDeployments(
+        _ request: ServiceRequest, over snapshot: any LogSnapshot
+    ) async throws(QueryError) -> ([Deployment], QueryStatistics) {
+        try await run(over: snapshot, plain: request.isPlain) { (context) async throws(QueryError) in
+            try await DeploymentFinder(request: request, context: context).run()
+        }
+    }
+
     /// Bytes of streams: `.vector`, or `.matrix` with a step.
     public func runVolume(
         _ request: VolumeRequest, over snapshot: any LogSnapshot

@@ -32,9 +32,18 @@ public struct SavedSearch: Document {
     /// Identifies the label policy of its author; empty if there was none.
     let policy: String
     let updated: Timestamp
+    /// Stays the same when the name changes.
+    public internal(set) var id = ""
 
     /// Authors with different policies have different names, so that none can replace, or learn of, a search that is hidden from them.
-    public var id: String { Hex.text(Array(SecretHash.sha256(Array("\(policy)/\(name)".utf8)).prefix(Self.idBytes))) }
+    func firstID(where isFree: (String) -> Bool) -> String {
+        var text = "\(policy)/\(name)"
+        while true {
+            let id = Hex.text(Array(SecretHash.sha256(Array(text.utf8)).prefix(Self.idBytes)))
+            if isFree(id) { return id }
+            text += "\n"
+        }
+    }
 
     public var queries: [String] { panels?.compactMap { $0["query"]?.string } ?? [query] }
 
@@ -77,13 +86,11 @@ public struct SavedSearch: Document {
     }
 
     public init(id: String, stored text: String) throws(FormatError) {
-        let bytes = Array(text.utf8)
-        guard ChecksummedJSON.isIntact(bytes) else { throw FormatError(.invalid("checksum mismatch"), at: 0) }
-        let json = try JSONValue(parsing: bytes)
-        guard json["v"]?.integer == Self.version else { throw FormatError(.invalid("unknown version"), at: 0) }
+        let json = try JSONValue(checksummed: text, version: Self.version)
         guard let name = json["name"]?.string, let query = json["query"]?.string, let view = json["view"],
             let author = json["author"]?.string, let policy = json["policy"]?.string, let updated = json["updated"]?.integer
         else { throw FormatError(.invalid("a member is missing"), at: 0) }
+        self.id = id
         self.name = name
         self.query = query
         self.view = view

@@ -35,7 +35,8 @@ public struct SavedSearchTable: Sendable {
             ? table(view).rows(of: view.tenant).filter { $0.value == nil }.keys.sorted() : []
     }
 
-    /// Adds a search, or replaces the one of its name. Blocks until that is durable.
+    /// Adds a search, or replaces the one whose ID is in `edits`, or else the one of its name.
+    /// Blocks until that is durable.
     ///
     /// - Throws: ``APIError`` 409 if the body's `replaces` is not the `updated` of the one that
     ///   exists, or empty for none.
@@ -50,9 +51,8 @@ public struct SavedSearchTable: Sendable {
         do { json = try JSONValue(parsing: body) } catch {
             throw APIError(400, "invalid \(kind.noun): expected JSON: \(error)\n")
         }
-        let search = try SavedSearch(
-            json, kind: kind, author: author, policy: view.policy, now: clock.now())
         let existing = table(view).rows(of: view.tenant)
+        let search = try identified(json, author: author, among: existing, in: view)
         let expected = json["replaces"]
         let cause =
             expected?.string == ""
@@ -87,6 +87,33 @@ public struct SavedSearchTable: Sendable {
             throw error.message == CatalogError.changedConcurrently.message
                 ? conflict : APIError(503, error.message + "\n")
         }
+        return search
+    }
+
+    private func identified(
+        _ json: JSONValue, author: String, among existing: [String: SavedSearch?],
+        in view: SavedSearchView
+    ) throws(APIError) -> SavedSearch {
+        let noun = view.kind.noun
+        var replaced: SavedSearch?
+        if let id = json["edits"]?.string {
+            replaced = existing[id].flatMap { $0.map(view.mayChange) == true ? $0 : nil }
+            if replaced == nil {
+                throw APIError(404, "there is no \(noun) \(GoQuote.quoted(id))\n")
+            }
+        }
+        var search = try SavedSearch(
+            json, kind: view.kind, author: author, policy: replaced?.policy ?? view.policy,
+            now: clock.now())
+        let namesake = existing.values.compactMap(\.self)
+            .filter { $0.name == search.name && $0.policy == search.policy }.map(\.id).min()
+        if let replaced, replaced.name != search.name, namesake != nil {
+            let name = GoQuote.quoted(search.name)
+            throw APIError(
+                409, "cannot save the \(noun) \(name): the name is taken: choose another\n")
+        }
+        // A row that cannot be read is replaced by saving its name again.
+        search.id = replaced?.id ?? namesake ?? search.firstID { existing[$0]??.id == nil }
         return search
     }
 

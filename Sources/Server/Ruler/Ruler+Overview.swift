@@ -46,6 +46,11 @@ extension Ruler {
         return object.closed
     }
 
+    public func firingAlerts(_ view: RuleView, at now: Timestamp) -> [FiringAlert] {
+        let active = states(of: view.tenant).filter { !$0.run.activeAlerts.isEmpty }
+        return overview(of: active.map { (key: $0.key, group: view.visible($0.run)) }, view, at: now).firing
+    }
+
     /// Returns what the caller may see of a group.
     public func visibleGroup(_ view: RuleView, namespace: String, group: String) -> VisibleGroup? {
         let key = Key(tenant: view.tenant, namespace: namespace, name: group)

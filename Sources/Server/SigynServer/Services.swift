@@ -37,6 +37,8 @@ final class Services: Sendable {
     let accounts: Accounts
     let searches: SavedSearchTable
     let resolutions: ErrorResolutionTable
+    let errorViews: ErrorViewTable
+    let volumeSettings: VolumeSettingsTable
     let ruler: Ruler
     let usage: UsageKeeper
     let senders: Senders
@@ -66,6 +68,9 @@ final class Services: Sendable {
         accounts = Accounts(config, documents: documents, clock: clock, log: log)
         searches = SavedSearchTable(store: documents, clock: clock, log: log)
         resolutions = ErrorResolutionTable(store: documents, log: log)
+        errorViews = ErrorViewTable(store: documents, log: log)
+        // Before the store gets its first policy.
+        volumeSettings = VolumeSettingsTable(store: documents, records: records, tenants: context.tenants, log: log)
         audit = context.audit
         audit.attach(store)
         tenants = context.tenants

@@ -83,7 +83,8 @@ public struct StoreRestore {
         let pending: [PendingDestruction]
         do {
             pending = try loaded.pendingDestruction(
-                in: catalog, objects: restoring.objects, clock: clock)
+                in: catalog, records: restoring.restoredRules(at: clock.now()),
+                objects: restoring.objects, clock: clock)
         } catch {
             // The overrides file may have been on the lost disk.
             warn("cannot tell what retention and ingest rules will delete: \(error)")

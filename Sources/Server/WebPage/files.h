@@ -5,6 +5,9 @@
 {"admin/admin.css", (const unsigned char[]){
 #embed "page/admin/admin.css" suffix(, 0)
 }},
+{"admin/agents.js", (const unsigned char[]){
+#embed "page/admin/agents.js" suffix(, 0)
+}},
 {"admin/checklist.js", (const unsigned char[]){
 #embed "page/admin/checklist.js" suffix(, 0)
 }},
@@ -40,9 +43,6 @@
 }},
 {"admin/recommended.js", (const unsigned char[]){
 #embed "page/admin/recommended.js" suffix(, 0)
-}},
-{"admin/services.js", (const unsigned char[]){
-#embed "page/admin/services.js" suffix(, 0)
 }},
 {"admin/setup.js", (const unsigned char[]){
 #embed "page/admin/setup.js" suffix(, 0)
@@ -182,17 +182,14 @@
 {"dashboards/add.js", (const unsigned char[]){
 #embed "page/dashboards/add.js" suffix(, 0)
 }},
-{"dashboards/boards.js", (const unsigned char[]){
-#embed "page/dashboards/boards.js" suffix(, 0)
+{"dashboards/board.js", (const unsigned char[]){
+#embed "page/dashboards/board.js" suffix(, 0)
 }},
 {"dashboards/dashboard.css", (const unsigned char[]){
 #embed "page/dashboards/dashboard.css" suffix(, 0)
 }},
-{"dashboards/dashboard.js", (const unsigned char[]){
-#embed "page/dashboards/dashboard.js" suffix(, 0)
-}},
-{"dashboards/durations.js", (const unsigned char[]){
-#embed "page/dashboards/durations.js" suffix(, 0)
+{"dashboards/dialogs.js", (const unsigned char[]){
+#embed "page/dashboards/dialogs.js" suffix(, 0)
 }},
 {"dashboards/edit.js", (const unsigned char[]){
 #embed "page/dashboards/edit.js" suffix(, 0)
@@ -200,23 +197,17 @@
 {"dashboards/grafana.js", (const unsigned char[]){
 #embed "page/dashboards/grafana.js" suffix(, 0)
 }},
-{"dashboards/metrics.js", (const unsigned char[]){
-#embed "page/dashboards/metrics.js" suffix(, 0)
-}},
-{"dashboards/own.js", (const unsigned char[]){
-#embed "page/dashboards/own.js" suffix(, 0)
+{"dashboards/page.js", (const unsigned char[]){
+#embed "page/dashboards/page.js" suffix(, 0)
 }},
 {"dashboards/panels.js", (const unsigned char[]){
 #embed "page/dashboards/panels.js" suffix(, 0)
 }},
-{"dashboards/requestpanels.js", (const unsigned char[]){
-#embed "page/dashboards/requestpanels.js" suffix(, 0)
-}},
-{"dashboards/requests.js", (const unsigned char[]){
-#embed "page/dashboards/requests.js" suffix(, 0)
-}},
 {"dashboards/resolve.js", (const unsigned char[]){
 #embed "page/dashboards/resolve.js" suffix(, 0)
+}},
+{"dashboards/shipped.js", (const unsigned char[]){
+#embed "page/dashboards/shipped.js" suffix(, 0)
 }},
 {"dashboards/stored.js", (const unsigned char[]){
 #embed "page/dashboards/stored.js" suffix(, 0)
@@ -232,6 +223,9 @@
 }},
 {"editor/searches.js", (const unsigned char[]){
 #embed "page/editor/searches.js" suffix(, 0)
+}},
+{"editor/syntax.js", (const unsigned char[]){
+#embed "page/editor/syntax.js" suffix(, 0)
 }},
 {"editor/timebox.js", (const unsigned char[]){
 #embed "page/editor/timebox.js" suffix(, 0)
@@ -254,6 +248,9 @@
 {"errors/mutes.js", (const unsigned char[]){
 #embed "page/errors/mutes.js" suffix(, 0)
 }},
+{"errors/next.js", (const unsigned char[]){
+#embed "page/errors/next.js" suffix(, 0)
+}},
 {"errors/notifications.js", (const unsigned char[]){
 #embed "page/errors/notifications.js" suffix(, 0)
 }},
@@ -271,9 +268,6 @@
 }},
 {"errors/request.js", (const unsigned char[]){
 #embed "page/errors/request.js" suffix(, 0)
-}},
-{"errors/tab.js", (const unsigned char[]){
-#embed "page/errors/tab.js" suffix(, 0)
 }},
 {"errors/table.js", (const unsigned char[]){
 #embed "page/errors/table.js" suffix(, 0)
@@ -392,8 +386,14 @@
 {"search/actions.js", (const unsigned char[]){
 #embed "page/search/actions.js" suffix(, 0)
 }},
+{"search/controls.js", (const unsigned char[]){
+#embed "page/search/controls.js" suffix(, 0)
+}},
 {"search/page.js", (const unsigned char[]){
 #embed "page/search/page.js" suffix(, 0)
+}},
+{"search/tail.js", (const unsigned char[]){
+#embed "page/search/tail.js" suffix(, 0)
 }},
 {"send/agents.js", (const unsigned char[]){
 #embed "page/send/agents.js" suffix(, 0)
@@ -430,6 +430,39 @@
 }},
 {"send/target.js", (const unsigned char[]){
 #embed "page/send/target.js" suffix(, 0)
+}},
+{"services/api.js", (const unsigned char[]){
+#embed "page/services/api.js" suffix(, 0)
+}},
+{"services/charts.js", (const unsigned char[]){
+#embed "page/services/charts.js" suffix(, 0)
+}},
+{"services/deployments.js", (const unsigned char[]){
+#embed "page/services/deployments.js" suffix(, 0)
+}},
+{"services/events.js", (const unsigned char[]){
+#embed "page/services/events.js" suffix(, 0)
+}},
+{"services/home.js", (const unsigned char[]){
+#embed "page/services/home.js" suffix(, 0)
+}},
+{"services/operations.js", (const unsigned char[]){
+#embed "page/services/operations.js" suffix(, 0)
+}},
+{"services/page.js", (const unsigned char[]){
+#embed "page/services/page.js" suffix(, 0)
+}},
+{"services/parts.js", (const unsigned char[]){
+#embed "page/services/parts.js" suffix(, 0)
+}},
+{"services/services.css", (const unsigned char[]){
+#embed "page/services/services.css" suffix(, 0)
+}},
+{"services/table.css", (const unsigned char[]){
+#embed "page/services/table.css" suffix(, 0)
+}},
+{"services/table.js", (const unsigned char[]){
+#embed "page/services/table.js" suffix(, 0)
 }},
 {"shell/destruction.js", (const unsigned char[]){
 #embed "page/shell/destruction.js" suffix(, 0)
@@ -494,6 +527,9 @@
 {"usage/rule.js", (const unsigned char[]){
 #embed "page/usage/rule.js" suffix(, 0)
 }},
+{"usage/settings.js", (const unsigned char[]){
+#embed "page/usage/settings.js" suffix(, 0)
+}},
 {"usage/tables.js", (const unsigned char[]){
 #embed "page/usage/tables.js" suffix(, 0)
 }},
@@ -508,18 +544,6 @@
 }},
 {"rules/services.yaml", (const unsigned char[]){
 #embed "../../../config/rules/services.yaml" suffix(, 0)
-}},
-{"alb.json", (const unsigned char[]){
-#embed "../../../dashboards/alb.json" suffix(, 0)
-}},
-{"cloudfront.json", (const unsigned char[]){
-#embed "../../../dashboards/cloudfront.json" suffix(, 0)
-}},
-{"errors.json", (const unsigned char[]){
-#embed "../../../dashboards/errors.json" suffix(, 0)
-}},
-{"logs.json", (const unsigned char[]){
-#embed "../../../dashboards/logs.json" suffix(, 0)
 }},
 {"README.md", (const unsigned char[]){
 #embed "../../../docs/README.md" suffix(, 0)

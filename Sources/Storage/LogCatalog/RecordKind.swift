@@ -18,10 +18,12 @@ public enum RecordKind: String, CaseIterable, Sendable {
     case rewriteKey = "rewrite_key"
     case rewriteProgress = "rewrite_progress"
     case savedSearch = "saved_search"
+    case seenError = "seen_error"
     case selfAlerts = "self_alerts"
     case serviceActivity = "service_activity"
     case session
     case silence
+    case volumeSettings = "volume_settings"
 
     /// The version that is written. It and all earlier ones are read.
     public var version: Int { 1 }
@@ -29,10 +31,12 @@ public enum RecordKind: String, CaseIterable, Sendable {
     /// Whether a release that ignored such a record could lose, duplicate or reveal lines.
     public var mustUnderstand: Bool {
         switch self {
-        case .credential, .passiveCopy, .redaction, .retentionHistory, .rewriteKey: true
+        case .credential, .passiveCopy, .redaction, .retentionHistory, .rewriteKey,
+            .volumeSettings:
+            true
         case .agentReport, .dashboard, .importedRange, .ingestedUsage, .queriedUsage, .receiver,
             .resolvedError, .resolvedVariant, .restore, .rewriteProgress, .savedSearch,
-            .selfAlerts, .serviceActivity, .session, .silence:
+            .seenError, .selfAlerts, .serviceActivity, .session, .silence:
             false
         }
     }

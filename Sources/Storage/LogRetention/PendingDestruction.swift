@@ -10,7 +10,7 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
         case redaction
         /// The ingest rules that have the same `after`.
         case ageRule = "age_rule"
-        /// A rule that has lost its `after`, and so applies to new lines.
+        /// A rule for new lines that has lost its `after`, or was applied over the API.
         case ingestRule = "ingest_rule"
         case retention
         case sizeLimit = "size_limit"
@@ -38,6 +38,8 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
     public var onlyMasks: Bool
     /// Whether a request's cancel period has ended.
     public var isDue = false
+    /// Whether the setting was applied over the API, and is in no file.
+    public var isStored = false
 
     public init(_ kind: Kind, tenant: String, id: String, takesEffect: Timestamp?) {
         self.kind = kind
@@ -71,7 +73,7 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
         case .delete: "delete request \(id)"
         case .redaction: "redaction request \(id)"
         case .ageRule: rules + (duration.map { " (after: \($0))" } ?? " with `after`")
-        case .ingestRule: "\(rules) (`after` was removed)"
+        case .ingestRule: isStored ? rules : "\(rules) (`after` was removed)"
         case .retention: "retention period" + (duration.map { " \($0)" } ?? "")
         case .sizeLimit: "size limit"
         case .clockJump: "expiry after a clock jump or downtime"
@@ -90,6 +92,8 @@ public struct PendingDestruction: Equatable, Sendable, CustomStringConvertible {
         case .delete, .redaction:
             "run `logq delete cancel \(id) --org-id \(tenant)\(isDue ? " --force" : "")`"
         case .ageRule: "correct or remove the rule in the overrides file"
+        case .ingestRule where isStored: "switch the rule off on the Usage page"
+        case .retention where isStored: "raise the retention period on the Usage page"
         case .ingestRule: "put `after` back in the overrides file"
         case .retention where RetentionPolicy.isWithinSizeLimit(tenant):
             "raise \(id), or the period in the overrides file"

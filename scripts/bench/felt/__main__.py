@@ -1,7 +1,8 @@
 """Measures all requests that the web UI sends for one action, on log files in a slow bucket.
 
   page  --hours of logs at 5 GB a day: ingest, and each action over all of them and the last hour
-  year  the Errors tab for the last hour, on a year of thin daily segments
+  home  the home page and that of the --service, on --hours of logs spread over --services
+  year  the Errors page for the last hour, on a year of thin daily segments
   ship  logship on the files
 
 Exits 1 if a request fails, or if the number of all lines or of planted ones is wrong.
@@ -21,7 +22,7 @@ from processes import children_cpu_seconds
 from server_process import ServerError, isolated_environment
 from suite.report import Cell, table
 
-from .actions import ACTIONS, ERRORS_TAB, OPEN, Action
+from .actions import ACTIONS, ERRORS_TAB, HOME, OPEN, Action
 from .logs import BYTES_PER_DAY, Logs
 from .stores import Measured, Node, Peer
 
@@ -55,6 +56,13 @@ def page(logs: Logs, servers: Sequence[Measured], hours: int, pattern: str) -> N
     report(f"{hours} h", ends, [counted if one == OPEN else one for one in actions], span)
 
 
+def home(logs: Logs, node: Measured, hours: int, service: str) -> None:
+    end = node.fill(lambda end: logs.dense(end, hours * HOUR)).end
+    actions = [HOME, Action(f"the page of {service}", service, "", "service")]
+    for span in sorted({min(24, hours), hours}):
+        report(f"{span} h of {hours}", {node: end}, actions, span * HOUR)
+
+
 def ship(logs: Logs, nodes: Sequence[Measured]) -> None:
     rows: list[list[Cell]] = []
     files = [str(stream.path) for stream in logs.streams]
@@ -75,7 +83,8 @@ def ship(logs: Logs, nodes: Sequence[Measured]) -> None:
 
 
 def run(part: str, logs: Logs, options: argparse.Namespace, directory: Path) -> None:
-    work = directory / (f"page-{options.hours}" if part == "page" else part)
+    is_dense = part in ("page", "home")
+    work = directory / (f"page-{options.hours}-{len(logs.streams)}" if is_dense else part)
     servers: list[Measured] = [Node(options.sigyn, work)]
     if options.old:
         servers.append(Node(options.old, work, is_released=True))
@@ -83,6 +92,9 @@ def run(part: str, logs: Logs, options: argparse.Namespace, directory: Path) -> 
         if options.vlogs_bin:
             servers.append(Peer(options.vlogs_bin, work))
         page(logs, servers, options.hours, options.only)
+    elif part == "home":
+        largest = max(logs.streams, key=lambda stream: len(stream.entries))
+        home(logs, servers[0], options.hours, options.service or largest.service)
     elif part == "year":
         ends = {server: server.fill(logs.thin_year).end for server in servers}
         report("1 h of a thin year", ends, [ERRORS_TAB], HOUR)
@@ -93,7 +105,7 @@ def run(part: str, logs: Logs, options: argparse.Namespace, directory: Path) -> 
 
 
 def main() -> None:
-    parts = ["page", "year", "ship"]
+    parts = ["page", "home", "year", "ship"]
     formatter = argparse.RawDescriptionHelpFormatter
     parser = argparse.ArgumentParser("felt", description=__doc__, formatter_class=formatter)
     parser.add_argument("sigyn", type=sigyn_in, metavar="binaries", help="with sigyn and logship")
@@ -101,6 +113,8 @@ def main() -> None:
     parser.add_argument("--old", type=sigyn_in, help="also measure these programs of 0.6.0")
     parser.add_argument("--vlogs-bin", type=existing_program, help="also measure VictoriaLogs")
     parser.add_argument("--hours", type=int, default=8)
+    parser.add_argument("--services", type=int, default=1, help="at least so many")
+    parser.add_argument("--service", help="by default, that of the longest file")
     parser.add_argument("--parts", nargs="+", choices=parts, default=parts)
     parser.add_argument("--only", default="", help="a regular expression for the actions' names")
     parser.add_argument("--keep", type=Path, help="keeps the filled stores for the next run")
@@ -108,6 +122,8 @@ def main() -> None:
     if options.hours < 1:
         parser.error("--hours must be at least 1")
     logs = Logs(options.folder)
+    if logs.streams:
+        logs.spread(max(1, options.services))
     if not logs.size:
         parser.error(f"{options.folder} has no files SERVICE/STREAM.log")
     with tempfile.TemporaryDirectory() as directory:

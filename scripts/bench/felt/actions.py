@@ -10,7 +10,7 @@ class Action(NamedTuple):
     text: str
     # What a user of VictoriaLogs would type. It matches whole words, with their case.
     logsql: str
-    method: Literal["search", "errors", "stats"] = "search"
+    method: Literal["search", "errors", "stats", "home", "service"] = "search"
     expected: int | None = None
 
 
@@ -19,7 +19,8 @@ STATUS = "* | unpack_logfmt fields (status)"
 TOP_ERRORS = f"{ERROR_WORDS} | collapse_nums | top 50 by (service_name, _msg)"
 
 OPEN = Action("open the page", "", "*")
-ERRORS_TAB = Action("Errors tab", "", TOP_ERRORS, "errors")
+ERRORS_TAB = Action("Errors page", "", TOP_ERRORS, "errors")
+HOME = Action("home page", "", "", "home")
 ACTIONS = [
     OPEN,
     ERRORS_TAB,

@@ -1,9 +1,11 @@
 """Repeats log files with fresh IDs, as pushes at a steady rate."""
 
+import copy
 import json
 import random
 import re
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 from client import DAY, HOUR, MINUTE, SECOND
@@ -31,9 +33,10 @@ def mark(match: re.Match[bytes]) -> bytes:
     )
 
 
-def alphabets(copy: int) -> bytes:
+@cache
+def alphabets(number: int) -> bytes:
     """Returns a translation table in which zeros, other digits and letters keep their kind."""
-    chance = random.Random(copy)
+    chance = random.Random(number)
     table = bytes(range(128))
     for _ in range(ALPHABETS):
         table += b"0" + bytes(chance.sample(DIGITS[1:10], 9) + chance.sample(DIGITS[10:], 6))
@@ -42,19 +45,28 @@ def alphabets(copy: int) -> bytes:
 
 class Stream:
     def __init__(self, path: Path) -> None:
+        self.service = path.parent.name
         lines = [line for line in path.read_text(errors="replace").split("\n") if line]
         quoted = (json.dumps(line).encode().replace(b"%", b"%%") for line in lines)
         self.path = path
-        self.labels = json.dumps({"service_name": path.parent.name, "pod": path.stem}).encode()
         self.entries = [b'["%d",' + ID.sub(mark, line) + b"]" for line in quoted]
+
+    def renamed(self, service: str) -> "Stream":
+        other = copy.copy(self)
+        other.service = service
+        return other
+
+    @property
+    def labels(self) -> bytes:
+        return json.dumps({"service_name": self.service, "pod": self.path.stem}).encode()
 
     def encode(self, numbers: range, start: int, span: int) -> bytes:
         parts = []
         number = numbers.start
         while number < numbers.stop:
-            copy, first = divmod(number, len(self.entries))
+            round_number, first = divmod(number, len(self.entries))
             entries = self.entries[first : first + numbers.stop - number]
-            parts.append(b",".join(entries).translate(alphabets(copy)))
+            parts.append(b",".join(entries).translate(alphabets(round_number)))
             number += len(entries)
         times = range(start, start + span, span // len(numbers))[: len(numbers)]
         return b'{"stream":%b,"values":[%b]}' % (self.labels, b",".join(parts) % tuple(times))
@@ -64,6 +76,16 @@ class Logs:
     def __init__(self, folder: Path) -> None:
         self.streams = [Stream(path) for path in sorted(folder.glob("*/*.log"))]
         self.size = sum(stream.path.stat().st_size for stream in self.streams)
+
+    def spread(self, services: int) -> None:
+        """Repeats the streams under other names, until there are at least so many services."""
+        copies = -(-services // len({stream.service for stream in self.streams}))
+        self.streams += [
+            stream.renamed(f"{stream.service}-{number}")
+            for number in range(1, copies)
+            for stream in self.streams
+        ]
+        self.size *= copies
 
     def dense(self, end: int, span: int) -> Pushes:
         size = BYTES_PER_DAY * PUSH_INTERVAL // DAY

@@ -25,6 +25,7 @@ STEPS_SECONDS = (
 )
 FIRST_PAGE_LINES = 500
 PIECE_SECONDS = 4
+HISTORY = 7 * 86400 * SECOND
 STRING = r'"(?:[^"\\]|\\.)*"|`[^`]*`'
 
 
@@ -60,71 +61,66 @@ class Page:
         return self._count(*self._first_page(text))
 
     def errors(self, text: str) -> int:
-        """Returns the number of groups on the Errors tab."""
-        query, times, searched = self._first_page(text)
-        if not times:
-            return 0
-        form = {"state": "open", "sort": "priority", "offset": 0, "limit": 50}
-        form |= {"query": query, "start": self.first, "end": self.end}
-        listing, _ = together(
+        """Returns the number of open groups in the inbox."""
+        query = self._translate(text)
+        return int(self._groups(query, sort="priority", limit=50)["total"])
+
+    def home(self, _: str) -> int:
+        """Returns the number of services."""
+        health, *_others = together(
             [
-                partial(self._json, "sigyn/api/v1/errors", **form),
-                partial(self._count, query, times, searched),
+                partial(self._services, "health"),
+                partial(self._services, "deployments"),
+                partial(self._groups, "", sort="first", limit=200),
+                *self._alerts(),
             ]
         )
-        return int(listing["total"])
+        return len(health["services"])
+
+    def service(self, name: str) -> int:
+        """Returns the number of its routes and jobs."""
+        chosen = f"{{service_name={json.dumps(name)}}}"
+
+        def health() -> Any:
+            [service] = self._services("health", service=chosen)["services"]
+            self._groups(service["search"], sort="priority", limit=200)
+            return service
+
+        deployments = partial(self._services, "deployments", service=chosen)
+        return int(together([health, deployments, *self._alerts()])[0]["operationCount"])
 
     def stats(self, text: str) -> int:
         """Returns the number of groups."""
+        self._translate(text)
         form = {"query": text, "start": self.start, "end": self.end, "searches": "true"}
         return int(self._json("sigyn/api/v1/stats", timezone="UTC", **form)["groups"])
 
-    def dashboard(self, name: str) -> int:
-        """Returns the number of panels."""
-        values = partial(self._json, start=self.start, end=self.end)
-        paths = [f"loki/api/v1/label/{label}/values" for label in ("job", "__metric__")]
-        together([partial(values, path) for path in paths])
-        board = self._json(f"ui/{name}.json")
-        variables = {
-            variable["name"]: variable.get("allValue", ".+")
-            if variable["type"] == "query"
-            else variable.get("current", {}).get("value", "")
-            for variable in board["templating"]["list"]
-        }
+    def _services(self, route: str, **more: str) -> Any:
+        return self._json(f"sigyn/api/v1/services/{route}", start=self.start, end=self.end, **more)
 
-        def fill(string: re.Match[str]) -> str:
-            text = string[0][1:-1] if string[0][0] == "`" else json.loads(string[0])
-            filled = re.sub(r"\$\{?(\w+)(?::raw})?", lambda use: variables[use[1]], text)
-            return string[0] if filled == text else json.dumps(filled)
+    def _groups(self, query: str, **more: object) -> Any:
+        form = {"query": query, "start": self.start, "end": self.end, "state": "open", "offset": 0}
+        return self._json("sigyn/api/v1/errors", earlier="true", **form, **more)
 
-        def draw(panel: dict[str, Any]) -> None:
-            queries = [re.sub(STRING, fill, target["expr"]) for target in panel["targets"]]
-            together([partial(self._panel, panel["type"], query) for query in queries])
+    def _alerts(self) -> list[Callable[[], Any]]:
+        history = {"query": '{__alert__=~".+"}', "start": self.start - HISTORY, "end": self.end}
+        return [
+            partial(self._json, "sigyn/api/v1/incidents"),
+            partial(self._json, "loki/api/v1/query_range", limit=2000, **history),
+        ]
 
-        return len(together([partial(draw, panel) for panel in board["panels"]], workers=3))
-
-    def _panel(self, kind: str, query: str) -> None:
-        step = step_for(self.end - self.start, 60)
-        start = self.start // step * step
-        end = -(-self.end // step) * step
-        if kind == "logs":
-            query = query.replace(' |~ "(?i)"', "").replace(' | detected_level=~".*"', "")
-            self._export(query, start, end, limit=51)
-        elif kind == "timeseries":
-            query = re.sub(r"\[\$__auto\](?! offset)", r"\g<0> offset 1ns", query)
-            self._range(query.replace("$__auto", f"{step // MILLISECOND}ms"), start, end, step)
-        else:
-            self._instant(partial(query.replace, "$__range"), start, end)
+    def _translate(self, text: str, **more: object) -> str:
+        form = {"query": text, "start": self.start, "end": self.end, "describe": "true"} | more
+        return str(self._json("sigyn/api/v1/translate", **form)["query"])
 
     def _first_page(self, text: str) -> tuple[str, list[int], int]:
         """Returns the LogQL, the times of the lines, and the time from which they are complete."""
-        translate = partial(self._json, "sigyn/api/v1/translate", query=text, end=self.end)
-        query = translate(start=self.start)["query"]
+        query = self._translate(text)
         rows = self._export(query, self.first, self.end, limit=FIRST_PAGE_LINES, progress="true")
         times = [int(row["time"]) for row in rows if "id" in row]
         if not times:
             labels = partial(self._json, "loki/api/v1/labels?since=720h")
-            together([partial(translate, start=self.first, diagnose="true"), labels])
+            together([partial(self._translate, text, start=self.first, diagnose="true"), labels])
         if rows[-1]["next"] is None:
             return query, times, self.first
         return query, times, int(rows[-1].get("searched", self.end))

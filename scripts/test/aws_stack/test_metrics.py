@@ -126,9 +126,9 @@ class MetricsTest(ProcessTest):
         self.assertIn("InternalError", (self.directory / "logship.log").read_text())
         self.assertEqual(queried, {(target["namespace"], target["metricName"], target["statistic"]) for target in targets})
         charted = set()
-        for prefix, label, charts in re.findall(r'chartsOf\("\w+", "(\w+)", "(\w+)", (.*?)\]\),', Path(
-                ROOT, "Sources/Server/WebPage/page/dashboards/metrics.js").read_text(), re.DOTALL):
-            charted |= {(f"aws_{prefix}_{name}", label) for name in re.findall(r'(\w+): "', charts)}
+        source = Path(ROOT, "Sources/Server/WebPage/page/dashboards/shipped.js").read_text()
+        for prefix, label, charts in re.findall(r'"\w+",\s+"(\w+)",\s+"(\w+)",\s+\[(.*?)\],\s+\],', source, re.DOTALL):
+            charted |= {(f"aws_{prefix}_{name}", label) for name in re.findall(r'\["[^"]+", "(\w+)"', charts)}
         found = {(labels["__metric__"], *set(labels) - {"__metric__", "region"}) for labels, *_ in stored(self.server)}
         self.assertEqual(found, charted)
 

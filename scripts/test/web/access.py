@@ -73,7 +73,7 @@ def tenants(web):
     """where tenants are kept apart it asks for one, and keeps it in the address, and can switch to another"""
     server = web.server("tenants", auth_enabled=True)
     push(server, ["of a"], headers={"X-Scope-OrgID": "a"})
-    view = web.view(server.url, allow={401})
+    view = web.view(server.url + "/#/search", allow={401})
     page = view.page
     page.get_by_role("heading", name="Select tenant").wait_for()
     page.fill("#tenant", "a")

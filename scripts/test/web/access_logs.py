@@ -1,13 +1,10 @@
-"""The dashboard Requests, with the same ten requests in each format."""
+"""A service's page, with the same ten requests in each format."""
 
 import itertools
 import json
-import time
 
 import pytest
 from browser import push, shared, test
-
-from client import HOUR
 
 STATUSES = [200] * 7 + [404, 502, 502]
 COMMON = '10.0.0.7 - - [01/Mar/2026:10:00:03 +0000] "GET PATH HTTP/1.1" CODE 12'
@@ -53,58 +50,44 @@ def filled(web):
     server = web.server("access-logs")
     for service, template in (UNTIMED | TIMED).items():
         push(server, requests(template) + OTHER_LINES, {"service": service})
-    for name in ("nginx.log", "gunicorn.log"):
-        push(server, requests(COMBINED), {"service": "shop", "filename": name})
     return server
 
 
-def figures(view):
-    view.page.locator("button.stat").first.wait_for()
+def figures(view, server, service):
+    view.visit(f"{server.url}/#/services/{service}")
+    view.page.locator(".charts figcaption a").first.wait_for()
     view.settled()
-    assert view.texts("#dashboard .wrong") == []
-    return view.texts("button.stat")
+    assert view.texts(".services .problem") == []
+    return view.texts(".services > .charts figcaption > a")
+
+
+def is_near(text, milliseconds):
+    """Percentiles come from a histogram."""
+    return abs(float(text.removesuffix(" ms")) / milliseconds - 1) < 0.03
 
 
 @test
 @pytest.mark.parametrize("formats", [UNTIMED, TIMED], ids=["untimed", "timed"])
 def every_format(web, formats):
     """each format has the same counts, routes and latency"""
-    view = web.view(filled(web).url + "/#/dashboards/requests")
+    view = web.view("about:blank")
     for service in formats:
-        view.page.select_option("#variable-service", service)
-        last = "250 ms" if service in TIMED else "2"
-        assert figures(view) == ["10", "20%", "10%", last], service
-        assert "/orders/:id, 502" in view.texts(".panel th"), service
-        assert ("No durations" in view.page.inner_text(".board-note")) == (service in UNTIMED)
+        count, rate, *latency = figures(view, filled(web), service)
+        assert (count, rate) == ("10", "20%"), service
+        assert [is_near(text, 250) for text in latency] == [True] * (service in TIMED), service
+        assert "GET /orders/:id" in view.texts(".operations th a"), service
+        is_explained = "without a duration" in view.page.inner_text(".charts")
+        assert is_explained == (service in UNTIMED)
 
 
 @test
-def proxy_and_application(web):
-    """a sum of several logs says so, one can be selected, and a number leads to its lines"""
-    view = web.view(filled(web).url + "/#/dashboards/requests")
-    assert figures(view)[0] == "20"
-    assert "adds up 2 logs" in view.page.inner_text(".board-note")
-    view.page.select_option("#variable-log", label="nginx.log")
-    assert figures(view)[0] == "10"
-    assert view.violations() == []
-    view.page.get_by_label("Filter").fill("status>=400")
-    view.page.keyboard.press("Enter")
-    assert figures(view)[0] == "3"
-    view.page.locator("button.stat").nth(1).click()
-    view.rows(2)
-    assert len(view.texts("#lines .line")) == 2
-
-
-@test
-def scanned_for_a_day(web):
-    """thousands of routes and malformed requests count, and a long range offers a quiet service"""
+def scanned(web):
+    """thousands of paths that do not exist are requests, but no routes"""
     server = web.server("scanned")
     template = COMBINED.replace("CODE", "404") + " rt=0.250"
     words = map("".join, itertools.product("abcdefghij", repeat=4))
     lines = [template.replace("PATH", f"/{word}") for word in itertools.islice(words, 3000)]
-    push(server, [*lines, template.replace("GET PATH HTTP/1.1", r"\x16\x03")], {"service": "edge"})
-    push(server, [(time.time_ns() - 5 * HOUR, lines[0])], {"service": "quiet"})
-    view = web.view(server.url + "/#/dashboards/requests?t=24h")
-    assert figures(view) == ["3,001", "0%", "100%", "250 ms"]
-    view.page.select_option("#variable-service", "quiet")
-    assert figures(view)[0] == "1"
+    push(server, lines, {"service": "edge"})
+    view = web.view("about:blank")
+    assert figures(view, server, "edge")[:2] == ["3,000", "0%"]
+    assert len(view.texts(".operations tbody tr")) <= 1

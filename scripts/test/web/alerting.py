@@ -41,7 +41,7 @@ def alerts_are_silenced(web):
     server = web.server("alerting", ruler={"chat_url": f"http://127.0.0.1:{free_port()}/hook"})
     push(server, ["a line"])
     load(server, {"alert": "Down", "expr": "vector(1)", "labels": {"note": '<b>"x"</b>'}}, {"alert": "Blind", "expr": '{a="b"}'})
-    view = web.view(server.url, allow=(400, 502))
+    view = web.view(server.url + "/#/search", allow=(400, 502))
     await_text(server, "/sigyn/api/v1/receivers", '"err"')
     page = view.page
     page.reload()
@@ -203,7 +203,7 @@ def alerts_are_marked(web):
     ]
     push(server, [*changes, (now - MINUTE, "no JSON")], {"__alert__": "Past", "shop": "<b>north</b>"})
     push(server, [change(6, "firing")], {"__alert__": "Gone"})
-    view = web.view(server.url)
+    view = web.view(server.url + "/#/search")
     page = view.page
     page.locator("#firings button").first.wait_for()
     spans = page.eval_on_selector_all("#firings i", "all => all.map(({style}) => [parseFloat(style.left), 100 - parseFloat(style.right)])")

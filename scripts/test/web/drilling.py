@@ -1,4 +1,4 @@
-"""From a symptom to its cause by clicks: splits, percentiles, slowest lines, patterns, alerts, saved queries, refresh and dashboards."""
+"""From a symptom to its cause by clicks: splits, percentiles, slowest lines, patterns, alerts, saved queries and refresh."""
 
 import time
 
@@ -98,58 +98,12 @@ def saved_and_refreshed(web):
     page.get_by_label("Name for this search").fill("mine")
     page.keyboard.press("Enter")
     page.locator(".saved .query", has_text="mine").wait_for()
-    view.visit(source.url)
+    view.visit(source.url + "/#/search")
     view.rows()
     page.click("#history")
     page.locator(".saved .query", has_text="mine").click()
     view.settled()
     assert page.input_value("#query") == '{service="test"} != "x"'
-
-
-@test
-def dashboards(web):
-    """every panel of the four dashboards has data, variables apply, and a click leads to a panel's lines"""
-    view = web.view(web.demo().url)
-    page = view.page
-    view.rows()
-    view.allowed.add(400)
-    page.click("#dashboards")
-    for name in ("logs", "errors", "cloudfront", "alb"):
-        page.click(f"#board-{name}")
-        page.locator(f"#dashboard[data-name={name}]").wait_for()
-        view.settled()
-        assert page.locator(".panel").count() == page.locator(".panel:has(button.stat, svg, table, .row)").count() > 4, page.inner_text(
-            "#dashboard"
-        )
-    for text in ("status>=500", "a=~(", ""):
-        page.fill("#variable-filters", text)
-        page.keyboard.press("Enter")
-        if text == "a=~(":
-            page.locator("#notice", has_text="Invalid filter").wait_for()
-            continue
-        view.settled()
-        total, share = view.texts("button.stat")[:2]
-        assert (share == "100%") == bool(text)
-        assert sum(int(count.replace(",", "")) for count in page.locator(".legend").first.locator("b").all_inner_texts()) == int(
-            total.replace(",", "")
-        )
-    page.fill("#variable-path", '/api/cart|"\\\\`')
-    page.keyboard.press("Enter")
-    view.settled()
-    table = page.locator(".panel", has_text="Most requested paths")
-    assert table.locator("tbody th").all_inner_texts() == ["/api/cart"]
-    # A range that does not move, so that the counts are equal.
-    page.get_by_role("button", name="Zoom out").click()
-    view.settled()
-    count = int(table.locator("td").inner_text().replace(",", ""))
-    table.get_by_role("button", name="/api/cart").click()
-    counted(view, count)
-    page.go_back()
-    view.settled()
-    page.locator(".legend button", has_text="2xx").click()
-    view.rows()
-    view.settled()
-    assert 'class="2xx"' in page.input_value("#query") and set(view.texts("#lines .level")) == {"info"}
 
 
 @test

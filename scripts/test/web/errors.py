@@ -10,7 +10,7 @@ def errors_without_level(web):
     server = web.server("errors-unleveled")
     texts = ["started", "was OOMKilled", "level=info timed out", "level=crit down", "stopped"]
     push(server, [f"{text} duration={index + 2}s" for index, text in enumerate(texts)])
-    view = web.view(server.url)
+    view = web.view(server.url + "/#/search")
     formatted = '{service="test"} | line_format "it failed"'
     for search, more in (formatted, {}), ("", {"live": 1}), ("", {"order": "up:duration"}):
         view.visit(address(server, search, **more))

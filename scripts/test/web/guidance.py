@@ -61,8 +61,8 @@ def empty_pages(web):
     url = web.server("unused").url
     view = web.view(url)
     steps = [
-        ("dashboard=logs", "send logs", "Waiting for a line"),
-        ("dashboard=requests", "send the logs", "Waiting for a line"),
+        ("/services", "Send your first logs", "Waiting for a line"),
+        ("dashboard=alb", "send logs", "Waiting for a line"),
         ("dashboard=metrics", "Record a series", None),
         ('q=rate({a="b"}[1m])', "send logs", "Waiting for a line"),
         ("page=usage", "Send logs", "Waiting for a line"),

@@ -82,6 +82,13 @@ def dashboard(view):
     view.settled()
 
 
+def shown(selector):
+    def act(view):
+        view.page.locator(selector).first.wait_for()
+        view.settled()
+    return act
+
+
 def new_alert(view):
     tools(view)
     view.page.click("#alert")
@@ -177,29 +184,32 @@ def states(web):
     rules(demo)
     checkout = '{service="checkout"} |= "failed" | json | status >= 500'
     return [
-        ("lines", demo.url, lines, ()),
+        ("lines", demo.url + "/#/search", lines, ()),
         ("filtered", address(demo, checkout, c="status,error"), lines, ()),
         ("plain", address(demo, "status>=500 -healthcheck", c="path,status", order="by:status"), with_logql, ()),
         ("open", address(demo, checkout), opened, ()),
         ("around", address(demo, checkout), around, ()),
-        ("wrapped", demo.url, wrapped, ()),
-        ("fields", demo.url, fields, ()),
-        ("patterns", demo.url, patterns, ()),
+        ("wrapped", demo.url + "/#/search", wrapped, ()),
+        ("fields", demo.url + "/#/search", fields, ()),
+        ("patterns", demo.url + "/#/search", patterns, ()),
         ("split", address(demo, '{job="aws_alb"}', split="path"), lines, ()),
         ("access-logs", address(demo, '{job="aws_alb"}'), lines, ()),
         ("pino", address(oncall.server(web), oncall.PINO), lines, ()),
         ("stack-trace", address(oncall.server(web), '{service_name="java-json"}'), stack_trace, ()),
         ("dashboard", demo.url + "/#/dashboards/alb", dashboard, ()),
-        ("dashboard-logs", demo.url + "/#/dashboards/logs", dashboard, ()),
+        ("dashboards", demo.url + "/#/dashboards", shown(".board-list"), ()),
+        ("home", demo.url, shown(".health-table"), ()),
+        ("service", demo.url + "/#/services/checkout?t=1h", shown(".chart-plot"), ()),
+        ("route", demo.url + "/#/services/checkout?t=1h&operation=POST+/api/cart", shown(".examples"), ()),
         ("new-alert", address(demo, checkout), new_alert, ()),
-        ("saved", demo.url, panel("#history"), ()),
-        ("help", demo.url, menu_item("Query help"), ()),
-        ("find", demo.url, finding, ()),
-        ("times", demo.url, panel("#time"), ()),
-        ("columns", demo.url, panel("#columns"), ()),
-        ("export", demo.url, panel("#export"), ()),
-        ("more", demo.url, panel("#more"), ()),
-        ("keys", demo.url, menu_item("Keyboard shortcuts"), ()),
+        ("saved", demo.url + "/#/search", panel("#history"), ()),
+        ("help", demo.url + "/#/search", menu_item("Query help"), ()),
+        ("find", demo.url + "/#/search", finding, ()),
+        ("times", demo.url + "/#/search", panel("#time"), ()),
+        ("columns", demo.url + "/#/search", panel("#columns"), ()),
+        ("export", demo.url + "/#/search", panel("#export"), ()),
+        ("more", demo.url + "/#/search", panel("#more"), ()),
+        ("keys", demo.url + "/#/search", menu_item("Keyboard shortcuts"), ()),
         ("admin", demo.url + "/#/admin", lambda view: view.page.get_by_text("Free disk").wait_for(), ()),
         ("send", demo.url + "/#/send/files", lambda view: view.page.locator(".arrival b").wait_for(), ()),
         ("manual", demo.url + "/#/manual/start/production", lambda view: view.page.locator(".manual").wait_for(), ()),
@@ -208,8 +218,8 @@ def states(web):
         ("alerts", demo.url + "/#/alerts", alerts, ()),
         ("silence", demo.url + "/#/alerts?silence=%7Balertname%3D%22PaymentsFail%22%7D", alerts, ()),
         ("changes", address(demo, checkout), changes, ()),
-        ("delete", demo.url, menu_item("Delete matching logs", re.compile(r"Delete [\d,]+ lines")), ()),
-        ("completion", demo.url, completing, (400,)),
+        ("delete", demo.url + "/#/search", menu_item("Delete matching logs", re.compile(r"Delete [\d,]+ lines")), ()),
+        ("completion", demo.url + "/#/search", completing, (400,)),
         ("mistake", address(demo, '{service="checkout"} |= |= "x"'), mistaken, (400,)),
         ("live", address(demo, ALL, live=1), live, ()),
         ("chart", address(demo, 'sum by (service) (rate({service=~".+"}[5m]))'), chart, ()),
@@ -248,14 +258,18 @@ def looks(web):
 @pytest.mark.readme
 @test
 def readme(web):
-    """the README's pictures of the demo: a search and the errors"""
+    """the README's pictures of the demo: the home page, a service, a search and the errors"""
     demo = web.demo("--monitoring", ruler={"directory": ROOT + "/scripts/demo/rules"})
-    until(lambda: {"CouponErrors", "NewError"} <= {alert["alertname"] for alert in demo.alerts()}, "the demo's alerts fire")
+    until(lambda: {"ServiceOutage", "NewError"} <= {alert["alertname"] for alert in demo.alerts()}, "the demo's alerts fire")
 
     def save(view, name):
         view.page.mouse.move(0, 0)
         view.page.screenshot(path="%s/docs/images/%s.png" % (ROOT, name))
 
+    for name, path, selector in ("home", "", ".ongoing"), ("service", "/checkout", ".chart-plot"):
+        view = web.view(f"{demo.url}/#/services{path}?t=1h", 1360, 860)
+        shown(selector)(view)
+        save(view, name)
     view = web.view(address(demo, "status>=500"), 1360, 730)
     lines(view)
     view.page.locator("#lines > .row:nth-child(n+4)", has_text="request failed").first.locator(".line").click()

@@ -56,7 +56,7 @@ def fired(dialog, times, text):
 @test
 def question_error_rate(web):
     """an alert on each service's error rate takes five actions on a phone, and spares one failure of two"""
-    view = web.view(shop(web).url, 390, 720)
+    view = web.view(shop(web).url + "/#/search", 390, 720)
     page, dialog = view.page, view.page.get_by_role("dialog")
     view.rows()
     click(page, "Tools")
@@ -210,7 +210,7 @@ def question_slowest_statements(web):
     push(server, ["[1] LOG:  checkpoint starting", *lines])
     term = 'extract:"duration: <duration_ms> ms"'
     for width, height in SIZES:
-        view = web.view(server.url, width, height)
+        view = web.view(server.url + "/#/search", width, height)
         page = view.page
         view.rows()
         view.settled()
@@ -315,7 +315,7 @@ def question_many_requests(web):
             for n in range(2200)
         ]
         push(server, lines, {"service": name})
-    view = web.view(server.url)
+    view = web.view(server.url + "/#/search")
     view.rows()
     for count in (85, 600, 2100):
         view.ask(f"service=request_id n<{count}")
@@ -382,16 +382,16 @@ def question_names(web):
 
 @test
 def question_navigation(web):
-    """every page has the same navigation, and a readable range on a phone; dashboards without data are not offered"""
+    """every page has the same navigation, and a readable range on a phone"""
     server = web.server("navigation")
     push(server, ["a line"])
     load(server, {"alert": "Commented", "expr": "# why\nvector(0) > 1"})
     for width, height in SIZES:
-        view = web.view(server.url, width, height)
+        view = web.view(server.url + "/#/search", width, height)
         page = view.page
         view.rows()
         top = page.locator("#pages").bounding_box()["y"]
-        for name in ("Dashboards", "Admin", "Alerts", "Search"):
+        for name in ("Services", "Dashboards", "Admin", "Alerts", "Search"):
             page.locator("#pages").get_by_role("link", name=name).click()
             page.locator("#pages [aria-current=true]", has_text=name).wait_for()
             view.settled()
@@ -403,7 +403,6 @@ def question_navigation(web):
                     == "# why\nvector(0) > 1"
                 )
             web.picture(view, f"page-{name}-{width}")
-        assert view.texts("#boards a") == ["Logs", "Requests", "Service health"]
 
 
 @test

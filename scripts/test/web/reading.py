@@ -13,7 +13,7 @@ ALL = '{service_name=~".+"}'
 def first_line(web):
     """an empty store says how to push, and the first line opens the view"""
     server = web.server("empty")
-    view = web.view(server.url)
+    view = web.view(server.url + "/#/search")
     view.page.get_by_role("heading", name="No logs yet").wait_for()
     view.page.get_by_role("link", name="Send your first logs").click()
     view.page.get_by_role("button", name="Send from here").click()
@@ -27,7 +27,7 @@ def rejected_push(web):
     """an empty store says that a push was rejected, and why"""
     server = web.server("rejecting")
     assert server.push([(1, {"service": "test"}, "too old")]).status == 400
-    page = web.view(server.url).page
+    page = web.view(server.url + "/#/search").page
     page.get_by_text("1 push was rejected").wait_for()
     page.get_by_role("link", name="Show why").click()
     page.get_by_role("region", name="Rejected pushes").get_by_text("reject_old_samples_max_age").first.wait_for()
@@ -37,7 +37,7 @@ def rejected_push(web):
 def first_line_of_others(web):
     """a line that somebody else pushes opens the view too"""
     server = web.server("empty-too")
-    view = web.view(server.url)
+    view = web.view(server.url + "/#/search")
     view.page.get_by_role("heading", name="No logs yet").wait_for()
     push(server, ["from elsewhere"])
     view.rows()
@@ -467,7 +467,7 @@ def without_server(web):
     """when the server goes away, what is there stays, and it goes on when it is back"""
     server = web.server("away")
     push(server, ["here"])
-    view = web.view(server.url, allow={0, 503})
+    view = web.view(server.url + "/#/search", allow={0, 503})
     page = view.page
     view.rows()
     view.settled()

@@ -60,7 +60,9 @@ def frozen_server(web):
     node = server(web)
     urls = [address(node, "app=shop"), address(node, "app=shop", live=1)]
     views = [web.view(node.url) for _ in range(3)]
-    for view, url in zip(views, [*urls, f"{node.url}/#/dashboards?var-wall=1"], strict=True):
+    for view, url in zip(
+        views, [*urls, f"{node.url}/#/dashboards/metrics?var-wall=1"], strict=True
+    ):
         view.page.clock.install()
         view.visit(url)
         view.settled()

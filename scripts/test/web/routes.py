@@ -22,7 +22,7 @@ RELEASED = {
     f"{SHOP}&trace=r-17+request_id": "search?q=r-17&trace=r-17&t=1h",
     "trace=r-17": "search?q=r-17&trace=r-17&t=1h",
     f"{DAY}&changes=1-17": f"search?changes=1-17&{DAY}",
-    "q=service=api&view=errors": "search?q=service=api&view=errors&t=1h",
+    "q=service=api&view=errors": "errors?q=service=api&t=1h",
     "q=error:0123456789abcdef%40api": "search?q=error:0123456789abcdef@api&t=1h",
     # Written by logq, by /explore and in notifications.
     f"q={SELECTOR}%20%7C%20json&{LONG_DAY}&org=a%20b": f"search?{SHOP}+|+json&{DAY}&org=a+b",
@@ -31,7 +31,10 @@ RELEASED = {
     "page=alerts&org=a": "alerts?t=1h&org=a",
     f"page=alerts&silence={SELECTOR}": "alerts?silence={app=%22shop%22}&t=1h",
     # Other pages.
-    f"{LEFTOVER}&t=3h&dashboard=alb&var-a=1&var-a=2": "dashboards/alb?var-a=1&var-a=2&t=3h",
+    f"{LEFTOVER}&t=3h&dashboard=alb&var-lb=a": "dashboards/alb?var-filter=lb==%22a%22&t=3h",
+    "dashboard=logs": "services?t=1h",
+    "dashboard=requests&var-service=api&t=3h": "services/api?t=3h",
+    "/dashboards/errors?var-filters=pay": "errors?q=pay&t=1h",
     f"dashboard={BOARD}&refresh=30s&var-wall=1": f"dashboards/{BOARD}?refresh=30s&var-wall=1&t=1h",
     "dashboard=first": "dashboards?t=1h",
     f"{LEFTOVER}&t=7d&page=errors": "errors?t=7d",
@@ -141,25 +144,25 @@ def own_state(web):
 
 @test
 def dashboard_link(web):
-    """a dashboard's link has its filter, tenant and absolute range, and no search"""
+    """a dashboard's link has its filter and tenant, follows the present, and has no search"""
     url = address(server(web), "ann@example.com", org="a")
     view = web.view(url, permissions=["clipboard-read", "clipboard-write"], allow={401})
     page = view.page
     view.rows()
     page.click("#dashboards")
-    page.click("#board-errors")
-    view.wait("location.hash === '#/dashboards/errors?t=1h&org=a'")
+    page.click("#board-alb")
+    view.wait("location.hash === '#/dashboards/alb?t=1h&org=a'")
     view.settled()
-    page.fill("#variable-filters", "pay")
+    page.fill("#variable-filter", "pay")
     page.keyboard.press("Enter")
     view.settled()
     page.get_by_role("button", name="Copy link").click()
     view.toast("Link copied")
     link = page.evaluate("navigator.clipboard.readText()")
-    assert "/#/dashboards/errors?var-filters=pay&from=" in link and "ann" not in link
+    assert "/#/dashboards/alb?var-filter=pay&t=1h&" in link and "ann" not in link
     # The choice of a tenant keeps the address.
     view.visit(link.removesuffix("&org=a"), allow={401})
     page.fill("#tenant", "b")
     page.keyboard.press("Enter")
-    view.until(lambda: page.input_value("#variable-filters") == "pay", "the filter is kept")
+    view.until(lambda: page.input_value("#variable-filter") == "pay", "the filter is kept")
     view.until(lambda: page.url == link.replace("org=a", "org=b"), "the address is kept")

@@ -56,13 +56,13 @@ def benchmark_requests(web):
     stats = "* | stats count() by service"
     texts = "", "rare", "absent", "n>=500"
     actions = [("search", text, address(server, text, t="24h")) for text in texts] + [
-        ("errors", "", address(server, "", t="24h", view="errors")),
+        ("errors", "", server.url + "/#/errors"),
         ("stats", stats, address(server, stats, t="24h")),
-        ("dashboard", "logs", server.url + "/#/dashboards/logs?t=24h"),
-        ("dashboard", "errors", server.url + "/#/dashboards/errors?t=24h"),
+        ("home", "", server.url + "/#/services"),
+        ("service", "test", server.url + "/#/services/test"),
     ]
     unrelated = re.compile(
-        r"(\.(js|css|svg)|/(session|count|silences|rejections|dashboards|notifications))$"
+        r"(\.(js|css|svg)|/(session|count|silences|rejections|alerts|agents|notifications))$"
     )
     for method, text, url in actions:
         model = Page(urlsplit(server.url).port, end, 24 * HOUR)

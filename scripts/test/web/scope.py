@@ -13,12 +13,12 @@ ERRORS = ["level=error cart not found", "level=crit till is down", "cart was OOM
 OTHERS = ["level=info cart not found", "level=info till timed out", "cart was started"]
 
 
-def errors_tab(web, service, search):
-    """Returns a server with a new service, and the Errors tab of a search."""
+def errors_of(web, service, search):
+    """Returns a server with a new service, and a search for its errors."""
     server = web.server("scope")
     push(server, ERRORS + OTHERS, {"service_name": service})
-    view = web.view(address(server, search, view="errors"))
-    view.page.locator("#errors tbody tr").first.wait_for()
+    view = web.view(address(server, search))
+    view.rows()
     view.settled()
     return server, view
 
@@ -48,45 +48,34 @@ def erasing_actions(view):
 
 @test
 def scope_of_deletes(web):
-    """a delete on the Errors tab erases only the errors that it lists"""
+    """a delete erases only the lines that are shown, whatever has been typed since"""
     for service, search, erased in (
-        ("a", "service=a", ERRORS),
-        ("b", "service=b found OR till", ERRORS[:2]),
-        ("c", '{service_name="c"} != "till" # why', ERRORS[::2]),
-        ("d", '{service_name="d"} | drop detected_level | line_format "it failed"', ERRORS),
+        ("a", "is:error service=a", ERRORS),
+        ("b", "is:error service=b found OR till", ERRORS[:2]),
+        ("c", '{service_name="c"} != "till" | errors # why', ERRORS[::2]),
     ):
-        server, view = errors_tab(web, service, search)
-        assert sum(map(int, view.texts("#errors td.count"))) == len(erased), search
+        server, view = errors_of(web, service, search)
+        assert len(view.texts("#lines .line")) == len(erased), search
         view.page.fill("#query", "")
         delete(view)
         left = server.lines(f'{{service_name="{service}"}}')
         assert set(left) == set(ERRORS + OTHERS) - set(erased), (search, left)
 
-    server, view = errors_tab(web, "e", "service=e cart OR till")
-    view.page.get_by_role("link", name="till is down").click()
-    view.page.get_by_title("Show these lines").click()
-    view.page.click("#tab-errors")
-    view.settled()
-    delete(view)
-    assert set(server.lines('{service_name="e"}')) == set(ERRORS + OTHERS) - {ERRORS[1]}
-
 
 @test
-def scope_of_states(web):
-    """while the Errors tab hides a resolved error, nothing offers to erase or export it"""
-    _, view = errors_tab(web, "states", "service=states")
-    view.page.locator("tbody .resolution").first.click()
-    view.page.locator("#export").wait_for(state="hidden")
-    assert erasing_actions(view) == 0
-    view.page.click("#filter-all")
-    view.page.locator("#export:enabled").wait_for()
+def scope_of_inbox(web):
+    """the inbox hides resolved errors, so nothing there offers to erase its search"""
+    _, view = errors_of(web, "states", "is:error service=states")
     assert erasing_actions(view) == 2
+    view.page.click("#tab-errors")
+    view.page.locator(".inbox tbody tr").first.wait_for()
+    assert erasing_actions(view) == 0
 
 
 @test
 def scope_of_errors(web):
-    """on the Errors tab, masks, exports, alerts, saved searches, panels and tails take errors"""
-    server, view = errors_tab(web, "shop", "service=shop")
+    """masks, exports, alerts, saved searches, panels and tails take the shown search"""
+    server, view = errors_of(web, "shop", "is:error service=shop")
     page = view.page
     page.context.grant_permissions(["clipboard-read", "clipboard-write"])
     choose(view, "#more", "Mask text")
@@ -98,7 +87,7 @@ def scope_of_errors(web):
     page.click("#export")
     with page.expect_download() as download:
         web.picture(view, "export-errors")
-        page.get_by_role("button", name="Raw lines").click()
+        page.get_by_role("button", name="Raw lines").first.click()
     assert Path(download.value.path()).read_text().splitlines() == ERRORS
     choose(view, "#export", "Copy as a logq command")
     view.toast("Command copied")
@@ -124,7 +113,8 @@ def scope_of_errors(web):
     assert page.locator(".panel .row").count() == len(ERRORS)
 
     page.go_back()
-    page.locator("#errors").wait_for()
+    view.rows()
+    view.settled()
     page.click("#live")
     view.wait("document.getElementById('found').textContent.startsWith('Live')")
     view.rows(len(ERRORS))
@@ -136,7 +126,7 @@ def scope_keeps_meaning(web):
     """a search keeps its meaning when it is narrowed to its errors, or to one group"""
     server = web.server("scope-meaning")
     push(server, [ERRORS[0], OTHERS[0]], {"service_name": "shop", "trace_id": ID})
-    view = web.view(server.url)
+    view = web.view(server.url + "/#/search")
     formatted = '{service_name="shop"} | line_format "x"'
     for search in "", "*", "not found", ID, "cart OR a AND b", '|= "cart"', formatted:
         view.visit(address(server, search, view="errors"))

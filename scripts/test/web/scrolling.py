@@ -37,7 +37,7 @@ def first_row_of_lines(web):
 @test
 def first_row_of_tables(web):
     """new patterns, errors, stats and completions begin at their first row"""
-    view = web.view(varied(web).url, height=500)
+    view = web.view(varied(web).url + "/#/search", height=500)
     for box, search in ("patterns", ""), ("errors", ""), ("chart", "| stats count() by service"):
         view.visit(address(varied(web), search, view=box))
         view.page.locator(f"#{box} tbody tr").first.wait_for()
@@ -60,11 +60,16 @@ def first_row_of_pages(web):
     view = web.view(f"{server.url}/#/dashboards/{board}", height=400)
     page = view.page
     page.locator(".panel table").wait_for()
-    for box, name in (".panel > :last-child", "Zoom out"), ("#dashboard", "Service health"):
-        scroll(view, box)
-        page.locator("#dashboard, #boards").get_by_text(name, exact=True).click()
-        view.settled()
-        assert position(view, box) == 0, box
+    scroll(view, ".panel > :last-child")
+    page.click("#board-menu")
+    page.get_by_role("button", name="Zoom out").click()
+    view.settled()
+    assert position(view, ".panel > :last-child") == 0
+    scroll(view, "#dashboard")
+    page.evaluate("location.hash = '#/dashboards/alb'")
+    page.get_by_role("heading", name="Load balancers").wait_for()
+    view.settled()
+    assert position(view, "#dashboard") == 0
     view.visit(f"{server.url}/#/usage")
     page.locator("#usage table").first.wait_for()
     scroll(view, "#usage")

@@ -91,7 +91,7 @@ def other_products(web):
 @test
 def first_view(web):
     """B4: the first view has an empty box with the hint, over all lines; on a phone, controls leave two thirds for the lines"""
-    view = web.view(server(web).url, 390, 844)
+    view = web.view(server(web).url + "/#/search", 390, 844)
     page = view.page
     view.rows()
     assert typed(view) == "" and "status>=500" in page.get_attribute("#query", "placeholder") and "q=" not in page.url
@@ -229,14 +229,13 @@ def dashboard_filter_is_a_search(web):
     push(source, [json.dumps({"level": "error", "status": status}) for status in (502, 502, 500)], {"service": "checkout"})
     push(source, ["level=error status=502 msg=declined"], {"service": "payments"})
     push(source, ["level=error"], {"service": "balancer"}, metadata={"status": "502"})
-    view = opened(web, "", source)
-    view.page.click("#dashboards")
-    view.page.click("#board-errors")
-    view.page.locator("#dashboard[data-name=errors]").wait_for()
-    for text, count in [("status=502", "4"), ("DECLINED", "1"), ("service=checkout, status>=500", "3")]:
-        view.page.fill("#variable-filters", text)
+    board = {"name": "Counts", "panels": [{"title": "Errors", "query": "is:error | stats count()"}]}
+    saved = json.loads(source.send("POST", "/sigyn/api/v1/dashboards", board).checked("the dashboard"))
+    view = web.view(f"{source.url}/#/dashboards/{saved['id']}")
+    for text, count in [("status=502", "4"), ("DECLINED", "1"), ("service=checkout status>=500", "3")]:
+        view.page.fill("#variable-filter", text)
         view.page.keyboard.press("Enter")
-        view.wait("count => document.querySelector('button.stat')?.textContent === count", count)
+        view.wait("count => document.querySelector('.stats-numbers b')?.textContent === count", count)
 
 
 @test
@@ -277,7 +276,7 @@ def empty_result_explained(web):
     """an empty result offers the range that has logs, however old, and the nearest name"""
     source = web.server("old-file", limits={"reject_old_samples": False})
     push(source, [(time.time_ns() - 400 * 86_400_000 * MS, "msg=paid status=200")])
-    view = web.view(source.url)
+    view = web.view(source.url + "/#/search")
     page = view.page
     page.get_by_role("button", name="Show the day of that line").click()
     counted(view, 1)

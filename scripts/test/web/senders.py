@@ -12,7 +12,7 @@ HOSTILE = "<img src=x onerror=alert(1)>"
 
 @test
 def services_and_agents(web):
-    """Admin shows a failing source, a late and a rejected service, and forgets a stopped agent"""
+    """the home page shows a late and a rejected service, and leads to a failing source"""
     server = web.server("senders")
     now = time.time_ns()
     times = {"shop": now, "cloudfront": now - 480 * SECOND, HOSTILE: 1}
@@ -28,13 +28,16 @@ def services_and_agents(web):
     until(lambda: len(server.get(SIGYN + "agents")["agents"]), equals=2)
 
     for width in (1280, 390):
-        view = web.view(server.url + "/#/admin/services", width=width, height=1200)
+        view = web.view(server.url, width=width, height=1200)
         page = view.page
-        page.get_by_role("region", name="Failures").get_by_text(path).wait_for()
-        rows = view.texts("[aria-label=Services] tbody tr")
-        assert rows[0].startswith(HOSTILE), rows
+        page.locator(".health-table").wait_for()
+        rows = view.texts(".health-table tbody tr")
+        assert rows[0].startswith("Degraded" + HOSTILE), rows
         assert "reject_old_samples_max_age" in rows[0], rows
-        assert len(view.texts("[data-label=Lateness] .warn")) == 1
+        assert sum("arrive 8 min late" in row for row in rows) == 1, rows
+        assert not view.violations()
+        page.locator(".caution", has_text="1 agent cannot").get_by_role("link").click()
+        page.get_by_role("region", name="Failures").get_by_text(path).wait_for()
         assert not view.violations()
         web.picture(view, f"services-{width}")
     page.get_by_role("button", name="Forget web-2").click()

@@ -56,17 +56,15 @@ def requests_first(web):
 
 @test
 def readable_dashboard(web):
-    """B7: the dashboard draws errors as bars, heads durations without a unit, and groups paths that differ only in IDs"""
+    """B7: the dashboard names failures as the other pages do, and groups paths that differ only in IDs"""
     view = web.view(server(web).url + "/#/dashboards/alb")
     page = view.page
     page.locator(".panel").first.wait_for()
     view.settled()
-    errors = page.locator(".panel", has_text="Load balancer and target errors")
-    assert errors.locator("path.stacked").count() == 1 and errors.locator("path.series").count() == 0
-    assert page.locator(".panel", has_text="Slowest paths").locator("thead th").all_inner_texts() == ["route", "p95"]
-    paths = page.locator(".panel", has_text="Most requested paths")
-    assert paths.locator("tbody th").all_inner_texts() == ["/orders/:id/items/:id", "/api/v2/cart"]
-    paths.get_by_role("button", name="/orders/:id").click()
+    assert page.locator(".panel", has_text="Failure rate").locator("b").inner_text() == "25%"
+    routes = page.locator(".panel", has_text="Busiest routes")
+    assert routes.locator("td.group").all_inner_texts() == ["GET /orders/:id/items/:id", "GET /api/v2/cart"]
+    routes.get_by_role("button", name="/orders/:id").click()
     counted(view, 3)
 
 
@@ -87,4 +85,4 @@ def docker_fields(web):
         filter_by(view, "shop")
         counted(view, 2)
         assert sorted(view.page.eval_on_selector_all("#lines > .row", "rows => rows.map((row) => row.entry.text)")) == sorted(lines[2:])
-    assert view.page.input_value("#query") == 'paid shop=="b"'
+    assert view.page.input_value("#query") == 'paid shop=b'

@@ -92,6 +92,38 @@ def reduce(web):
 
 
 @test
+def apply_and_retain(web):
+    """usage: a rule is applied and switched off, and retention is set beside it"""
+    server = web.server("applying")
+    probes = [f"GET /health probe={index * 7919} has returned 200" for index in range(200)]
+    push(server, probes)
+    view = web.view(server.url + "/#/usage", allow={400})
+    page = view.page
+    loaded(view)
+    page.get_by_role("row", name="/health").get_by_role("button", name="Reduce").click()
+    page.get_by_label("Action").select_option(label="Drop all")
+    page.get_by_text("would have dropped 200 of 200 lines").wait_for()
+    page.get_by_role("button", name="Apply").click()
+    page.get_by_role("button", name="Switch off").wait_for()
+    push(server, probes[:5])
+    assert len(server.lines('{service="test"}', limit=500)) == 200
+    page.get_by_role("button", name="Switch off").click()
+    page.get_by_role("button", name="Switch on").wait_for()
+    push(server, probes[:5])
+    assert len(server.lines('{service="test"}', limit=500)) == 205
+
+    loaded(view)
+    page.get_by_role("button", name="Change retention").click()
+    for period, outcome in ("3m", "minutes"), ("40d", "Lines are kept for 40d"):
+        page.get_by_label("Keep lines for").fill(period)
+        page.get_by_role("button", name=f"Delete lines older than {period}").click()
+        page.get_by_text(outcome).wait_for()
+    loaded(view)
+    assert view.violations() == []
+    web.picture(view, "usage-applied")
+
+
+@test
 def reduce_spares_errors(web):
     """usage: the active rules are listed; a pattern's rule has only its lines, and spares errors unless told otherwise"""
     rule = {"name": "noise", "action": "sample", "rate": 0.1, "selector": '{app="noisy"}'}
@@ -119,7 +151,7 @@ def unqueried(web):
         push(server, ["a line"], {"service": service})
     server.lines('{service="read"}')
     # The first page shows all services, which must not count.
-    view = web.view(server.url)
+    view = web.view(server.url + "/#/search")
     view.rows(2)
     view.settled()
     view.visit(server.url + "/#/usage")
@@ -134,7 +166,7 @@ def running_queries(web):
     server = web.server("running")
     push(server, ["a line"])
     tail = server.tail(query='{service="test"} |= "<b>"')
-    view = web.view(server.url)
+    view = web.view(server.url + "/#/search")
     page = view.page
     view.rows()
     view.settled()
@@ -174,7 +206,7 @@ def audit_log(web):
     server = web.server("audited", auth={"credentials_file": web.write("auditor.yaml", {"credentials": [credential]})})
     headers = {"Authorization": "Bearer secret"}
     push(server, ["an ordinary line"], headers=headers)
-    view = web.view(server.url, extra_http_headers=headers)
+    view = web.view(server.url + "/#/search", extra_http_headers=headers)
     page = view.page
     view.rows()
     page.click("#admin")

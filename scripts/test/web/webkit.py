@@ -68,7 +68,7 @@ def walk_in_webkit(web):
     """B3: in WebKit: search, open a line, context, trace, patterns, compare, live tail and a dashboard"""
     server = web.demo()
     with webkit(web) as browser:
-        browser.call("/url", {"url": server.url})
+        browser.call("/url", {"url": server.url + "/#/search"})
         browser.wait("document.querySelector('#legend button')")
         if browser.run("document.getElementById('fields').hidden"):
             browser.act("#fields-open")
@@ -103,7 +103,13 @@ def walk_in_webkit(web):
         headline = browser.run("document.getElementById('query').value").split('"')[1]
         push(server, [f'{{"level":"error","msg":"{headline}","status":599}}'], {"service": "checkout"})
         browser.wait("document.querySelector('#lines > .row:last-child')?.textContent.includes('status=599')")
+        browser.act("#services")
+        browser.wait("document.querySelector('.health-table a')")
+        browser.act(".health-table th a", text="checkout")
+        browser.wait("document.querySelectorAll('.charts .chart-plot').length === 4")
         browser.act("#dashboards")
-        browser.wait("document.querySelectorAll('.panel svg').length >= 5")
+        browser.wait("document.getElementById('board-alb')")
+        browser.act("#board-alb")
+        browser.wait("document.querySelectorAll('.panel svg').length >= 4")
         browser.settled()
         assert (problem := browser.run("window.problem")) is None, problem

@@ -124,7 +124,7 @@ struct CompareCommand: ParsableCommand {
             switch change.kind {
             case .volume: counts
             case .pattern: (change.headline ?? change.value) + (change.place.map { " (\($0))" } ?? "")
-            case .number: "\(change.name) \(change.value)"
+            case .number: (change.headline.map { $0 + ": " } ?? "") + "\(change.name) \(change.value)"
             case .label, .metadata, .field: "\(change.name) = \(change.value)"
             }
         let shifts = zip(["p50", "p99"], zip(change.baseQuantiles, change.quantiles)).map { "\($0) \(Float($1.0)) to \(Float($1.1))" }

@@ -14,7 +14,12 @@ extension Tool {
         parameters: Parameter.times, run: runStatus)
 
     static let services = Tool(
-        name: "services", summary: "Lists the services that have logs, the largest first, and the names of the stream labels.",
+        name: "services",
+        summary: """
+            Tells whether everything is OK. Lists each service with its present state and the reason, its requests and jobs, failure \
+            rate, p95 in seconds, version, new errors and last line, the worst first, and the names of the stream labels. A row's \
+            `search` is a query for its lines.
+            """,
         parameters: Parameter.times + [Parameter("limit", .count(1...300, standard: 50), "Maximum services.")], run: runServices)
 
     static let fields = Tool(
@@ -45,9 +50,28 @@ extension Tool {
         result.warn(volumes.warnings)
         result.set("service_label", text: volumes.label)
         result.set("labels", rows: volumes.labels.map { .shortened($0) }, limit: labelsMax, remedy: "see the `streams` of a search")
-        let rows = volumes.services.map { JSONValue.members([("name", .shortened($0.name)), ("bytes", .sample($0.bytes))]) }
+        let list = try ServiceList.read(in: range, client: call.client)
+        result.warn(list?.warnings ?? ["this server does not report the state of services, so only bytes are listed"])
+        let rows =
+            list?.rows.map { summary(of: $0, zone: call.zone) }
+            ?? volumes.services.map { JSONValue.members([("name", .shortened($0.name)), ("bytes", .sample($0.bytes))]) }
         result.set("services", rows: rows, limit: limit, isComplete: false, remedy: "raise `limit`")
         return result
+    }
+
+    /// Leaves out what a row lacks.
+    private static func summary(of row: JSONValue, zone: TimeOutput) -> JSONValue {
+        let keys = [
+            ("name", "service"), ("bytes", "bytes"), ("environment", "environment"), ("state", "state"), ("reason", "reason"),
+            ("requests", "outcomes"), ("failure_rate", "failureRate"), ("p95", "p95"), ("version", "version"),
+            ("new_errors", "newErrors"), ("search", "search"),
+        ]
+        var members = keys.compactMap { name, key -> (name: String, value: JSONValue)? in
+            guard let value = row[key], value != .null, value.string != "" else { return nil }
+            return (name, value.string.map { .shortened($0) } ?? value)
+        }
+        if let time = row["lastLine"]?.integer { members.append(("last_line", .text(zone.seconds(Int(time / .nanosecondsPerSecond))))) }
+        return .members(members)
     }
 
     private static func runFields(_ call: ToolCall) throws(CommandFailure) -> ToolResult {

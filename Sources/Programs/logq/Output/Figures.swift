@@ -41,6 +41,12 @@ struct Figures {
 
     func seconds(_ value: JSONValue?) -> String { isExact ? "\(number(value))" : Self.tenths(number(value)) + "s" }
 
+    /// In a table, `85ms` or `1.5s`.
+    func duration(_ seconds: Double) -> String {
+        if isExact { return "\(seconds)" }
+        return seconds < 1 ? "\(Int((seconds * 1000).rounded()))ms" : Self.tenths(seconds) + "s"
+    }
+
     /// A time in Unix nanoseconds, or `absent` in a table.
     func time(_ value: JSONValue?, absent: String = "-") -> String {
         guard let time = value?.integer else { return isExact ? "" : absent }

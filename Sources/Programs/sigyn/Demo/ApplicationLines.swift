@@ -41,6 +41,11 @@ enum ApplicationLines {
         return event(request, request.time, line, level: "error")
     }
 
+    static func started(_ service: String, at time: Timestamp) -> DemoEvent {
+        let line = "\(DemoTime(time).milliseconds) INFO \(service) listening on port 8080"
+        return DemoEvent(labels: labels(service, "info"), time: time, line: line, metadata: [])
+    }
+
     /// A line of the background worker, which no request has caused.
     static func worker(at time: Timestamp, _ random: inout DemoRandom) -> DemoEvent {
         let job = random.pick(["mail", "thumbnail", "invoice", "cleanup"])
@@ -60,7 +65,7 @@ enum ApplicationLines {
     private static func json(_ request: DemoRequest, _ time: Timestamp) -> String {
         let failure = request.failure.map { ",\"error\":\"\($0)\"" } ?? ""
         return
-            "{\"time\":\"\(DemoTime(time).milliseconds)\",\"level\":\"\(request.level)\",\"msg\":\"request \(request.failure == nil ? "completed" : "failed")\","
+            "{\"time\":\"\(DemoTime(time).milliseconds)\",\"level\":\"\(request.level)\",\"msg\":\"request \(request.failure == nil && request.status < 500 ? "completed" : "failed")\","
             + "\"method\":\"\(request.method)\",\"path\":\"\(request.path)\",\"status\":\(request.status),\"duration_ms\":\(Int(request.duration * 1000)),"
             + "\"bytes\":\(request.bytesOut),\"trace_id\":\"\(request.traceID)\"\(failure)}"
     }

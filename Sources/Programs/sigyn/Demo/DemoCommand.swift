@@ -2,6 +2,7 @@ import APIClient
 import ArgumentParser
 import Glibc
 import LogModel
+import LokiAPI
 import ServerSupport
 
 /// `sigyn demo`: feeds a server made-up logs over HTTP, like any client.
@@ -28,7 +29,9 @@ struct DemoCommand: ParsableCommand {
     var until: UInt32?
 
     @Flag(
-        help: "Also add alerting and recording rules to the namespace `demo`, and log a new error. The server's receivers get the alerts.")
+        help:
+            "Also add alerting and recording rules to the namespace `demo`, and log a faulty deployment. The server's receivers get the alerts."
+    )
     var monitoring = false
 
     func validate() throws {
@@ -38,15 +41,22 @@ struct DemoCommand: ParsableCommand {
 
     func run() throws {
         let client: LokiClient
-        do throws(LokiClientError) { client = try LokiClient(addr) } catch {
+        let importer: LokiClient
+        do throws(LokiClientError) {
+            client = try LokiClient(addr)
+            importer = try LokiClient(addr, headers: ["\(ImportHeader.name): 1"])
+        } catch {
             throw CommandFailure(sentence: error.description, isUsage: true)
         }
         var traffic = DemoTraffic(seed: seed ?? UInt64.random(in: 0 ... .max), linesPerSecond: rate)
         let clock = until.map { seconds in WallClock { Int64(seconds) * .nanosecondsPerSecond } } ?? .system
-        if monitoring { traffic.faultyDeployment = clock.now() - 120 * .nanosecondsPerSecond }
+        if monitoring { traffic.story = DemoStory(start: clock.now()) }
+        let beginning = traffic.story?.beginning ?? .min
         var feed = DemoFeed(traffic: traffic, clock: clock) { batches in
+            // Rules do not evaluate imported lines as late ones.
+            let isPast = batches.contains { $0.entries.timestamps.contains { $0 < beginning } }
             do throws(LokiClientError) {
-                try client.push(batches)
+                try (isPast ? importer : client).push(batches)
                 return .stored
             } catch {
                 return error.isTransient ? .notNow(error.description) : .refused(error.description)
@@ -55,7 +65,13 @@ struct DemoCommand: ParsableCommand {
         do throws(DemoFeed.Failure) {
             if monitoring { try feed.pushEarlierErrors() }
             let end = try feed.pushLastHour()
-            do throws(LokiClientError) { if monitoring { try DemoRules(client: client, end: end).install() } } catch {
+            do throws(LokiClientError) {
+                if monitoring {
+                    let rules = DemoRules(client: client, end: end)
+                    try rules.markErrorsAsSeen(before: beginning)
+                    try rules.install()
+                }
+            } catch {
                 throw DemoFeed.Failure(sentence: "cannot add the demo's rules: \(error)")
             }
             if once {

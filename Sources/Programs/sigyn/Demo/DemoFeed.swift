@@ -42,7 +42,8 @@ struct DemoFeed {
         let end = clock.now()
         var start = end - 3600 * Timestamp.nanosecondsPerSecond
         while start < end {
-            let next = min(end, start + DemoFeed.historyStep)
+            var next = min(end, start + DemoFeed.historyStep)
+            if let beginning = traffic.story?.beginning, beginning > start { next = min(next, beginning) }
             try send(traffic.batches(TimeRange(start: start, end: next)))
             start = next
         }

@@ -48,6 +48,25 @@ struct DemoRules {
         }
     }
 
+    /// A team would know the shop's usual errors.
+    func markErrorsAsSeen(before time: Timestamp) throws(LokiClientError) {
+        for selector in [#"{env="demo"}"#, #"{lb="shop"}"#, #"{distribution="E2DEMOEXAMPLE"}"#] {
+            try markErrorsAsSeen(in: selector, before: time)
+        }
+    }
+
+    private func markErrorsAsSeen(in selector: String, before time: Timestamp) throws(LokiClientError) {
+        var question = FormValues()
+        question.append("query", selector)
+        question.append("start", "\(time - 3 * UTCDay.nanoseconds)")
+        question.append("end", "\(time)")
+        question.append("limit", "1000")
+        let groups = try client.json(client.post("/sigyn/api/v1/errors", question))["groups"]?.array ?? []
+        var form = FormValues()
+        for term in groups.compactMap({ $0["term"]?.string }) { form.append("group", term) }
+        if !groups.isEmpty { _ = try client.post("/sigyn/api/v1/errors/seen", form) }
+    }
+
     /// Returns false if the rule exists.
     private func add(_ rule: JSONValue, name: String, source: JSONValue?) throws(LokiClientError) -> Bool {
         let known = try client.json(client.get("/sigyn/api/v1/alerts"))["rules"]?.array ?? []

@@ -20,8 +20,7 @@ struct DemoEvent {
 struct DemoTraffic {
     private var random: DemoRandom
     private let linesPerSecond: Double
-    /// From this time on, checkout logs an error that it has not logged before.
-    var faultyDeployment = Timestamp.max
+    var story: DemoStory?
     /// Lines that one request, or one job of the worker, leaves on average.
     private static let linesPerRequest = 2.8
 
@@ -51,13 +50,15 @@ struct DemoTraffic {
         while true {
             // The time to the next request: exponential, as independent visitors come.
             let gap = -DemoTraffic.logarithm(Double.random(in: 1e-9..<1, using: &random)) / perNanosecond
-            guard gap < Double(range.end - time) else { return events }
+            guard gap < Double(range.end - time) else { return story?.complete(events, in: range) ?? events }
             time += Int64(gap)
             if random.happens(0.1) {
                 events.append(ApplicationLines.worker(at: time, &random))
                 continue
             }
-            let request = DemoRequest(at: time, duringIncident: DemoTraffic.isTrouble(time), &random)
+            let isTrouble = DemoTraffic.isTrouble(time) && story?.isTelling(at: time) != true
+            var request = DemoRequest(at: time, duringIncident: isTrouble, &random)
+            let hasBadCoupon = story?.affect(&request, &random) == true
             events.append(AccessLines.contentNetwork(request, &random))
             if request.isCached { continue }
             events.append(AccessLines.loadBalancer(request, &random))
@@ -68,9 +69,7 @@ struct DemoTraffic {
                 if request.duration > 0.15 { events.append(UnstructuredLines.slowStatement(of: request, &random)) }
                 if request.status == 200 { events.append(UnstructuredLines.shipment(at: time, &random)) }
             }
-            if time >= faultyDeployment && request.path == "/api/checkout" && random.happens(0.4) {
-                events.append(ApplicationLines.couponFailed(request, &random))
-            }
+            if hasBadCoupon { events.append(ApplicationLines.couponFailed(request, &random)) }
             events += ApplicationLines.answered(request, &random)
         }
     }

@@ -8,6 +8,9 @@ public enum ApplicationVersion {
     public static let labels = ["service_version", "version", "release"]
     public static let bytesMax = 64
 
+    /// A field with more values at a time is the version of a client or a document.
+    public static let runningMax = 3
+
     private static let keys = labels.map(Vocabulary.init)
 
     /// Calls `body` with the version that the line states, also in Docker's wrapper.
@@ -23,6 +26,26 @@ public enum ApplicationVersion {
         return text.withUnsafeBytes { inner in
             find(in: LineStructure(inner)).map { body(inner[$0]) }
         }
+    }
+
+    /// Whether the versions of some consecutive lines are those of the application.
+    public static func areStated(_ versions: [String], amongLines count: Int) -> Bool {
+        4 * versions.count > count && Set(versions).count <= runningMax
+    }
+
+    /// Returns the version in a headline such as `Starting shop v1.4.2`.
+    public static func mentioned(in headline: String) -> String? {
+        let words = headline.split { " ,:;=()\"'".contains($0) }
+        for (index, word) in words.enumerated().dropFirst() where word.contains(where: \.isNumber) {
+            let isNamed = ["version", "release"].contains(words[index - 1].lowercased())
+            let isTag = word.first == "v" && word.dropFirst().first?.isNumber == true
+            let followsName = index > 1 && words[index - 2].lowercased().hasPrefix("start")
+            guard isNamed || isTag || followsName && word.split(separator: ".").count == 3 else {
+                continue
+            }
+            return String(word.split(separator: ".").joined(separator: ".").prefix(bytesMax))
+        }
+        return nil
     }
 
     /// The fields of nested objects, such as `http.version`, mean something else.

@@ -4,6 +4,8 @@ import LogModel
 
 /// Runs a ``ChangeRequest``: samples both sides, counts what their lines have, and reports what chance does not explain.
 struct ChangeEvaluator {
+    private static let causesMax = 3
+
     let request: ChangeRequest
     let context: QueryContext
 
@@ -35,9 +37,15 @@ struct ChangeEvaluator {
         let search = ChangeSearch(facts: facts, tallies: tallies, baseline: baseline)
         let volume = search.volume()
         let candidates = try search.candidates(isAllSilent: volume?.change == .silent, context)
-        if volume == nil && candidates.allSatisfy(\.finding.isMarginal) { return result }
-        let ranking = ChangeRanking(facts: facts, tallies: tallies, context: context)
-        result.changes = try ranking.changes(candidates, volume: volume, limit: request.limit)
+        if volume != nil || !candidates.allSatisfy(\.finding.isMarginal) {
+            let ranking = ChangeRanking(facts: facts, tallies: tallies, context: context)
+            result.changes = try ranking.changes(candidates, volume: volume, limit: request.limit)
+        }
+        // A slow route is a symptom, so it follows the errors and what locates them.
+        let slower = try SlowerOperations(samples, window: window, context).changes
+        let place = min(result.changes.count, Self.causesMax)
+        result.changes.insert(contentsOf: slower, at: place)
+        result.changes = Array(result.changes.prefix(request.limit))
         return result
     }
 }

@@ -32,12 +32,18 @@ struct ChangeRanking {
             patterns[index].change.stages = try facts.stages(selecting: pattern.change, of: pattern.fact, context)
         }
         let knownError = patterns.contains { $0.isNewError } ? nil : patterns.first.flatMap { $0.isTrouble ? $0 : nil }
+        let firstError = patterns.first.flatMap { $0.isTrouble ? $0 : nil }
         var locations: [ChangeCandidate] = []
         var values: [ChangeCandidate] = []
         var repeated: [ChangeCandidate] = []
         for value in allValues {
             try context.check()
-            if parts.contains(value.fact) || (locations + values).prefix(Self.leadersMax).contains(where: { haveSameLines($0, value) }) {
+            if let firstError, FieldRole.isVersion(name: value.change.name), locates(value, firstError) {
+                // The release that has brought a new error follows it.
+                if knownError == nil { values.insert(value, at: 0) } else { locations.append(value) }
+            } else if parts.contains(value.fact)
+                || (locations + values).prefix(Self.leadersMax).contains(where: { haveSameLines($0, value) })
+            {
                 repeated.append(value)
             } else if let knownError, locates(value, knownError) {
                 locations.append(value)

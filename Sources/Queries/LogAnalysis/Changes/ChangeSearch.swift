@@ -15,6 +15,8 @@ struct ChangeSearch {
     private static let candidatesMax = 500
     /// Each numeric field is tried at several quantiles.
     private static let testsPerNumber = 6
+    /// A field with more values has the versions of clients or documents.
+    private static let versionsMax = 30
     private static let countMax = 1e15
 
     let facts: LineFacts
@@ -35,6 +37,7 @@ struct ChangeSearch {
     func candidates(isAllSilent: Bool, _ context: QueryContext) throws(QueryError) -> [ChangeCandidate] {
         let families = try families(context)
         let swing = usualSwing()
+        let versionNames = versionNames()
         var found: [(place: Int, finding: Finding)] = []
         for (place, (number, tally)) in tallies.tallies.enumerated() {
             if place & 0xFF == 0 { try context.check() }
@@ -44,6 +47,7 @@ struct ChangeSearch {
             var finding = baseline.growth(of: tally, severity: fact.severity, in: family)
             if Self.followsTraffic(fact), let growth = finding, swing.explains(growth) { finding = nil }
             if fact.kind == .pattern || fact.kind == .label { finding = finding ?? baseline.burst(of: tally, severity: fact.severity) }
+            if versionNames.contains(fact.name) { finding = finding ?? baseline.deployment(of: tally) }
             let isSource = fact.kind == .label || fact.kind == .pattern || fact.kind == .metadata && !family.churns
             if isSource && !isAllSilent && fact.severity == .normal {
                 finding = finding ?? baseline.silence(of: tally, in: family)
@@ -58,6 +62,13 @@ struct ChangeSearch {
             .flatMap { $0.sorted { $0.finding.score > $1.finding.score }.prefix(Self.candidatesMax) }
             .map { candidate(at: $0.place, $0.finding) }
             .sorted { ($1.finding.score, $0.change.name, $0.change.value) < ($0.finding.score, $1.change.name, $1.change.value) }
+    }
+
+    /// The names of the fields that state the application's version.
+    private func versionNames() -> Set<Int32> {
+        var counts: [Int32: Int] = [:]
+        for fact in facts.facts where fact.kind != .pattern && fact.kind != .number { counts[fact.name, default: 0] += 1 }
+        return Set(counts.filter { (2...Self.versionsMax).contains($1) && FieldRole.isVersion(name: facts.name($0)) }.keys)
     }
 
     /// Whether a heavy user or job makes the fact more frequent. It does not make lines slower, or turn them into errors.

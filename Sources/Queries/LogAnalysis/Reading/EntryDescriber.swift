@@ -21,6 +21,7 @@ public struct EntryDescriber {
     private var fields = LineDescriber()
     private var reader = EntryReader()
     private var fingerprint = ErrorFingerprint(findsVariant: true)
+    private var outcomes = OutcomeReader()
     private var lastLevel: (name: String?, severity: Severity?)
 
     public init() {}
@@ -48,6 +49,7 @@ public struct EntryDescriber {
             members.append(("trace", .array(parts.map(Self.json))))
         }
         if let term = errorTerm(of: entry, stream) { members.append(("error", .text(term.text))) }
+        if hasFailed(entry) { members.append(("failed", .boolean(true))) }
         let ids = ids(of: entry, structure, stream)
         if !ids.isEmpty { members.append(("ids", .array(ids))) }
         // The two objects become one.
@@ -98,6 +100,16 @@ public struct EntryDescriber {
         for (name, text) in texts where !text.isEmpty { members.append((name, .text(text))) }
         if let line = frame.line { members.append(("line", .number("\(line)"))) }
         return .members(members)
+    }
+
+    /// Returns whether the entry counts in the failure rate.
+    private mutating func hasFailed(_ entry: ResultEntry) -> Bool {
+        for (position, name) in OutcomeReader.attributeNames.enumerated() {
+            guard let value = entry.structuredMetadata[name] else { continue }
+            Array(value.utf8).withUnsafeBytes { outcomes.add(position, $0) }
+        }
+        let result = entry.line.withUnsafeBytes { outcomes.read($0) }?.result
+        return result == .failed || result == .abandoned
     }
 
     private mutating func errorTerm(of entry: ResultEntry, _ stream: Labels) -> ErrorTerm? {

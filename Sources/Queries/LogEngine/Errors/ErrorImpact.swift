@@ -7,7 +7,7 @@ import LogScan
 /// rest over the newest, whose lines must be read.
 public struct ErrorImpact: Sendable {
     public enum Kind: String, CaseIterable, Sendable {
-        case routes, hosts, users, versions, environments
+        case routes, hosts, users, versions, environments, messages
 
         /// The labels, metadata and fields that name it; the first takes precedence.
         fileprivate var fields: [String] {
@@ -27,7 +27,7 @@ public struct ErrorImpact: Sendable {
                     "user_id", "userId", "userID", "enduser_id", "usr_id", "context_userId", "user",
                     "username", "user_name", "user_email", "customer_id",
                 ]
-            case .versions, .environments: []
+            case .versions, .environments, .messages: []
             }
         }
     }
@@ -101,6 +101,7 @@ public struct ErrorImpact: Sendable {
     }
 
     private mutating func add(_ line: TailLine) {
+        self[.messages].add(line.summary.headline)
         for kind in [Kind.routes, .hosts, .users] {
             let field = kind.fields.first { Self.states($0, line) } ?? ""
             let stated = line.value(of: field)

@@ -19,18 +19,26 @@ public struct ErrorListing: Sendable {
     public enum Order: String, CaseIterable, Sendable {
         case state, priority, last, first, count
 
-        func sorted(_ rows: [ErrorRow]) -> [ErrorRow] {
-            let orders = rows.map { (rank($0), relevance($0), $0.count) }
+        /// - Parameter end: of the range, or the present if that is earlier.
+        func sorted(_ rows: [ErrorRow], at end: Timestamp = .max) -> [ErrorRow] {
+            let orders = rows.map { (urgency($0, at: end), rank($0), relevance($0), $0.count) }
             let sorted = rows.indices.sorted {
                 orders[$0] == orders[$1] ? rows[$0].key < rows[$1].key : orders[$0] > orders[$1]
             }
             return sorted.map { rows[$0] }
         }
 
-        /// An exception names a cause, and a status only a symptom.
+        /// Open errors that still occur come first, and those from before the range last.
+        private func urgency(_ row: ErrorRow, at end: Timestamp) -> Int {
+            guard self == .priority, Filter.open.includes(row) else { return 0 }
+            return row.count == 0 ? 1 : row.isOngoing(at: end) ? 3 : 2
+        }
+
+        /// An exception names a cause, and a status only a symptom. Of two causes, the one with a
+        /// frame comes first, unless the other is a hundred times as frequent.
         private func relevance(_ row: ErrorRow) -> Int {
             guard self == .priority, !row.isStatus else { return 0 }
-            return row.namesFrame ? 2 : 1
+            return (1 + row.count) * (row.namesFrame ? 100 : 1)
         }
 
         /// The highest comes first.
@@ -45,33 +53,60 @@ public struct ErrorListing: Sendable {
         }
     }
 
+    /// How far before its range a list looks for errors that are still open.
+    private static let earlierDays: Int64 = 30
+
     public let groups: [ErrorRow]
     /// On all pages, for each filter.
     public private(set) var counts: [Filter: Int] = [:]
+    /// Those with errors on any page and in any state, sorted.
+    public let services: [String]
 
+    /// - Parameter includesEarlier: adds the groups that occurred only before the range, unless
+    ///   the query has stages. Their count is 0.
     public init(
         of lines: LogQueryRequest, filter: Filter, order: Order, page: Range<Int>,
-        _ triage: ErrorTriage
+        includesEarlier: Bool = false, _ triage: ErrorTriage
     ) async throws(QueryError) {
-        let all = try await Self.rows(of: lines, triage)
-        let sorted = order.sorted(all.filter(filter.includes))
+        let all = try await Self.rows(of: lines, includesEarlier: includesEarlier, triage)
+        let end = min(lines.time.end, triage.scope.now)
+        let sorted = order.sorted(all.filter(filter.includes), at: end)
+        services = Set(all.map(\.key.service)).sorted()
         groups = try await triage.withExamples(
             sorted[page.clamped(to: sorted.indices)], matching: lines.query.matchers)
         for filter in Filter.allCases { counts[filter] = all.count(where: filter.includes) }
     }
 
-    private static func rows(
-        of lines: LogQueryRequest, _ triage: ErrorTriage
+    /// Returns all groups with their states, but without examples.
+    public static func rows(
+        of lines: LogQueryRequest, includesEarlier: Bool, _ triage: ErrorTriage
     ) async throws(QueryError) -> [ErrorRow] {
         var tally = ErrorTally(resolutions: triage.resolutions, context: triage.context)
         var earlier = tally
         try await tally.count(lines.query, in: lines.time)
+        if includesEarlier && lines.query.stages.isEmpty {
+            // Whole days stay the same while the range moves, so their counts stay cached.
+            let day = UTCDay.number(lines.time.start)
+            let days = TimeRange(start: UTCDay.start(day - earlierDays), end: UTCDay.start(day))
+            let readable = TimeRange(start: triage.scope.oldest, end: .max)
+            for (name, time) in [
+                ("earlier days", days),
+                ("earlier hours", TimeRange(start: days.end, end: lines.time.start)),
+            ] where !time.intersection(readable).isEmpty {
+                try await earlier.count(lines.query, in: time.intersection(readable), as: name)
+            }
+            tally.fold(with: Array(earlier.rows.keys))
+            earlier.fold(with: Array(tally.rows.keys))
+            let others = earlier.rows.values.filter { tally.rows[$0.key] == nil }
+            return try await triage.assessed(
+                Array(tally.rows.values) + others.map(\.outsideRange), at: lines.time.end)
+        }
         tally.fold()
         let rows = try await triage.assessed(Array(tally.rows.values), at: lines.time.end)
 
         // In a short range, the few members of a slow flood would all look new.
-        let services = rows.filter { $0.state == .new }.map(\.key.service)
         let start = triage.recentTime(before: lines.time.end).start
+        let services = rows.filter { $0.state == .new && $0.span.first >= start }.map(\.key.service)
         guard !services.isEmpty, start < lines.time.start else { return rows }
         let query = LogQuery(matchers: lines.query.matchers + [Matcher(services: services)])
         try await earlier.count(query, in: TimeRange(start: start, end: lines.time.start))

@@ -8,6 +8,7 @@ public struct ErrorRow: Sendable {
     public enum State: String, CaseIterable, Sendable { case returned, new, known, resolved }
 
     static let bytes = 1024
+    private static let ongoingTime = 15 * 60 * Int64.nanosecondsPerSecond
     private static let membersMax = 1000
     private static let frameWord = Array("in ".utf8)
 
@@ -31,7 +32,10 @@ public struct ErrorRow: Sendable {
     public var newIn: [String] = []
     public var resolved: Timestamp?
     public var isMuted = false
+    /// Its last line in the range.
     public var example: TailLine?
+    /// Its first line in the range, which shows the parts of the message that vary.
+    public var firstExample: TailLine?
 
     init(_ key: ErrorKey) {
         self.key = key
@@ -52,6 +56,18 @@ public struct ErrorRow: Sendable {
 
     /// The number of a family's variants, up to a limit.
     public var foldedCount: Int { min(members.count, Self.membersMax) }
+
+    /// The same group for a range in which it has not occurred.
+    var outsideRange: ErrorRow {
+        var row = self
+        row.count = 0
+        row.trend = trend.map { _ in 0 }
+        return row
+    }
+
+    public func isOngoing(at time: Timestamp) -> Bool {
+        inRange.last >= time.saturatingSubtract(Self.ongoingTime)
+    }
 
     /// Whether it only says that a request or a job has failed.
     public var isStatus: Bool { BareFailure.isTitle(title) }

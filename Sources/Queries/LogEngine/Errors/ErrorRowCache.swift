@@ -8,7 +8,9 @@ struct KeptErrorRows: Sendable {
     var version: SnapshotHistory.Version
 
     var byteCount: Int {
-        rows.values.joined().reduce(0) { $0 + ErrorRow.bytes + ($1.example?.byteCount ?? 0) }
+        rows.values.joined().reduce(0) {
+            $0 + ErrorRow.bytes + ($1.example?.byteCount ?? 0) + ($1.firstExample?.byteCount ?? 0)
+        }
     }
 }
 

@@ -17,12 +17,15 @@ struct ErrorTally {
         self.context = context
     }
 
-    mutating func count(_ query: LogQuery, in time: TimeRange) async throws(QueryError) {
+    /// - Parameter name: gives the counts an entry of their own in the result cache.
+    mutating func count(
+        _ query: LogQuery, in time: TimeRange, as name: String = "counts"
+    ) async throws(QueryError) {
         let scan = try ErrorScan(query, context: context)
         let grid = TrendGrid(time)
         // Resolved families decide how a period with a flood is folded.
         let families = resolutions.marks.keys.filter { $0.family != nil && resolutions[$0] != nil }
-        let text = families.sorted().reduce("counts \(query)") { "\($0) \($1.query)" }
+        let text = families.sorted().reduce("\(name) \(query)") { "\($0) \($1.query)" }
         guard grid.grain > 1, scan.isCacheable, let cache = ErrorRowCache(text, on: grid, context)
         else { return try await count(scan, in: time, on: grid) }
 

@@ -6,7 +6,7 @@ extension ErrorTriage {
     /// Other errors may share the timestamp of an example.
     private static let linesPerExample = 8
 
-    /// Returns the rows with their last lines in the range.
+    /// Returns the rows with their last and first lines in the range.
     func withExamples(
         _ rows: some Sequence<ErrorRow>, matching matchers: [Matcher] = []
     ) async throws(QueryError) -> [ErrorRow] {
@@ -15,15 +15,23 @@ extension ErrorTriage {
         let cache = ErrorRowCache("examples \(LogQuery(matchers: matchers))", context)
         let known = cache?.unchangedRows() ?? [:]
         for (index, row) in rows.enumerated() {
-            rows[index].example = known[row.lastInstant]?.first { $0.newest == row.newest }?.example
+            let cached = known[row.instants]?.first { $0.newest == row.newest }
+            rows[index].example = cached?.example
+            rows[index].firstExample = cached?.firstExample
         }
         if !scope.isPlain { try await readExamples(of: &rows, matching: matchers) }
-        for (index, row) in rows.enumerated() where row.example == nil {
-            var query = row.newest.query
-            query.matchers += matchers
-            rows[index].example = try await line(of: query, at: row.inRange.last)
+        for (index, row) in rows.enumerated() {
+            var (newest, any) = (row.newest.query, row.key.query)
+            newest.matchers += matchers
+            any.matchers += matchers
+            if row.example == nil {
+                rows[index].example = try await line(of: newest, at: row.inRange.last)
+            }
+            if row.firstExample == nil {
+                rows[index].firstExample = try await line(of: any, at: row.inRange.first)
+            }
         }
-        cache?.keep(Dictionary(grouping: rows, by: \.lastInstant))
+        cache?.keep(Dictionary(grouping: rows, by: \.instants))
         return rows
     }
 
@@ -33,13 +41,14 @@ extension ErrorTriage {
     ) async throws(QueryError) {
         let missing = rows.indices.filter { rows[$0].example == nil }
         let byTime = Dictionary(grouping: missing) { rows[$0].inRange.last }
-        let times = byTime.keys.sorted()
+        let byFirstTime = Dictionary(grouping: missing) { rows[$0].inRange.first }
+        let times = Set(byTime.keys).union(byFirstTime.keys).sorted()
         guard let first = times.first, let last = times.last else { return }
         let services = Matcher(services: missing.map { rows[$0].key.service })
         let request = LogQueryRequest(
             query: LogQuery(matchers: matchers + [services]).errorVariants,
             time: TimeRange(first: first, last: last),
-            limit: Self.linesPerExample * missing.count, direction: .backward)
+            limit: 2 * Self.linesPerExample * missing.count, direction: .backward)
         var bytes = 0
         try await context.forEachLine(of: request, at: times) { line in
             let key = ErrorKey(
@@ -51,11 +60,16 @@ extension ErrorTriage {
                 rows[index].example = line
                 bytes += line.byteCount
             }
+            for index in byFirstTime[line.entry.time] ?? []
+            where rows[index].firstExample == nil && rows[index].key.covers(key) {
+                rows[index].firstExample = line
+                bytes += line.byteCount
+            }
         }
         try context.reserve(bytes)
     }
 }
 
 extension ErrorRow {
-    fileprivate var lastInstant: TimeRange { TimeRange(first: inRange.last, last: inRange.last) }
+    fileprivate var instants: TimeRange { TimeRange(first: inRange.first, last: inRange.last) }
 }

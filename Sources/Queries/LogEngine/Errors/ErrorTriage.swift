@@ -9,6 +9,8 @@ public struct ErrorScope: Sendable {
     public var oldest = Timestamp.min
     public var isPlain = false
     public var isMuted: @Sendable (ErrorKey) -> Bool = { _ in false }
+    /// Nil if nobody can mark an error as seen. A group is then new for a day.
+    public var views: ErrorViews?
 
     public init(now: Timestamp) { self.now = now }
 }
@@ -19,7 +21,7 @@ public struct ErrorTriage {
     let context: QueryContext
     let resolutions: ErrorResolutions
 
-    /// A group is new if it has begun in this time, however long the selected range is.
+    /// The last day, however long the selected range is.
     func recentTime(before end: Timestamp) -> TimeRange {
         let start = min(end, scope.now).saturatingSubtract(UTCDay.nanoseconds)
         return TimeRange(start: max(start, scope.oldest), end: end)
@@ -70,7 +72,7 @@ public struct ErrorTriage {
             [row.key] + row.environments.map { row.key.inEnvironment($0) }
         }
         let spans = try await spans(of: keys)
-        let recent = recentTime(before: end)
+        let recent = recentTime(before: end).start
         var returns = ErrorReturns(context)
         try await returns.prepare(rows.flatMap { candidates(of: $0, spans) })
         var assessed: [ErrorRow] = []
@@ -86,7 +88,7 @@ public struct ErrorTriage {
                 if let resolved = row.resolved {
                     let hasReturned = try await returns.hasReturned(key, span, resolved: resolved)
                     if hasReturned { row.state = .returned }
-                } else if span.first >= recent.start {
+                } else if span.first >= scope.views?[row.narrowestKey] ?? recent {
                     row.state = .new
                     row.newIn.append(environment)
                 }

@@ -1,3 +1,4 @@
+import LineReading
 import LogModel
 import LogScan
 
@@ -19,7 +20,7 @@ extension QueryContext {
     }
 
     /// Runs several log queries at a time, so that they wait for a bucket together.
-    func forEachResult(
+    package func forEachResult(
         of requests: [LogQueryRequest], _ body: (_ request: Int, [TailLine]) -> Void
     ) async throws(QueryError) {
         typealias Outcome = (request: Int, lines: Result<[TailLine], QueryError>)
@@ -60,8 +61,15 @@ extension QueryContext {
 }
 
 extension TailLine {
+    /// Its headline and its exception.
+    public var summary: EntrySummary {
+        let metadata = entry.structuredMetadata.pairs.map { ($0.name, $0.value) }
+        return EntrySummary(
+            String(decoding: entry.line, as: UTF8.self), metadata: Dictionary(metadata) { $1 })
+    }
+
     /// Returns a label of any category, unless it is empty.
-    func value(of name: String) -> String? {
+    package func value(of name: String) -> String? {
         let value = labels[name] ?? entry.structuredMetadata[name] ?? entry.parsed[name]
         return value == "" ? nil : value
     }

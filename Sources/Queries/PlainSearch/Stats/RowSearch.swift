@@ -65,7 +65,7 @@ public struct RowSearch {
         return key?.wholeMatch(of: /[\w.@-]++/) == nil ? nil : key
     }
 
-    fileprivate static func isPrintable(_ value: String) -> Bool {
+    static func isPrintable(_ value: String) -> Bool {
         !value.isEmpty
             && value.unicodeScalars.allSatisfy {
                 $0.properties.generalCategory != .control && $0 != "\u{FFFD}"
@@ -74,14 +74,6 @@ public struct RowSearch {
 }
 
 extension PlainSearch {
-    /// The term for the lines with this value of a label, which they lack if it is empty. Nil if no
-    /// term can state that.
-    public static func term(label: String, equals value: String) -> String? {
-        let name = termName(ofLabel: label)
-        if value.isEmpty { return name == label ? "-\(name)=*" : nil }
-        return RowSearch.isPrintable(value) ? "\(name)==\(LogQLText.phrase(value))" : nil
-    }
-
     /// The name that a search has for a label.
     public static func termName(ofLabel label: String) -> String {
         switch label {

@@ -7,7 +7,8 @@ public struct StatsSearch: Sendable {
 
     /// The text before `| stats`, which selects the lines.
     public let lines: String
-    private let rest: Substring
+    /// The text after it.
+    let rest: Substring
 
     /// Nil if the text has no `stats`, valid or not.
     public init?(_ text: String) {

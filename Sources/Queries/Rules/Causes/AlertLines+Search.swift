@@ -19,12 +19,17 @@ extension AlertLines {
         guard let condition = meaning.condition, let measured = meaning.measure?.expression,
             let aggregate = measured.aggregates.first, let ofSeries = labels.searchText
         else { return nil }
-        var terms = [condition.search, ofSeries]
+        guard let own = PlainSearch.terms(of: condition.search, within: labels) else { return nil }
+        var terms = [ofSeries, own]
         if !aggregate.condition.isEmpty {
             guard let count = condition.measure.prefixMatch(of: /count\(([^()]+)\)/),
                 aggregate.field == nil
             else { return nil }
             terms.append(String(count.1))
+            // A term such as `is:failed` implies it.
+            if PlainSearch.hasOutcomeLabels(String(count.1)) {
+                terms[1] = own.replacing(/^is:outcome(?: |$)/, with: "")
+            }
         }
         guard let field = aggregate.field, aggregate.function.readsNumbers, measure == nil,
             !isSilence
@@ -43,9 +48,6 @@ extension [Matcher] {
             matcher.operation == .equal
                 || !contains { $0.name == matcher.name && $0.operation == .equal }
         }
-        let terms = needed.filter { $0.operation == .equal }.compactMap {
-            PlainSearch.term(label: $0.name, equals: $0.value)
-        }
-        return terms.count == needed.count ? terms.joined(separator: " ") : nil
+        return needed.allSatisfy { $0.operation == .equal } ? PlainSearch.terms(of: needed) : nil
     }
 }

@@ -9,8 +9,6 @@ struct DeploymentSearch {
     /// How long ago the previous version may have started.
     private static let lookback = 30 * UTCDay.nanoseconds
     private static let sampleLines = 100
-    /// A field with more values is the version of a client or a document.
-    private static let versionsMax = 3
     private static let startFilters = [
         #"(?i)start|ready|\bboot|listening|deploy|launch"#,
         #"(?i)(version|release)\W{1,4}\w|\sv\d+[.\s]|\sv\d+$|start(ing|ed) \S+ \d+\.\d"#,
@@ -30,7 +28,7 @@ struct DeploymentSearch {
         let sample = try await logs.newest(
             Self.sampleLines, of: LogQuery(matchers: matchers), in: time)
         let versions = sample.compactMap(\.applicationVersion)
-        guard 4 * versions.count > sample.count, Set(versions).count <= Self.versionsMax else {
+        guard ApplicationVersion.areStated(versions, amongLines: sample.count) else {
             return try await fromStartLines()
         }
         var found: [Cause.Deployment] = []
@@ -91,7 +89,8 @@ struct DeploymentSearch {
             let current = same.prefix { $0.deployment.version == same[0].deployment.version }
             let recent = same.map(\.deployment).filter { time.contains($0.time) }
             let switches = zip(recent, recent.dropFirst()).count { $0.version != $1.version }
-            let isChange = current.count < same.count && switches <= 2 * Self.versionsMax
+            let isChange =
+                current.count < same.count && switches <= 2 * ApplicationVersion.runningMax
             return isChange ? current.last?.deployment : nil
         }
         return changes.filter { time.contains($0.time) }.max { $0.time < $1.time }
@@ -111,26 +110,12 @@ private struct StartLine {
     init?(_ line: TailLine) {
         let quote = line.quote
         guard !quote.isException, !quote.line.contains("HTTP/") else { return nil }
-        guard let version = line.applicationVersion ?? Self.version(in: quote.headline) else {
-            return nil
-        }
+        guard
+            let version = line.applicationVersion
+                ?? ApplicationVersion.mentioned(in: quote.headline)
+        else { return nil }
         deployment = Cause.Deployment(
             service: line.service, version: version, time: line.entry.time)
         wording = Array(quote.words.filter { !version.contains($0) }.prefix(3))
-    }
-
-    private static func version(in headline: String) -> String? {
-        let words = headline.split { " ,:;=()\"'".contains($0) }
-        for (index, word) in words.enumerated().dropFirst() where word.contains(where: \.isNumber) {
-            let isNamed = ["version", "release"].contains(words[index - 1].lowercased())
-            let isTag = word.first == "v" && word.dropFirst().first?.isNumber == true
-            let followsName = index > 1 && words[index - 2].lowercased().hasPrefix("start")
-            guard isNamed || isTag || followsName && word.split(separator: ".").count == 3 else {
-                continue
-            }
-            return word.split(separator: ".").joined(separator: ".").cut(
-                to: ApplicationVersion.bytesMax)
-        }
-        return nil
     }
 }

@@ -96,13 +96,18 @@ public struct AlertOverview {
     /// Adds the number of alerts in each state. All events of errors count as one, as do the members of an incident.
     package func writeCounts(to object: inout JSONObject) {
         for state in State.allCases {
-            let alerts = items.filter { $0.state == state }
-            let events = alerts.count(where: \.alert.isEvent)
-            let incidents = alerts.filter { !$0.alert.isEvent }.compactMap(\.alert.membership?.id)
-            let singles = alerts.count - events - incidents.count
-            object.int(state.rawValue, singles + Set(incidents).count + min(events, 1))
+            let alerts = items.filter { $0.state == state && !$0.alert.isEvent }
+            let incidents = alerts.compactMap(\.alert.membership?.id)
+            object.int(state.rawValue, alerts.count - incidents.count + Set(incidents).count)
         }
         if isRestricted { object.bool("restricted", true) }
+    }
+
+    /// The alerts that fire, silenced or not, without the events of errors.
+    public var firing: [FiringAlert] {
+        items.filter { $0.state != .pending && !$0.alert.isEvent }.map {
+            FiringAlert($0.alert, rule: $0.origin?.rule)
+        }
     }
 
     /// Alerts are sorted by state, and then the newest first.

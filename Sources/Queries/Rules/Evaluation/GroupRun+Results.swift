@@ -29,7 +29,13 @@ public struct AlertTransition: Sendable {
             ("active_at", .text(RFC3339.text(alert.activeAt, fractionDigits: 3))),
             ("summary", .text(summary?.cut(to: 4096) ?? "")),
         ]
-        return JSONValue.members(members + incidentMembers).text
+        return JSONValue.members(members + clearing + incidentMembers).text
+    }
+
+    /// When the condition last held, if `keep_firing_for` has delayed the end.
+    private var clearing: [(name: String, value: JSONValue)] {
+        guard !isFiring, let time = alert.missingSince, time != alert.resolvedAt else { return [] }
+        return [("cleared_at", .text(RFC3339.text(time, fractionDigits: 3)))]
     }
 
     private var incidentMembers: [(name: String, value: JSONValue)] {

@@ -130,6 +130,7 @@ public struct IncidentReport: Sendable {
         var alert = Alert(labels: labels, annotations: [], value: value, activeAt: activeAt)
         alert.series = labels
         alert.onset = time("onset")
+        alert.missingSince = time("cleared_at")
         alert.isEvent = labels.has(ErrorLabel.variant)
         alert.state = .resolved
         if json["state"]?.string == "resolved" { alert.resolvedAt = line.entry.time }
@@ -176,7 +177,9 @@ public struct IncidentReport: Sendable {
         object.string("id", id)
         object.string("state", isOpen(entries) ? "firing" : "resolved")
         object.string("startsAt", TimeText.rfc3339(members.map(\.start).min() ?? 0))
-        if !isOpen(entries), let end = members.compactMap(\.alert.resolvedAt).max() {
+        // As in its last notification, the wait of `keep_firing_for` does not count.
+        let ends = members.compactMap { $0.alert.missingSince ?? $0.alert.resolvedAt }
+        if !isOpen(entries), let end = ends.max() {
             object.string("endsAt", TimeText.rfc3339(end))
         }
         object.strings("services", Set(members.compactMap(\.alert.service)).sorted())

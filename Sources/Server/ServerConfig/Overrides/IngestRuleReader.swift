@@ -1,6 +1,7 @@
 import IngestRules
 import LineRules
 import LogModel
+import LokiAPI
 import ServerSupport
 import Yams
 
@@ -23,7 +24,7 @@ public enum IngestRuleReader {
     static func rules(_ nodes: [ConfigNode], before others: [IngestRule]) throws(ConfigError) -> [IngestRule] {
         var rules: [IngestRule] = []
         for (index, node) in nodes.enumerated() {
-            guard index + others.count < Self.rulesMax else { throw node.error("too many ingest rules: the maximum is \(Self.rulesMax)") }
+            do throws(ConfigError) { try checkCount(index + 1 + others.count) } catch { throw node.error(error.problem) }
             let rule: IngestRule
             do throws(ConfigError) {
                 rule = try Self.rule(node.yaml, path: "\(Self.key)[\(index)]") { try? WatchedFiles.read($0) }
@@ -32,6 +33,16 @@ public enum IngestRuleReader {
             rules.append(rule)
         }
         return rules + others
+    }
+
+    public static func checkCount(_ count: Int) throws(ConfigError) {
+        if count > rulesMax { throw ConfigError(key, "too many ingest rules: the maximum is \(rulesMax)") }
+    }
+
+    static func checkMetadata(of rules: [IngestRule], in config: Config, at place: String) throws(ConfigError) {
+        if !config.limits.push.allowStructuredMetadata, let rule = rules.first(where: { $0.action.kind == .sample }) {
+            throw ConfigError(place, "the ingest rule `\(rule.name)` stores its rate as metadata, so it needs allow_structured_metadata")
+        }
     }
 
     /// Reads a rule that a client has sent. No file is read for it, so its hashes have a random key.

@@ -1,5 +1,4 @@
 import LogModel
-import LogRetention
 import ServerSupport
 
 extension LoadedConfig {
@@ -9,13 +8,10 @@ extension LoadedConfig {
     @discardableResult
     public func checkOverrides() throws(ConfigError) -> [String] { try overrides()?.mistakes ?? [] }
 
-    /// Returns the policy that a server would start with.
-    public func retentionPolicy() throws(ConfigError) -> RetentionPolicy {
-        try startingOverrides().retention
-    }
-
     /// Returns the limits that a server would start with.
-    public func startingOverrides() throws(ConfigError) -> Overrides { try overrides() ?? Overrides(config) }
+    public func startingOverrides(stored: [String: VolumeSettings] = [:]) throws(ConfigError) -> Overrides {
+        (try overrides() ?? Overrides(config)).adding(stored)
+    }
 
     private func overrides() throws(ConfigError) -> Overrides? {
         let path = config.limits.perTenantOverrideConfig

@@ -56,6 +56,8 @@ extension Overrides {
             item.onlyMasks = !rewrite.removes
             let end = (item.takesEffect ?? now).saturatingSubtract(rewrite.age)
             item.limit(to: TimeRange(start: .min, end: end), in: segments)
+        } else if item.kind == .retention {
+            item.isStored = own.periodSource == .stored
         }
         return item
     }

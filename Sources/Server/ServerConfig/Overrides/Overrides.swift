@@ -10,6 +10,8 @@ public struct Overrides: Sendable {
     var ignored = Set<String>()
     /// Sentences about entries of the file that have no effect, and are likely mistakes.
     var mistakes: [String] = []
+    /// By tenant, why its stored rules have no effect.
+    public internal(set) var storedMistakes: [String: String] = [:]
     /// The file has changed since, and cannot be loaded.
     public internal(set) var isOutdated = false
     /// There is no file, or it has no values.

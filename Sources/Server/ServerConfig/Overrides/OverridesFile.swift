@@ -90,16 +90,13 @@ struct OverridesFile {
     }
 
     private func finished(_ draft: Draft, at place: String) throws(ConfigError) -> TenantLimits {
-        if !draft.config.limits.push.allowStructuredMetadata, let rule = draft.ingestRules.first(where: { $0.action.kind == .sample }) {
-            throw ConfigError(place, "the ingest rule `\(rule.name)` stores its rate as metadata, so it needs allow_structured_metadata")
-        }
+        try IngestRuleReader.checkMetadata(of: draft.ingestRules, in: draft.config, at: place)
         do {
-            let keepsForever = draft.hasRetentionPeriod && draft.config.retention.period == 0
             let replacements = Set(draft.ingestRules.compactMap(\.replacement))
             let rules = draft.ingestRules.map { $0.sparing(replacements) }
             return try TenantLimits(
-                draft.config, retentionStreams: draft.retentionStreams, keepsForever: keepsForever, otlp: draft.otlp,
-                ingestRules: IngestRuleSet(rules), ageRules: try Rewrite.byAge(rules))
+                draft.config, retentionStreams: draft.retentionStreams, periodSource: draft.hasRetentionPeriod ? .file : .configuration,
+                otlp: draft.otlp, ingestRules: IngestRuleSet(rules), ageRules: try Rewrite.byAge(rules))
         } catch {
             throw ConfigError(place, "\(error)")
         }

@@ -5,7 +5,7 @@ import LokiAPI
 
 extension TenantLimits {
     /// Warnings about ingest rules that may affect other lines than their author means.
-    var ruleMistakes: [String] {
+    public var ruleMistakes: [String] {
         let atIngestion = ingestRules.rules.compactMap { rule in
             rule.selector?.metadataMistake.map {
                 "the selector of the ingest rule `\(rule.name)` \($0)"

@@ -5,9 +5,13 @@ import LokiAPI
 
 /// What one tenant may do, ready for use: made once when the configuration is read, shared by all requests.
 public final class TenantLimits: Sendable {
+    /// Where the retention period is set.
+    public enum PeriodSource: String, Sendable { case configuration, stored, file }
+
     /// Of its sections `limits` and `retention` count here.
     public let config: Config
     let retentionStreams: [RetentionStream]
+    public let periodSource: PeriodSource
     public let otlp: OTLPConfig
     public let validator: PushValidator
     public let attributes: OTLPAttributes
@@ -19,26 +23,29 @@ public final class TenantLimits: Sendable {
     var ageFingerprints: [String] { ageRules.map(\.fingerprint) }
     public var limits: Config.Limits { config.limits }
 
-    /// - Parameter keepsForever: an override has set the period to 0, which exempts the tenant from the size limit.
+    /// - Parameter periodSource: a period of 0 in the overrides file exempts the tenant from the size limit.
     /// - Throws: ``RegexError`` for a pattern that cannot be compiled.
     init(
-        _ config: Config, retentionStreams: [RetentionStream] = [], keepsForever: Bool = false, otlp: OTLPConfig = OTLPConfig(),
-        ingestRules: IngestRuleSet = IngestRuleSet([]), ageRules: [Rewrite] = []
+        _ config: Config, retentionStreams: [RetentionStream] = [], periodSource: PeriodSource = .configuration,
+        otlp: OTLPConfig = OTLPConfig(), ingestRules: IngestRuleSet = IngestRuleSet([]), ageRules: [Rewrite] = []
     ) throws(RegexError) {
         self.ingestRules = ingestRules
         self.ageRules = ageRules
         self.config = config
         self.retentionStreams = retentionStreams
+        self.periodSource = periodSource
         self.otlp = otlp
         validator = PushValidator(config.limits.push)
         attributes = try OTLPAttributes(otlp)
         let rules = try RetentionRules(period: config.retention.period, streams: retentionStreams)
+        let keepsForever = periodSource == .file && config.retention.period == 0
         retention = try keepsForever ? rules.keepingOthersForever() : rules
     }
 
     init(_ other: TenantLimits, ingestRules: IngestRuleSet) {
         config = other.config
         retentionStreams = other.retentionStreams
+        periodSource = other.periodSource
         otlp = other.otlp
         validator = other.validator
         attributes = other.attributes

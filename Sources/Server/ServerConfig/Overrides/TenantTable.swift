@@ -19,7 +19,11 @@ public final class TenantTable: Sendable {
     private let file: ReloadedFile<State>
     private let listener = Mutex<(@Sendable (Overrides) -> Void)?>(nil)
 
-    private var overrides: Overrides { file.value.overrides }
+    private let stored = Mutex<[String: VolumeSettings]>([:])
+    /// The file's limits with the stored settings; nil while there are none.
+    private let combined = Mutex<Overrides?>(nil)
+
+    private var overrides: Overrides { combined.withLock { $0 } ?? file.value.overrides }
     private var config: Config { settings.withLock { $0 } }
 
     public init(_ config: Config, log: Logger) {
@@ -35,6 +39,34 @@ public final class TenantTable: Sendable {
     public var all: [TenantLimits] {
         let overrides = overrides
         return [overrides.others] + overrides.tenants.values
+    }
+
+    /// The limits of a tenant without its stored settings.
+    public func configuredLimits(of tenant: String) -> TenantLimits {
+        file.value.overrides.limits(of: tenant)
+    }
+
+    /// Why the tenant's stored rules have no effect; nil if they have.
+    public func storedMistake(of tenant: String) -> String? { overrides.storedMistakes[tenant] }
+
+    /// Takes the stored settings of all tenants.
+    public func setStored(_ settings: [String: VolumeSettings]) {
+        listener.withLock { listener in
+            if stored.withLock({ exchange(&$0, with: settings) }) != settings {
+                announce(to: listener)
+            }
+        }
+    }
+
+    /// It must run under the listener's lock, after each change.
+    private func announce(to listener: (@Sendable (Overrides) -> Void)?) {
+        let settings = stored.withLock { $0 }
+        let all = settings.isEmpty ? nil : file.value.overrides.adding(settings)
+        combined.withLock { $0 = all }
+        for (tenant, mistake) in all?.storedMistakes ?? [:] {
+            log.error("\(mistake)", metadata: ["tenant": "\(tenant)"])
+        }
+        listener?(overrides)
     }
 
     /// Whether any tenant has a daily quota.
@@ -84,7 +116,7 @@ public final class TenantTable: Sendable {
         guard path.isEmpty else { return poll(isForced: true) }
         listener.withLock { listener in
             file.reload(isForced: true) { State(overrides: Overrides(config)) }
-            listener?(overrides)
+            announce(to: listener)
         }
     }
 
@@ -99,11 +131,13 @@ public final class TenantTable: Sendable {
                 }
             }
             if outcome == .failed { file.restrict { $0.overrides.isOutdated = true } }
-            if outcome != .unchanged { listener?(overrides) }
+            if outcome != .unchanged { announce(to: listener) }
             if outcome == .loaded {
                 log.info(
                     "overrides loaded",
-                    metadata: ["file": "\(path)", "tenants": "\(overrides.tenants.count)"])
+                    metadata: [
+                        "file": "\(path)", "tenants": "\(file.value.overrides.tenants.count)",
+                    ])
             }
         }
     }
@@ -150,7 +184,8 @@ public final class TenantTable: Sendable {
             "sigyn_overrides_current", "1 if the last load of the overrides file succeeded.",
             isCurrent ? 1 : 0)
         page.gauge(
-            "sigyn_overrides_tenants", "Tenants with overrides.", Double(overrides.tenants.count))
+            "sigyn_overrides_tenants", "Tenants with overrides.",
+            Double(file.value.overrides.tenants.count))
         page.counter(
             "sigyn_overrides_reads_total", "Successful loads of the overrides file.",
             file.health.loads)

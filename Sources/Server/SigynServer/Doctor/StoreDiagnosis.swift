@@ -138,8 +138,9 @@ struct StoreDiagnosis {
             add(.warning, "the newest entry is in the future: check the clocks of this server and the agents")
         }
         findings += DeletionDiagnosis.progress(known, loaded.config, now: clock.now()).prefix(Self.findingsMax)
-        let status = try admin.retentionStatus(loaded.retentionPolicy())
-        findings += DeletionDiagnosis.pending(try loaded.pendingDestruction(in: status), limit: Self.findingsMax)
+        let overrides = try loaded.startingOverrides(with: admin.records())
+        let status = try admin.retentionStatus(overrides.retention)
+        findings += DeletionDiagnosis.pending(loaded.pendingDestruction(in: status, under: overrides), limit: Self.findingsMax)
         if let excess = status.excess { add(.wrong, "pushes are rejected: \(excess)") }
         if status.nodesDisagree {
             add(.warning, "retention settings differ between nodes, or from this configuration: the longest period applies")

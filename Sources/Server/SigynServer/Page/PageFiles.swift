@@ -47,8 +47,8 @@ struct PageFiles: Sendable {
         let parts = name.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
         guard parts.allSatisfy({ !$0.isEmpty && $0.first != UInt8(ascii: ".") && !$0.contains(0) }) else { return nil }
         let read = await Blocking.run { () throws(ConfigError) in try WatchedFiles.read(folder + "/" + name) }
-        // The dashboards and the manual are not in that folder.
-        let isElsewhere = name.hasSuffix(".json") || name.hasSuffix(".md")
+        // The manual is not in that folder.
+        let isElsewhere = name.hasSuffix(".md")
         guard case .success(let bytes) = read else { return isElsewhere ? Self.carried(name) : nil }
         return File(name: name, bytes: bytes)
     }

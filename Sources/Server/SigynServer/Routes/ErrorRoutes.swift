@@ -6,6 +6,7 @@ import HTTPTypes
 import LogEngine
 import LogModel
 import LogQL
+import LogScan
 import LokiAPI
 import PlainSearch
 import Ruler
@@ -18,7 +19,7 @@ enum ErrorRoutes {
     private typealias Writer = @Sendable (inout JSONObject) -> Void
 
     static let all =
-        reading + [resolution].auditingChanges(as: .resolution)
+        reading + [resolution, seen].auditingChanges(as: .resolution)
         + [mute].auditingChanges(as: .silence)
 
     private static let reading = [
@@ -34,6 +35,15 @@ enum ErrorRoutes {
         return try await change(call) { (keys, isSet, view) throws(APIError) in
             try services.resolutions.set(
                 keys, isResolved: isSet, at: services.clock.now(), tenant: view.tenant)
+        }
+    }
+
+    /// Any reader may look at an error.
+    private static let seen = Route("/sigyn/api/v1/errors/seen", [.post, .delete], .admin) { call in
+        let services = try call.ready()
+        return try await change(call) { (keys, isSet, view) throws(APIError) in
+            try services.errorViews.set(
+                keys, isSeen: isSet, at: services.clock.now(), tenant: view.tenant)
         }
     }
 
@@ -60,6 +70,7 @@ enum ErrorRoutes {
         let limit = try number("limit", in: form, within: 1...groupsMax, standard: 50)
         let filter = try choice("state", in: form, standard: ErrorListing.Filter.all)
         let order = try choice("sort", in: form, standard: ErrorListing.Order.state)
+        let includesEarlier = form["earlier"] == "true"
         var logQL = form["query"] ?? ""
         let hasServiceNames = !call.scope.limits.push.discoverServiceName.isEmpty
         do throws(SyntaxError) {
@@ -74,7 +85,7 @@ enum ErrorRoutes {
             (triage) async throws(QueryError) in
             let listing = try await ErrorListing(
                 of: lines.request, filter: filter, order: order, page: offset..<offset + limit,
-                triage)
+                includesEarlier: includesEarlier, triage)
             let notes = splitTraceNotes(
                 about: Set(listing.groups.map(\.key.service)), of: call, services)
             return { object in
@@ -140,12 +151,8 @@ enum ErrorRoutes {
         to call: Call, among lines: CheckedQuery<LogQueryRequest>, isIndexed: Bool = true,
         _ read: @escaping @Sendable (ErrorTriage) async throws(QueryError) -> Writer?
     ) async throws -> Reply {
-        let services = try call.ready()
-        let isCurrent = await services.documents.follow()
-        let tests = call.tenants.map { services.ruler.silences.muteTest(in: call.ruleView($0)) }
-        let (write, statistics) = try await call.queries().errors(
-            among: lines, isIndexed: isIndexed, isMuted: { key in tests.allSatisfy { $0(key) } },
-            over: call.source(), in: call.work, read)
+        let isCurrent = try await call.ready().documents.follow()
+        let (write, statistics) = try await call.errors(among: lines, isIndexed: isIndexed, read)
         var warnings = Set(statistics.warnings).sorted()
         guard let write else {
             let reasons = ["no stored line has this error"] + warnings
@@ -222,5 +229,20 @@ enum ErrorRoutes {
         let isSet = call.request.method == .post && !isUndo
         try await documents.change { () throws(APIError) in try apply(keys, isSet, view) }
         return Reply(.noContent)
+    }
+}
+
+extension Call {
+    /// Reads groups of errors with the mutes and views of the request's tenants.
+    func errors<Result: Sendable>(
+        among lines: CheckedQuery<LogQueryRequest>, isIndexed: Bool, countsAsQueried: Bool = true,
+        _ read: @escaping @Sendable (ErrorTriage) async throws(QueryError) -> Result
+    ) async throws -> (Result, QueryStatistics) {
+        let services = try ready()
+        let tests = tenants.map { services.ruler.silences.muteTest(in: ruleView($0)) }
+        return try await queries().errors(
+            among: lines, isIndexed: isIndexed, isMuted: { key in tests.allSatisfy { $0(key) } },
+            views: tenants.count == 1 ? services.errorViews.all(of: tenants[0]) : nil,
+            over: source(countsAsQueried: countsAsQueried), in: work, read)
     }
 }

@@ -23,7 +23,8 @@ struct RouteTable: Sendable {
         + (RuleRoutes.all + AlertingRoutes.all + ExploreRoutes.all + UsageRoutes.all + RunningQueryRoutes.all).needing(.read)
         + (PlainSearchRoutes.all + StatsRoutes.all + BacktestRoutes.all + ErrorRoutes.all + SavedSearchRoutes.all).needing(.read)
         + (RejectionRoutes.all + AgentRoutes.all + ServiceRoutes.all + AlertPageRoutes.all + IncidentRoutes.all).needing(.read)
-        + (DeleteRoutes.all + RewriteRoutes.all + DestructionRoutes.all).needing(.admin)
+        + (DeleteRoutes.all + RewriteRoutes.all + DestructionRoutes.all + VolumeSettingsRoutes.all).needing(.admin)
+        + ServiceHealthRoutes.all.needing(.read)
         + (AccountRoutes.all + PasswordRoutes.all).needing(.management)
         + (PageRoutes.all + SignOnRoutes.all).needing(.nothing)
 

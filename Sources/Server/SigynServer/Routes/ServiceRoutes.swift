@@ -45,20 +45,22 @@ enum ServiceRoutes {
             let name = group.value ?? ""
             let found = unlisted[group.tenant]?.services.removeValue(forKey: ServiceKey(name))
             var row = Row(tenant: group.tenant, name: name, lastLine: group.lastLine)
-            if seesAll(of: row, call.scope) { row.activity = found ?? ServiceActivity() }
+            if seesAll(of: name, in: group.tenant, call.scope) {
+                row.activity = found ?? ServiceActivity()
+            }
             return row
         }
         for (tenant, activity) in unlisted {
             for service in activity.services.values {
                 guard let name = service.name else { continue }
                 let row = Row(tenant: tenant, name: name, activity: service)
-                if seesAll(of: row, call.scope) { rows.append(row) }
+                if seesAll(of: name, in: tenant, call.scope) { rows.append(row) }
             }
         }
         return rows
     }
 
-    private static func activity(_ call: Call) async throws -> [String: TenantActivity] {
+    static func activity(_ call: Call) async throws -> [String: TenantActivity] {
         let services = try call.ready()
         guard let cluster = services.cluster else { return services.senders.activity.merged() }
         let peers = await Blocking.run { () throws(Never) in cluster.activity(in: services.store) }
@@ -67,23 +69,30 @@ enum ServiceRoutes {
     }
 
     /// Lateness and rejections are measured over all streams of a service.
-    private static func seesAll(of row: Row, _ scope: AccessScope) -> Bool {
-        (scope.tenants.isEmpty || scope.tenants.contains(row.tenant))
-            && scope.identity.tenants.contains(row.tenant) && scope.identity.lookback == 0
-            && scope.streams(of: row.tenant).covers([Matcher(ServiceKey.label, .equal, row.name)])
+    static func seesAll(of service: String, in tenant: String, _ scope: AccessScope) -> Bool {
+        (scope.tenants.isEmpty || scope.tenants.contains(tenant))
+            && scope.identity.tenants.contains(tenant) && scope.identity.lookback == 0
+            && scope.streams(of: tenant).covers([Matcher(ServiceKey.label, .equal, service)])
     }
 
     private static func write(_ row: Row, to object: inout JSONObject) {
         object.string("tenant", row.tenant)
         object.string("service", row.name)
         object.time("lastLine", row.lastLine)
-        if let lateness = row.activity?.lateness {
-            object.double("latenessSeconds", Double(lateness) / 1e9)
+        object.describe(row.activity)
+    }
+}
+
+extension JSONObject {
+    /// - Parameter activity: nil if the caller may not see it.
+    mutating func describe(_ activity: ServiceActivity?) {
+        if let lateness = activity?.lateness {
+            double("latenessSeconds", Double(lateness) / 1e9)
         } else {
-            object.null("latenessSeconds")
+            null("latenessSeconds")
         }
-        guard let rejections = row.activity?.rejections else { return object.null("rejections") }
-        object.objects("rejections", rejections.sorted { $0.key < $1.key }) { rejection, object in
+        guard let rejections = activity?.rejections else { return null("rejections") }
+        objects("rejections", rejections.sorted { $0.key < $1.key }) { rejection, object in
             object.string("reason", rejection.key)
             object.string(
                 "explanation", RejectionReason(rawValue: rejection.key)?.explanation ?? "")

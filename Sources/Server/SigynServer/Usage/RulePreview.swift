@@ -39,12 +39,7 @@ struct RulePreview {
         self.call = call
         _ = try call.tenant()
         let form = try call.form()
-        settings = IngestRuleReader.settingKeys.compactMap { key in
-            var values = form.all(key).filter { !$0.isEmpty }
-            if Self.listKeys.contains(key) { values = values.flatMap { $0.split(separator: ",").map { $0.trimmingSpaces() } } }
-            if key == "name" && values.isEmpty { values = ["preview"] }
-            return values.isEmpty ? nil : (key, values)
-        }
+        settings = Self.settings(in: form, defaultName: "preview")
         call.trace.update { $0.query = form["selector"] ?? Self.allStreams.description }
         do throws(ConfigError) { rule = try IngestRuleReader.preview(settings) } catch { throw APIError(400, error.problem + "\n") }
         // Limits and blocked queries apply to the selector as it was written.
@@ -55,6 +50,16 @@ struct RulePreview {
         let entriesMax = call.scope.limits.maxEntriesLimitPerQuery
         let asked = try UsageRoutes.number(form, "limit", default: Self.linesDefault, max: Self.linesMax)
         limit = entriesMax > 0 ? min(asked, entriesMax) : asked
+    }
+
+    /// The keys of a rule among the parameters of a request.
+    static func settings(in form: FormValues, defaultName: String? = nil) -> [(key: String, values: [String])] {
+        IngestRuleReader.settingKeys.compactMap { key in
+            var values = form.all(key).filter { !$0.isEmpty }
+            if listKeys.contains(key) { values = values.flatMap { $0.split(separator: ",").map { $0.trimmingSpaces() } } }
+            if key == "name" && values.isEmpty, let defaultName { values = [defaultName] }
+            return values.isEmpty ? nil : (key, values)
+        }
     }
 
     func json() async throws -> [UInt8] {

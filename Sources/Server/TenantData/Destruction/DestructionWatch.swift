@@ -61,7 +61,7 @@ public final class DestructionWatch: Sendable {
                     "tenant": "\(new.tenant)", "rule": "\(new.rule.name)",
                     "action": "\(kind.rawValue)",
                 ])
-            guard new.hasLostAge else { continue }
+            guard new.hasLostAge, !new.rule.isStored else { continue }
             var item = PendingDestruction(
                 .ingestRule, tenant: new.tenant, id: new.rule.name, takesEffect: clock.now())
             item.ruleNames = [new.rule.name]
@@ -100,7 +100,16 @@ public final class DestructionWatch: Sendable {
         let recent = ageless.filter {
             now.saturatingSubtract($0.takesEffect ?? now) < UTCDay.nanoseconds
         }
+        let applied = (overrides?.storedRules ?? []).map { tenant, name in
+            var item = PendingDestruction(.ingestRule, tenant: tenant, id: name, takesEffect: now)
+            item.ruleNames = [name]
+            item.isStored = true
+            // Its author has seen a preview, so it raises no alert.
+            item.isDue = true
+            return item
+        }
         return items.map { overrides?.completing($0, in: segments, now: now) ?? $0 } + recent
+            + applied
     }
 
     private func count(_ item: PendingDestruction, _ requests: DeleteRequests) -> LineEstimate? {

@@ -4,7 +4,6 @@ import LogEngine
 import LogModel
 import Logging
 import LokiAPI
-import ServerSupport
 
 /// When users have resolved groups of errors (docs/format/rules.md#resolved-errors). Changes must
 /// run in ``DocumentStore/change(_:)``.
@@ -19,35 +18,19 @@ public struct ErrorResolutionTable: Sendable {
         }
 
         init(id: String, stored text: String) throws(FormatError) {
-            let bytes = Array(text.utf8)
-            guard ChecksummedJSON.isIntact(bytes) else {
-                throw FormatError(.invalid("checksum mismatch"), at: 0)
+            let json = try JSONValue(checksummed: text, version: 1)
+            guard let time = (json["resolved"] ?? json["reopened"])?.integer else {
+                throw FormatError(.invalid("a member is missing"), at: 0)
             }
-            let json = try JSONValue(parsing: bytes)
-            guard json["v"]?.integer == 1 else {
-                throw FormatError(.invalid("unknown version"), at: 0)
-            }
-            guard let service = json["service"]?.string,
-                let fingerprint = json["fingerprint"]?.string,
-                let time = (json["resolved"] ?? json["reopened"])?.integer
-            else { throw FormatError(.invalid("a member is missing"), at: 0) }
-            let variant = json["variant"]?.string ?? ""
             self.init(
-                ErrorKey(service: service, fingerprint: fingerprint, variant: variant),
+                try ErrorKey(stored: json),
                 ErrorResolutions.Mark(time: time, isResolved: json["resolved"] != nil))
         }
 
-        var id: String {
-            let serviceHash = Hex.text(Array(SecretHash.sha256(Array(key.service.utf8)).prefix(8)))
-            return key.fingerprint + key.variant + "-" + serviceHash
-        }
+        var id: String { key.recordID }
 
         var stored: String {
-            var json = LogCatalog.JSONMembers()
-            json.set("v", 1)
-            json.set("service", .text(key.service))
-            json.set("fingerprint", .text(key.fingerprint))
-            if !key.variant.isEmpty { json.set("variant", .text(key.variant)) }
+            var json = key.storedMembers
             json.set(mark.isResolved ? "resolved" : "reopened", mark.time)
             return String(decoding: ChecksummedJSON.encode(json.value), as: UTF8.self)
         }

@@ -317,12 +317,14 @@ public struct QueryService: Sendable {
     /// - Parameter isIndexed: most of it comes from indexes, so the estimate is that for one line.
     public func errors<Result: Sendable>(
         among lines: CheckedQuery<LogQueryRequest>, isIndexed: Bool, isMuted: @escaping @Sendable (ErrorKey) -> Bool,
-        over source: Source, in work: Work, _ read: @escaping @Sendable (ErrorTriage) async throws(QueryError) -> Result
+        views: ErrorViews? = nil, over source: Source, in work: Work,
+        _ read: @escaping @Sendable (ErrorTriage) async throws(QueryError) -> Result
     ) async throws(APIError) -> (Result, QueryStatistics) {
         var scope = ErrorScope(now: clock.now())
         scope.oldest = checks.oldest(now: scope.now) ?? .min
         scope.isPlain = lines.request.plain
         scope.isMuted = isMuted
+        scope.views = views
         let oneLine = LogQueryRequest(query: LogQuery(matchers: lines.request.query.matchers), time: lines.request.time, limit: 1)
         let estimated = isIndexed ? try check(oneLine, origin: .derived) : lines
         return try await measured([estimated], .everything, source, work) { [scope] (engine, input) async throws(QueryError) in

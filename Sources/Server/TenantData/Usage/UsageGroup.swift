@@ -41,20 +41,26 @@ extension QueryData.Tenant {
     private static let groupBytes = 256
     private static let streamBytes = 24
 
-    fileprivate func usage(by label: String?, in time: TimeRange, queried: LastQueried) throws -> [UsageGroup] {
-        let firstDay = UTCDay.number(time.start)
-        let noDays = [Int](repeating: 0, count: Int(UTCDay.number(time.end - 1) - firstDay) + 1)
+    /// Visits the parts of streams that the reader may see.
+    func forEachUsage(in time: TimeRange, needsLabels: Bool, _ body: (StreamUsage) throws(BudgetError) -> Void) throws {
         // Like label lists, usage loses a stream only when a delete request covers it whatever its lines are.
         let deleted = try tombstones.filter(\.query.stages.isEmpty).map { (matching: try LabelMatching($0.query.matchers), time: $0.time) }
-        let needsLabels = label != nil || !restriction.policy.allowsAll || !deleted.isEmpty
-        var groups: [String?: UsageGroup] = [:]
-        var seen = Set<Int>()
-        var meter = Meter()
         try restriction.hiding(in: stored).forEachUsage(in: time, needsLabels: needsLabels) { (part) throws(BudgetError) in
             let isDeleted = deleted.contains {
                 $0.time.contains(part.first) && $0.time.contains(part.last) && $0.matching.matches(part.labels)
             }
-            if isDeleted { return }
+            if !isDeleted { try body(part) }
+        }
+    }
+
+    fileprivate func usage(by label: String?, in time: TimeRange, queried: LastQueried) throws -> [UsageGroup] {
+        let firstDay = UTCDay.number(time.start)
+        let noDays = [Int](repeating: 0, count: Int(UTCDay.number(time.end - 1) - firstDay) + 1)
+        let needsLabels = label != nil || !restriction.policy.allowsAll || tombstones.contains(where: \.query.stages.isEmpty)
+        var groups: [String?: UsageGroup] = [:]
+        var seen = Set<Int>()
+        var meter = Meter()
+        try forEachUsage(in: time, needsLabels: needsLabels) { (part) throws(BudgetError) in
             let value = label.map { part.labels[$0] ?? "" }
             let known = groups.removeValue(forKey: value)
             if known == nil { try meter.reserve(Self.groupBytes + 16 * noDays.count + (value?.utf8.count ?? 0)) }

@@ -27,18 +27,32 @@ import { SearchPage } from "./search/page.js";
  *     search: import("./logql/plain.js").Translation}} Context what `showPage` takes
  */
 
-/** @type {Record<string, {title: string, load: () => Promise<any>, view?: string, under?: string}>} */
+/**
+ * @type {Record<string, {title: string, view?: string, under?: string,
+ *     load: () => Promise<{showPage: (context: any) => Promise<unknown>}>}>}
+ */
 const pages = {
-    errors: { title: "Errors", load: () => later("errors/inbox") },
-    error: { title: "Error", load: () => later("errors/page"), under: "errors" },
-    dashboards: { title: "Dashboards", load: () => later("dashboards/boards"), view: "dashboard" },
-    alerts: { title: "Alerts", load: () => later("alerts/page") },
-    alert: { title: "Alert", load: () => later("alerts/alert"), under: "alerts" },
-    incident: { title: "Incident", load: () => later("alerts/incident"), under: "alerts" },
-    usage: { title: "Usage", load: () => later("usage/usage"), view: "usage", under: "admin" },
-    admin: { title: "Admin", load: () => later("admin/page") },
-    send: { title: "Send logs", load: () => later("send/page") },
-    manual: { title: "Manual", load: () => later("manual/page") },
+    services: { title: "Services", load: () => import("./services/home.js") },
+    service: { title: "Service", load: () => import("./services/page.js"), under: "services" },
+    errors: { title: "Errors", load: () => import("./errors/inbox.js") },
+    error: { title: "Error", load: () => import("./errors/page.js"), under: "errors" },
+    dashboards: {
+        title: "Dashboards",
+        load: () => import("./dashboards/page.js"),
+        view: "dashboard",
+    },
+    alerts: { title: "Alerts", load: () => import("./alerts/page.js") },
+    alert: { title: "Alert", load: () => import("./alerts/alert.js"), under: "alerts" },
+    incident: { title: "Incident", load: () => import("./alerts/incident.js"), under: "alerts" },
+    usage: {
+        title: "Usage",
+        load: () => import("./usage/usage.js"),
+        view: "usage",
+        under: "admin",
+    },
+    admin: { title: "Admin", load: () => import("./admin/page.js") },
+    send: { title: "Send logs", load: () => import("./send/page.js") },
+    manual: { title: "Manual", load: () => import("./manual/page.js") },
 };
 
 const app = {
@@ -82,7 +96,7 @@ function showHeader() {
     byId("tenant-open").children[0].textContent =
         scope.tenant || (tenants?.length === 1 ? tenants[0] : "Select tenant");
     for (const link of byId("pages").querySelectorAll("a")) {
-        const name = link.dataset.page ?? link.id;
+        const name = link.id;
         // A search is there again on return. The range follows to pages with the same default.
         const last = "text" in states[name] && {
             ...states[name],
@@ -207,7 +221,7 @@ async function runPage(context) {
     state.shown = range();
     context.record();
     const [module, session, search] = await Promise.all([
-        load(),
+        later(load),
         app.connecting,
         "text" in state && translate(state.text, state.shown, { signal }),
     ]);
@@ -221,17 +235,15 @@ async function runPage(context) {
     if (!signal.aborted) byId("result").classList.remove("stale");
 }
 
-const busy = `dialog, [popover], [data-view=lines] .row.open, #dashboard input:focus,
-    :is(#errors, #page):not([hidden]) :is([data-busy], :is(tbody, li) input:checked)`;
+const busy = `dialog, [popover], [data-view=lines] .row.open, :is(#dashboard, .services) input:focus,
+    #page:not([hidden]) :is([data-busy], :is(tbody, li) input:checked)`;
 
 /** A refresh waits while the user reads, types or selects. */
 function scheduleRefresh() {
     const { state } = current;
     if (!state.refresh || state.live || !range().isRelative) return;
     const attempt = () => {
-        const isScrolled = ["scroller", "patterns", "errors", "page"].some(
-            (id) => byId(id).scrollTop > 0,
-        );
+        const isScrolled = ["scroller", "patterns", "page"].some((id) => byId(id).scrollTop > 0);
         const isEdited = "text" in state && editor.text.trim() !== state.text;
         const isBusy =
             search.finding || document.querySelector(busy) || !getSelection()?.isCollapsed;
@@ -291,9 +303,9 @@ async function refused(error) {
     const hasResult = showsLines && search.results.list.count > 0;
     byId("result").classList.toggle("stale", hasResult || !showsLines);
     const needsAccess = status === 401 || (status === 403 && credentials.authorization);
-    if (needsAccess) return (await later("shell/signin"))?.askAccess(error, app);
+    if (needsAccess) return (await later(() => import("./shell/signin.js")))?.askAccess(error, app);
     if (status === 503 && /starting/.test(message))
-        return (await later("shell/states"))?.starting(message, begin);
+        return (await later(() => import("./shell/states.js")))?.starting(message, begin);
     if (status === 400 && /^parse error/.test(message) && "text" in current.state) {
         if (hasResult) byId("found").replaceChildren("Showing previous results");
         return editor.wrong(message);
@@ -309,7 +321,9 @@ async function refused(error) {
 /** @param {NonNullable<ReturnType<typeof parseAddress>>} route */
 function enter({ page, state, tenant, zone }) {
     const isOther =
-        page !== current.page || tenant !== scope.tenant || state.term !== current.state.term;
+        page !== document.body.dataset.page ||
+        tenant !== scope.tenant ||
+        state.term !== current.state.term;
     Object.assign(scope, { tenant, zone });
     Object.assign(current, { page, state: Object.assign(states[page], state) });
     update(page);
@@ -331,24 +345,28 @@ async function begin() {
         // The secret must not stay in the history.
         history.replaceState(null, "", "#");
         document.body.dataset.page = "";
-        return (await later("admin/setup"))?.showSetup(hash.slice("#setup=".length), begin);
+        return (await later(() => import("./admin/setup.js")))?.showSetup(
+            hash.slice("#setup=".length),
+            begin,
+        );
     }
-    if (/^#[^/]/.test(hash)) {
+    if (/^#[^/]|^#\/dashboards\/[a-z]+(\?|$)|[?&]view=errors/.test(hash)) {
         progress(0);
-        const released = await later("shell/released");
+        const released = await later(() => import("./shell/released.js"));
         if (hash !== location.hash) return;
         if (!released) return stop();
         hash = released.converted(hash);
     }
     const route = parseAddress(hash, kept.get("zone", null));
-    if (!route) return (await later("shell/states"))?.notFound();
+    if (!route) return (await later(() => import("./shell/states.js")))?.notFound();
     enter(route);
     // The first query need not wait for this, and reports the same failures.
     app.connecting = send("sigyn/api/v1/session").then(
         async (response) => {
             app.session = await response.json();
             showHeader();
-            if (app.session.passive) (await later("shell/states"))?.showPassive();
+            if (app.session.passive)
+                (await later(() => import("./shell/states.js")))?.showPassive();
             return app.session;
         },
         () => ({}),
@@ -362,10 +380,16 @@ byId("ask").onsubmit = (event) => {
     if (app.isRunning) app.stop();
     else search.submit();
 };
-byId("time").onclick = async () => (await later("editor/timebox"))?.openTimes(go);
+byId("time").onclick = async () =>
+    (await later(() => import("./editor/timebox.js")))?.openTimes(go);
 byId("tenant-open").onclick = async () =>
-    (await later("shell/tenants"))?.openTenants(byId("tenant-open"), app.session, selectTenant);
-byId("more").onclick = async () => (await later("shell/menu"))?.openMore(byId("more"), app, search);
+    (await later(() => import("./shell/tenants.js")))?.openTenants(
+        byId("tenant-open"),
+        app.session,
+        selectTenant,
+    );
+byId("more").onclick = async () =>
+    (await later(() => import("./shell/menu.js")))?.openMore(byId("more"), app, search);
 // A page may have changed its state without running.
 byId("pages").onpointerover = showHeader;
 byId("pages").addEventListener("focusin", showHeader);
@@ -381,7 +405,7 @@ addEventListener("popstate", ({ state }) => {
     begin();
 });
 if (location.search || sessionStorage.getItem(signOnKey))
-    later("shell/signon")
+    later(() => import("./shell/signon.js"))
         .then((signOn) => signOn?.resume())
         .finally(begin);
 else begin();

@@ -172,6 +172,10 @@ import Testing
             .union(["/sigyn/api/v1/errors", "/sigyn/api/v1/errors/resolution"])
             // test_error_groups.py shows the same for these.
             .union(["/sigyn/api/v1/errors/group", "/sigyn/api/v1/errors/occurrence", "/sigyn/api/v1/errors/mute"])
+            // test_services.py shows that each tenant has its own services, seen errors and settings.
+            .union(["/sigyn/api/v1/services/health", "/sigyn/api/v1/services/deployments", "/sigyn/api/v1/errors/seen"])
+            .union(["/sigyn/api/v1/volume_settings", "/sigyn/api/v1/retention"])
+            .union(["/sigyn/api/v1/ingest_rules", "/sigyn/api/v1/ingest_rules/applied/*"])
             // test_causes.py shows that another tenant has no such rule.
             .union(["/sigyn/api/v1/alerts/cause"])
             // test_shared_incidents.py shows that another tenant has no such incident.

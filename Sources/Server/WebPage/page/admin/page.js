@@ -15,7 +15,7 @@ import { action, api, empty, messageOf, showSheet, styles, warnings } from "./pa
 /** @type {Record<string, Section>} by their names in the address */
 const sections = {
     "": { title: "Overview", load: () => import("./overview.js") },
-    services: { title: "Services", load: () => import("./services.js") },
+    services: { title: "Agents", load: () => import("./agents.js") },
     receivers: { title: "Receivers", isForAdmins: true, load: () => import("./receivers.js") },
     people: { title: "People", isForAdmins: true, load: () => import("./people.js") },
     tokens: { title: "Tokens", isForAdmins: true, load: () => import("./tokens.js") },
@@ -45,9 +45,13 @@ async function contentOf({ title, isForAdmins, load }, context) {
     }
 }
 
-/** @param {string} current */
-function navigation(current) {
-    const links = Object.entries(sections).map(([name, { title }]) => {
+/** @type {(current: string, session: Context["session"]) => HTMLElement} */
+function navigation(current, session) {
+    const mayManage = session.manages || !session.name;
+    const offered = Object.entries(sections).filter(
+        ([name, { isForAdmins }]) => mayManage || !isForAdmins || name === current,
+    );
+    const links = offered.map(([name, { title }]) => {
         const link = pageLink(title, "admin", name);
         if (name === current) link.ariaCurrent = "page";
         return link;
@@ -79,7 +83,7 @@ export async function showPage(page) {
         box,
         guide,
         heading,
-        navigation(name),
+        navigation(name, session),
         !name && !session.name && openServer(),
         content,
     );

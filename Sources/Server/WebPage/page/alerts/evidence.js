@@ -7,7 +7,7 @@ import { parseDuration } from "../common/timeinput.js";
 import { problem, quoted } from "../errors/parts.js";
 import { lineRow } from "../errors/request.js";
 import { changeRows } from "../fields/changes.js";
-import { refined, translate } from "../logql/plain.js";
+import { translate } from "../logql/plain.js";
 import { read } from "../logql/search.js";
 import { get, instant, periodOf, selector } from "./api.js";
 import { timeText } from "./status.js";
@@ -59,7 +59,11 @@ function loading(load, signal) {
 /** @type {(error: CountedError, range: Range) => HTMLElement} */
 function errorRow({ term, headline, place, service, count, change }, range) {
     const origin = [
-        el("span", { class: change ? "state new" : "state" }, change || "other"),
+        el(
+            "span",
+            { class: change ? "state new" : "state" },
+            change === "new" ? "began with it" : change || "other",
+        ),
         quoted("span", { class: "service" }, service),
         place && quoted("code", { class: "place" }, place),
     ];
@@ -89,23 +93,20 @@ function errorsSection({ errors, warnings }, text, range) {
 }
 
 /** @type {(cause: Cause, lines: Lines, range: Range, context: Context) => HTMLElement} */
-function changesSection({ deployment }, { search, query }, range, { show, signal }) {
+function changesSection({ deployment, errors }, { search, query }, range, { show, signal }) {
     async function load() {
-        const typed = await translate(search, range, { signal });
-        /** @type {(query: string, changes?: object) => unknown} */
-        const open = (narrowed, changes) => show(refined(typed, narrowed), changes);
-        const question = { query, ...range, zone: scope.zone, show: open };
-        const { rows, hasBaseline } = await changeRows(question, changesMax, signal);
+        /** @type {import("../logql/plain.js").Narrow} */
+        const narrow = async (edits, changes) =>
+            show((await translate(search, {}, { edits })).text, changes);
+        const question = { query, ...range, zone: scope.zone, isPlain: search !== query, narrow };
+        const listed = errors.slice(0, errorsMax).map(({ term }) => term);
+        const found = await changeRows(question, { count: changesMax, listed }, signal);
+        const { rows, hasBaseline, hasListed } = found;
         if (rows.length) return [el("table", { class: "changes" }, el("tbody", {}, rows))];
-        return [
-            el(
-                "p",
-                {},
-                hasBaseline
-                    ? "The lines look as they did before."
-                    : "There are no earlier lines to compare with.",
-            ),
-        ];
+        const same = hasListed
+            ? "Only the top errors are different."
+            : "The lines look as they did before.";
+        return [el("p", {}, hasBaseline ? same : "There are no earlier lines to compare with.")];
     }
     const began =
         deployment &&

@@ -10,7 +10,7 @@ import {lasting, nowNanoseconds, second, spoken} from "../common/time.js";
 /**
  * @typedef {{labels: import("./api.js").Labels, start: bigint | string, end: bigint | string | null, name?: string, namespace?: string,
  *     group?: string, max?: number | null, unit?: string, isEndUnknown?: boolean, activeAt?: bigint,
- *     summary?: string}} Episode without an end, it was still firing
+ *     summary?: string, incident?: string, problem?: {start: bigint, end: bigint}}} Episode without an end, it was still firing
  */
 
 const changesMax = 2000, marksNamed = 5;
@@ -41,19 +41,21 @@ export async function loadHistory(from, to, signal, name) {
     const open = new Map();
     // A crash or a failover can store a resolution twice.
     const resolutions = new Set();
-    for (const {state, labels, time, namespace, group, summary, active_at: activeAt} of changes) {
+    for (const {state, labels, time, namespace, group, summary, incident, active_at: activeAt, onset, cleared_at: clearedAt} of changes) {
         const key = JSON.stringify([labels, namespace, group]), known = open.get(key);
         const began = Date.parse(activeAt) ? instant(activeAt) : time;
-        const episode = {labels, name: labels.__alert__, namespace, group, summary, activeAt: began, start: time, end: null};
+        const episode = {labels, name: labels.__alert__, namespace, group, summary, incident, activeAt: began, start: time, end: null};
         const isEnd = state === "resolved" || state === "expired";
+        // The problem itself, as its notifications state it.
+        const problem = {start: Date.parse(onset) ? instant(onset) : known?.activeAt ?? began, end: Date.parse(clearedAt) ? instant(clearedAt) : time};
         if (state === "firing" && !known) {
             episodes.push(episode);
             open.set(key, episode);
         } else if (isEnd && known) {
-            known.end = time;
+            Object.assign(known, {end: time, problem});
             open.delete(key);
         } else if (isEnd && Date.parse(activeAt) && !resolutions.has(key + activeAt)) {
-            episodes.push({...episode, start: instant(activeAt), end: time});
+            episodes.push({...episode, start: instant(activeAt), end: time, problem});
         }
         if (isEnd) resolutions.add(key + activeAt);
     }
@@ -69,8 +71,8 @@ export async function loadHistory(from, to, signal, name) {
 export function withCurrent(episodes, alerts, from, to) {
     const key = (/** @type {Episode} */ {name, namespace, group, labels}) => JSON.stringify([name, namespace, group, ownLabels(labels)]);
     const open = new Set(episodes.filter(({end}) => end === null).map(key));
-    const current = alerts.filter(({state}) => state !== "pending").map(({labels, namespace = "", group = "", activeAt}) =>
-        ({labels, name: labels.alertname, namespace, group, start: instant(activeAt), end: null}));
+    const current = alerts.filter(({state}) => state !== "pending").map(({labels, namespace = "", group = "", activeAt, incident}) =>
+        ({labels, name: labels.alertname, namespace, group, incident, start: instant(activeAt), end: null}));
     const firing = new Set(current.map(key)), isPresent = to > nowNanoseconds() - 60n * second;
     const stored = episodes.flatMap((episode) => {
         if (episode.end !== null || !isPresent || firing.has(key(episode))) return [episode];
@@ -84,9 +86,9 @@ export function withCurrent(episodes, alerts, from, to) {
  * @type {(episodes: Episode[], zone: string, openEnd?: string) => HTMLElement}
  */
 export function episodeTable(episodes, zone, openEnd = "still firing") {
-    const rows = [...episodes].reverse().map(({name, labels, start, activeAt = start, end, max, unit, isEndUnknown}) => {
+    const rows = [...episodes].reverse().map(({name, labels, start, activeAt = start, end, max, unit, isEndUnknown, problem}) => {
         const link = name && el("a", {href: alertLink(name, labels, activeAt)}, name);
-        const length = isEndUnknown ? "end unknown" : end ? `for ${lasting(BigInt(end) - BigInt(start))}` : openEnd;
+        const length = isEndUnknown ? "end unknown" : end ? `for ${lasting(BigInt(problem?.end ?? end) - BigInt(problem?.start ?? start))}` : openEnd;
         return el("tr", {}, el("th", {scope: "row"}, spoken(BigInt(start), zone), link, el("small", {}, labelText(labels))),
             el("td", {}, length), max != null && el("td", {}, `max ${withUnit(max, unit)}`));
     });
@@ -102,6 +104,7 @@ export async function markHistogram({first, size, count}, {zone, signal, open}) 
     const last = first + size * BigInt(count);
     let [{episodes}] = await Promise.all([loadHistory(first, last, signal), styles]);
     if (episodes.some(({end}) => end === null)) episodes = withCurrent(episodes, (await get("alerts", signal)).alerts, first, last);
+    episodes = episodes.filter(({labels}) => !labels.error_variant);
     const percent = (/** @type {bigint | string} */ time) => Math.max(0, Math.min(100, (100 * Number(BigInt(time) - first)) / Number(last - first)));
     const lines = episodes.map(({start, end}) => {
         const line = el("i", {});

@@ -1,7 +1,8 @@
 // The dialog that creates an alerting rule from the current search, or edits a rule.
 import { el, toast } from "../common/dom.js";
 import { dialog } from "../common/popups.js";
-import { loadClause, splitStats } from "../stats/compose.js";
+import { translate } from "../logql/plain.js";
+import { loadClause } from "../stats/compose.js";
 import { changeRule, styles } from "./api.js";
 import { Backtest, interpret } from "./backtest.js";
 import { blindness, Check, recipients } from "./checks.js";
@@ -185,7 +186,7 @@ class AlertDialog {
  * @type {(search: string) => Promise<import("./api.js").Condition[]>}
  */
 async function conditionsOf(search) {
-    if (!splitStats(search)) return [{ search }];
+    if ((await translate(search)).kind !== "stats") return [{ search }];
     const { names } = await loadClause(search);
     const all = [undefined, ...names.slice(1)].map((measure) =>
         interpret({ search, measure, above: "auto" }),

@@ -62,33 +62,15 @@ function alertRow(alert, isUnrouted, page) {
     ]);
 }
 
-/**
- * One row for all recent errors, so that a digest does not bury the other alerts.
- * @type {(events: Alert[], isUnrouted: boolean) => HTMLElement}
- */
-function eventsRow(events, isUnrouted) {
-    const [{state, labels, annotations}] = events;
-    const content = [el("b", {}, labels.alertname), el("p", {}, annotations.summary)];
-    if (events.length > 1) content.push(el("small", {}, `and ${plural(events.length - 1, "more error")}`));
-    if (isUnrouted) {
-        const text = "No receiver takes some of these errors, so nobody is notified. ";
-        content.push(el("p", {class: "wrong"}, text, pageLink("Add a receiver", "admin", "receivers")));
-    }
-    return row(state, content, [el("a", {class: "button", href: linkTo("errors", {text: ""})}, "Open errors")]);
-}
-
 /** @type {(unroutedSelectors: Set<unknown>, page: Page) => unknown[]} */
 function alertList(unroutedSelectors, page) {
     const isUnrouted = (/** @type {Alert} */ {labels}) => unroutedSelectors.has(selector(labels));
-    const events = page.alerts.filter(({event}) => event);
     // An alert with a warning or a silence of its own keeps its row.
-    const gathered = page.alerts.filter((alert) => alert.incident && alert.state === "firing" && !alert.event && !alert.annotations.sigyn_held);
+    const gathered = page.alerts.filter((alert) => alert.incident && alert.state === "firing" && !alert.annotations.sigyn_held);
     const members = (/** @type {Alert} */ alert) => (gathered.includes(alert) ? gathered.filter(({incident}) => incident === alert.incident) : [alert]);
-    const shown = page.alerts.filter((alert) => alert === (alert.event ? events : members(alert))[0]);
-    // An outage comes before the errors.
-    const rank = (/** @type {Alert} */ {incident, event, state}) => (incident && !event && state === "firing" ? 0 : 1);
+    const shown = page.alerts.filter((alert) => alert === members(alert)[0]);
+    const rank = (/** @type {Alert} */ {incident, state}) => (incident && state === "firing" ? 0 : 1);
     return list(shown.sort((a, b) => rank(a) - rank(b)), (alert) => {
-        if (alert.event) return eventsRow(events, events.some(isUnrouted));
         const all = members(alert);
         return all.length > 1 ? incidentRow(all, all.some(isUnrouted)) : alertRow(alert, isUnrouted(alert), page);
     });
@@ -106,7 +88,7 @@ function receiverRow({name, kind, health, lastError, waiting, matchers, default:
 /** @type {(rules: Rule[], page: Page) => unknown[]} */
 function ruleList(rules, page) {
     const rank = (/** @type {Rule} */ {state}) => (urgency.includes(state) ? urgency.indexOf(state) : urgency.length);
-    const sorted = [...rules].sort((a, b) => rank(a) - rank(b));
+    const sorted = rules.map((rule) => (/^\s*new_errors\(/.test(rule.expr) && /firing|silenced/.test(rule.state) ? {...rule, state: "ok"} : rule)).sort((a, b) => rank(a) - rank(b));
     // A curve whose windows span days is loaded only on request.
     const isCheap = (/** @type {Rule} */ {expr, state}) => state !== "failing" && !/\[\d+[dwy]|new_errors/.test(expr);
     return list(sorted, (rule, index) => ruleRow(rule, index < rulesExpanded && isCheap(rule), page));
@@ -128,7 +110,7 @@ function upgradeOffer({refresh}) {
 /** @param {import("../app.js").Context} context */
 export async function showPage({box, signal, session, state, update, show, refresh}) {
     const {from, to, label, isRelative} = range(), {zone} = scope;
-    const [{alerts, rules, restricted}, {silences}, {receivers, unrouted = []}, past] = await Promise.all([
+    const [{alerts: all, rules, restricted}, {silences}, {receivers, unrouted = []}, past] = await Promise.all([
         get("alerts", signal), get("silences", signal), get("receivers", signal),
         // What fires now matters most when queries fail.
         loadHistory(from, to, signal).catch((/** @type {Error} */ error) => ({episodes: [], isTruncated: false, error})), styles,
@@ -137,7 +119,9 @@ export async function showPage({box, signal, session, state, update, show, refre
     const {groups, upgrade} = await get("recommended_rules", signal).catch(() => ({groups: []}));
     const lacksRecommended = !upgrade?.offered && groups.some(({installed}) => !installed);
     if (signal.aborted) return;
-    const episodes = withCurrent(past.episodes, alerts, from, to);
+    // New errors are on the Errors page.
+    const alerts = all.filter((/** @type {Alert} */ {event}) => !event);
+    const episodes = withCurrent(past.episodes.filter(({labels}) => !labels.error_variant), alerts, from, to);
     const unroutedSelectors = new Set(unrouted.map((/** @type {Alert} */ {labels}) => selector(labels)));
     const restriction = restricted ? " Your credential sees only the alerts of its own streams; others may be firing." : "";
     /** @type {Page} */

@@ -1,13 +1,13 @@
 // A rule on the Alerts page: its search, state, curve and history, and what can be done with it.
 import {alertLink, button, changeRule, row, selector} from "./api.js";
 import {drawCurves, loadCurves} from "./curve.js";
-import {el} from "../common/dom.js";
+import {el, notice} from "../common/dom.js";
 import {dialog} from "../common/popups.js";
 import {episodeTable} from "./history.js";
 import {openAlertDialog} from "./newalert.js";
 import {quote} from "../logql/query.js";
 import {openSilence} from "./silences.js";
-import {splitStats, withStats} from "../stats/compose.js";
+import {edited, translate} from "../logql/plain.js";
 import {plural} from "../common/text.js";
 import {labelText, ruleText} from "./words.js";
 
@@ -32,9 +32,9 @@ function describe(rule) {
 }
 
 /** @param {import("./api.js").Meaning} meaning */
-function searchOf({condition: {search, measure = "count()", by = []}}) {
-    if (splitStats(search) || (measure === "count()" && !by.length)) return search;
-    return withStats(search, by.length ? `${measure} by ${by.join(", ")}` : measure);
+async function searchOf({condition: {search, measure = "count()", by = []}}) {
+    if ((measure === "count()" && !by.length) || (await translate(search)).kind !== "lines") return search;
+    return edited(search, [{stats: by.length ? `${measure} by ${by.join(", ")}` : measure}]);
 }
 
 /** @type {(rule: Rule, action: "pause" | "delete", page: Page) => void} */
@@ -97,7 +97,7 @@ export function ruleRow(rule, isProminent, page) {
         rule.undecided && el("p", {class: "caution"}, `Undecided: ${rule.undecided.reason}.`),
         rule.lastError && el("p", {class: "wrong"}, rule.lastError), isLocked && el("small", {}, `Read-only: ${rule.readOnly}.`),
     ], [
-        button("Search", () => page.show(searchOf(rule.meaning))),
+        button("Search", () => searchOf(rule.meaning).then(page.show, (error) => notice(error.message))),
         button("Edit", () => openAlertDialog({rule, done: page.refresh}), isLocked),
         rule.state === "paused"
             ? button("Resume", () => page.change(() => changeRule("resume", rule), "Rule resumed"), isLocked)

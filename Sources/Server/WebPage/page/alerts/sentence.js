@@ -2,8 +2,7 @@
 import { el } from "../common/dom.js";
 import { unitOf } from "../fields/fields.js";
 import { termName } from "../logql/plain.js";
-import { isPlain, parse } from "../logql/query.js";
-import { splitStats } from "../stats/compose.js";
+import { aroundStats, looksLikeLogQL, looksLikeMetric } from "../editor/syntax.js";
 import { interpret } from "./backtest.js";
 import { isCount } from "./curve.js";
 import { input, inputRow, select } from "./options.js";
@@ -130,13 +129,13 @@ export class Sentence {
     }
 
     get #isMetric() {
-        return !isPlain(this.search.value) && parse(this.search.value).isMetric;
+        return looksLikeMetric(this.search.value);
     }
 
     /** Whether the search itself says what is measured. */
     get #hasOwnMeasure() {
         const text = this.search.value;
-        return this.#isMetric || (text !== this.first.search && Boolean(splitStats(text)));
+        return this.#isMetric || (text !== this.first.search && Boolean(aroundStats(text)));
     }
 
     #arrange() {
@@ -284,7 +283,7 @@ export class Sentence {
         const amount = this.direction.value === "above" ? "Many lines" : "Few lines";
         const rate = rateOf(measure)?.replace("_", " ");
         const what = rate ? rate[0].toUpperCase() + rate.slice(1) : measure.split(" as ").at(-1);
-        const parts = [measure === "count()" ? amount : what, isPlain(search) && search];
+        const parts = [measure === "count()" ? amount : what, !looksLikeLogQL(search) && search];
         return [...parts.filter(Boolean).join(": ")].slice(0, nameLengthMax).join("");
     }
 }

@@ -22,7 +22,7 @@ export function timeText(time) {
 }
 
 /** @param {bigint} length */
-const roughly = (length) =>
+export const roughly = (length) =>
     length < minute ? "under a minute" : lasting(length - (length % minute));
 
 /** @param {Subject} subject */
@@ -53,8 +53,10 @@ function timeline({ alert, episode, span }, lastLine) {
     }
     if (!span) return "";
     if (!span.end || episode?.isEndUnknown) return `began ${timeText(lastLine ?? span.start)}`;
-    const silence = lastLine ? `silent from ${timeText(lastLine)}, ` : "";
-    return `${silence}fired ${timeText(span.start)} – ${timeText(span.end)} (${roughly(span.end - span.start)})`;
+    const start = lastLine ?? episode?.problem?.start ?? span.start;
+    const end = episode?.problem?.end ?? span.end;
+    const times = `${timeText(start)} – ${timeText(end)} (${roughly(end - start)})`;
+    return `${lastLine ? "silent" : "lasted"} ${times}`;
 }
 
 /** @param {Subject} subject */

@@ -3,7 +3,7 @@ import { withUnit } from "../charts/units.js";
 import { el } from "../common/dom.js";
 import { plural } from "../common/text.js";
 import { termName } from "../logql/plain.js";
-import { isPlain } from "../logql/query.js";
+import { looksLikeLogQL } from "../editor/syntax.js";
 
 /**
  * @typedef {import("./api.js").Meaning} Meaning
@@ -47,7 +47,7 @@ export const measureText = ({ sentence }) =>
 
 /** @param {string} search whether it is understood at a glance */
 export const isReadable = (search) =>
-    isPlain(search) || (search.length <= queryLengthMax && !search.includes("~"));
+    !looksLikeLogQL(search) || (search.length <= queryLengthMax && !search.includes("~"));
 
 /** @param {Meaning} meaning */
 export const limitText = ({ threshold, above, unit }) =>

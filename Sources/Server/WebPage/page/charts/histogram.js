@@ -1,6 +1,5 @@
 // Lines over time, split by level or by a field: drag to zoom, click a part to filter.
 import {byId, el, svg} from "../common/dom.js";
-import {withStage} from "../logql/query.js";
 import {appendText, number, plural, short} from "../common/text.js";
 import {clock, lasting, offset, second, spoken} from "../common/time.js";
 
@@ -33,7 +32,7 @@ export class Histogram {
     #selected = null;
     #cursor = -1;
 
-    /// - Parameter act: `{zoom(from, to), query(text)}`.
+    /// - Parameter act: `{zoom(from, to), narrow(edits)}`.
     constructor(act) {
         this.act = act;
         this.plot = byId("plot");
@@ -62,7 +61,8 @@ export class Histogram {
 
     #filter(conditions) {
         const all = [...conditions].sort().map((text) => (conditions.size > 1 && text.includes(" and ") ? `(${text})` : text));
-        this.act.query(withStage(this.asked.split.query, `| ${all.join(" or ")}`));
+        const parsers = this.asked.split.query.slice(this.asked.question.query.trimEnd().length);
+        this.act.narrow([{stages: `${parsers} | ${all.join(" or ")}`}]);
     }
 
     #draw(levels, isLoading) {

@@ -9,9 +9,9 @@ import {duration, spoken} from "../common/time.js";
  * @typedef {{name: string, color: string, labels: Record<string, string>, points: Map<number, number>}} Series points by their time in seconds
  * @typedef {{start: number, end: number, step: number}} Grid seconds; a point stands for the step that ends at it
  * @typedef {{title?: string, grid: Grid, zone: string, width: number, height: number, format: (value: number) => string, hasBars?: boolean, isStacked?: boolean,
- *     connects?: boolean, threshold?: number, shaded?: [number, number][], hint?: string,
+ *     connects?: boolean, threshold?: number, shaded?: [number, number][], marks?: {time: number, title: string, isHidden?: boolean}[], hint?: string,
  *     zoom?: (from: bigint, to: bigint) => void, pick: (series: Series, from: bigint, to: bigint, value: number) => void}} Options
- *     bars that are not stacked stand side by side; `connects`: lines continue across missing points; `shaded`: spans of seconds;
+ *     bars that are not stacked stand side by side; `connects`: lines continue across missing points; `shaded`: spans of seconds; a hidden mark is only in the tip;
  *     `pick` gets the value at the height of the click
  */
 
@@ -67,7 +67,7 @@ export function scale(minimum, maximum, wanted = 4) {
  * @param {Series[]} all
  * @param {Options} options
  */
-export function plot(all, {title, grid: {start, end, step}, zone, width, height, format, hasBars, isStacked, connects, threshold, shaded = [], hint = "Click to show the lines", zoom, pick}) {
+export function plot(all, {title, grid: {start, end, step}, zone, width, height, format, hasBars, isStacked, connects, threshold, shaded = [], marks = [], hint = "Click to show the lines", zoom, pick}) {
     /** @type {Map<number, number>} */
     const stack = new Map();
     // For each series and point, its time and its lower and upper value.
@@ -87,7 +87,7 @@ export function plot(all, {title, grid: {start, end, step}, zone, width, height,
     for (const tick of ticks) {
         picture.append(svg("line", {x1: left, x2: width - right, y1: y(tick), y2: y(tick), class: "grid"}), svg("text", {x: left - 8, y: y(tick) + 4, "text-anchor": "end"}, format(tick)));
     }
-    const every = Math.max(1, stepFor(instantOf(start), instantOf(end), Math.max(3, Math.floor(width / 130))));
+    const every = Math.max(1, stepFor(instantOf(start), instantOf(end), Math.max(4, Math.floor(width / 130))));
     for (let at = Number(barStart(instantOf(start), every, zone)) / 1e9 + every; x(at) < width - 30; at += every) {
         const time = spoken(instantOf(at), zone, {day: false, seconds: every < 60});
         picture.append(svg("text", {x: x(at), y: height - 6, "text-anchor": "middle"}, time === "00:00" ? spoken(instantOf(at), zone).slice(0, -6) : time));
@@ -110,6 +110,9 @@ export function plot(all, {title, grid: {start, end, step}, zone, width, height,
         }).join("");
         picture.append(svg("path", {d, class: `${hasBars ? "stacked" : "series"} ${all[index].color}`}));
     });
+    for (const {time} of marks.filter(({time, isHidden}) => !isHidden && time >= start && time <= end)) {
+        picture.append(svg("line", {x1: x(time), x2: x(time), y1: top, y2: height - bottom, class: "marked"}), svg("path", {d: `M${x(time) - 4} ${top - 6}h8l-4 6z`, class: "flag"}));
+    }
     if (threshold !== undefined) picture.append(svg("line", {x1: left, x2: width - right, y1: y(threshold), y2: y(threshold), class: "threshold"}));
     const cross = svg("line", {y1: top, y2: height - bottom, class: "cross", visibility: "hidden"});
     const chosen = svg("rect", {y: top, height: height - top - bottom, class: "chosen", visibility: "hidden"});
@@ -171,6 +174,7 @@ export function plot(all, {title, grid: {start, end, step}, zone, width, height,
         tip.replaceChildren(el("strong", {}, spoken(instantOf(time), zone, {seconds: step < 60})),
             ...found.slice(0, 12).sort((a, b) => b.value - a.value).map((point) =>
                 el("div", {class: point === nearest && "nearest"}, el("i", {class: point.series.color}), el("span", {}, point.series.name), el("b", {}, format(point.value)))),
+            ...marks.filter((mark) => mark.time >= time - step && mark.time < time).map(({title}) => el("div", {}, title)),
             el("div", {class: "hint"}, nearest ? hint : "No data"));
         tip.style.left = place > width * 0.5 ? "auto" : `${place + 14}px`;
         tip.style.right = place > width * 0.5 ? `${width - place + 14}px` : "auto";

@@ -60,12 +60,13 @@ export function byField(query, {name, sources}, counts) {
  * @param {string} query
  * @param {string} name the chosen field; empty to choose by the loaded lines
  * @param {Summary[]} fields of the loaded lines
+ * @param {boolean} hidesFailures whether many of them have failed at a harmless level
  */
-export function chooseSplit(query, name, fields) {
+export function chooseSplit(query, name, fields, hidesFailures) {
     const chosen = fields.find((field) => field.name === name);
     if (name) return byField(query, chosen ?? {name, sources: anyParser}, [...chosen?.values ?? []]);
     const levels = fields.find((field) => field.name === "detected_level")?.values ?? new Map();
     const status = fields.find((field) => /(^|_)status(_?code)?$/i.test(field.name) && [...field.values.keys()].some((value) => /^[1-5]\d\d$/.test(value)));
     const hasLevels = [...levels.keys()].some((level) => levelClass(level) !== "unknown");
-    return status && !hasLevels ? byStatus(query, status) : byLevel(query);
+    return status && (!hasLevels || hidesFailures) ? byStatus(query, status) : byLevel(query);
 }

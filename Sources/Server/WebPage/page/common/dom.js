@@ -37,24 +37,23 @@ export const notice = (text, action, label, isCalm = false) => {
 };
 
 let laterStyles;
-// WebKit resolves a second import of a module before its top-level `await` has ended.
-const imports = {};
-/** @type {(name: string) => Promise<any>} a module that loads on demand; undefined when the server is gone */
-export async function later(name) {
+/**
+ * Loads a module on demand, with the styles that the first view does not need.
+ * @template T
+ * @param {() => Promise<T>} load
+ * @returns {Promise<T | undefined>} undefined when the server is gone
+ */
+export async function later(load) {
     laterStyles ??= new Promise((onload, onerror) => document.head.append(el("link", {rel: "stylesheet", href: "ui/later.css", onload, onerror})))
         .catch(() => { laterStyles = null; });
-    imports[name] ??= import(`../${name}.js`).catch(() => {
-        delete imports[name];
-        notice("The server does not respond.");
-    });
-    await laterStyles;
-    return imports[name];
+    const [module] = await Promise.all([load().catch(() => void notice("The server does not respond.")), laterStyles]);
+    return module;
 }
 
 /** @param {string} view "lines", or the element that takes their place */
 export function showView(view) {
     document.body.dataset.view = view;
-    for (const id of ["chart", "patterns", "errors", "dashboard", "usage", "page"]) byId(id).hidden = id !== view;
+    for (const id of ["chart", "patterns", "dashboard", "usage", "page"]) byId(id).hidden = id !== view;
 }
 
 /// Shows a card in place of the lines, or with nothing the lines again.

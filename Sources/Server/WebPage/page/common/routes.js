@@ -30,13 +30,21 @@ const named = (prefix) => ({
 
 const text = value("q");
 const at = value("at", /^\d{1,19}\.[0-9a-z]{1,16}$/);
-const refresh = value("refresh", /^[1-9]\d{0,3}[sm]$/);
-const inbox = { state: value("state", /^[\w-]+$/), sort: value("sort", /^[\w-]+$/) };
+const interval = /^[1-9]\d{0,3}[sm]$/;
+const refresh = value("refresh", interval);
+const word = /^[\w-]+$/;
 /** @type {Route} */
 const sections = { rest: ["section", /^(\w[\w/:-]*)?$/] };
 
 /** @type {Record<string, Route>} */
 export const routes = {
+    services: { range: "24h", parameters: { refresh: value("refresh", interval, "1m") } },
+    service: {
+        path: "services",
+        rest: ["term", /./s],
+        range: "24h",
+        parameters: { labels: named("l."), operation: value("operation"), refresh },
+    },
     search: {
         range: "1h",
         parameters: {
@@ -47,8 +55,7 @@ export const routes = {
             },
             order: value("order", /^(oldest|(by|up):[A-Za-z_]\w*)$/, "newest"),
             split: value("split", /^[A-Za-z_]\w*$/),
-            tab: value("view", /^(patterns|errors)$/, "lines"),
-            ...inbox,
+            tab: value("view", /^patterns$/, "lines"),
             step: value("step", /^[1-9]\d*[smhd]$/),
             refresh,
             trace: value("trace"),
@@ -60,7 +67,10 @@ export const routes = {
             changes: value("changes", /^[0-2](-\d{1,19})?$/),
         },
     },
-    errors: { range: "24h", parameters: { text, ...inbox, refresh } },
+    errors: {
+        range: "24h",
+        parameters: { text, state: value("state", word), sort: value("sort", word), refresh },
+    },
     error: {
         path: "errors",
         rest: ["term", /./s],
@@ -75,7 +85,7 @@ export const routes = {
             variables: named("var-"),
         },
     },
-    alerts: { range: "1h", parameters: { silence: value("silence") } },
+    alerts: { range: "24h", parameters: { silence: value("silence") } },
     alert: {
         path: "alerts",
         rest: ["term", /./s],
@@ -149,7 +159,11 @@ export function parseAddress(hash, ownZone) {
     const zone =
         [parts.get("z"), ownZone, browserZone].find((zone) => zone && isZone(zone)) ?? "UTC";
     for (const [page, { path = page, rest }] of Object.entries(routes)) {
-        if (path !== (first || "search") || !(rest?.[1] ?? /^$/).test(below)) continue;
+        if (
+            path !== (first || (parts.has("q") ? "search" : "services")) ||
+            !(rest?.[1] ?? /^$/).test(below)
+        )
+            continue;
         const state = { ...readState(page, parts, zone), ...(rest && { [rest[0]]: below }) };
         return { page, state, tenant: parts.get("org") ?? "", zone };
     }

@@ -35,7 +35,9 @@ export function update(page, changes) {
 
 /** @param {State} [changes] */
 export function copyLink(changes) {
-    const hash = address({ ...shownRange(), refresh: "", live: false, ...changes });
+    // Lines are evidence of one time, whereas a dashboard is about the present.
+    const fixed = current.page !== "dashboards" && { ...shownRange(), refresh: "", live: false };
+    const hash = address({ ...fixed, ...changes });
     copy(new URL(hash, location.href).href, "Link copied");
 }
 

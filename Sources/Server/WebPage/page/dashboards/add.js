@@ -1,16 +1,16 @@
 // "Add to dashboard": puts the current search, table or chart on one of the team's dashboards.
 import {el} from "../common/dom.js";
 import {menuKeys, popUp} from "../common/popups.js";
-import {loadClause, splitStats} from "../stats/compose.js";
+import {loadClause} from "../stats/compose.js";
 import {linkTo, rangeState, states} from "../common/state.js";
 import {hasBoards, listBoards, saveBoard} from "./stored.js";
 import {plural} from "../common/text.js";
 
 const titleMax = 100;
 
-/** @param {string} text */
-async function titleOf(text) {
-    const clause = splitStats(text) && await loadClause(text).catch(() => null);
+/** @param {import("../logql/plain.js").Translation} search */
+async function titleOf({text, kind}) {
+    const clause = kind === "stats" && await loadClause(text).catch(() => null);
     if (!clause) return text || "All lines";
     const {lines, measures, groups} = clause;
     return `${lines && `${lines}: `}${measures.join(", ")}${groups.length ? ` by ${groups.join(", ")}` : ""}`;
@@ -18,11 +18,11 @@ async function titleOf(text) {
 
 /**
  * @param {HTMLElement} opener
- * @param {{text: string}} search
+ * @param {import("../logql/plain.js").Translation} search
  * @param {(hash: string) => void} navigate
  */
-export async function openAdd(opener, {text}, navigate) {
-    const suggested = await titleOf(text);
+export async function openAdd(opener, search, navigate) {
+    const {text} = search, suggested = await titleOf(search);
     const title = el("input", {value: suggested.replace(/\s+/g, " ").slice(0, titleMax), maxlength: titleMax, autocomplete: "off"});
     const name = el("input", {required: true, autocomplete: "off"});
     const list = el("div", {}), problem = el("p", {class: "wrong", role: "alert"});

@@ -1,97 +1,150 @@
-// The menus that change a team's dashboard and its panels.
-import {el, notice} from "../common/dom.js";
-import {dialog, menuKeys, popUp} from "../common/popups.js";
-import {deleteBoard, saveBoard} from "./stored.js";
+// The menus and gestures that change a dashboard and its panels.
+import { el, notice } from "../common/dom.js";
+import { menuKeys, popUp } from "../common/popups.js";
+import { askName, createBoard, editPanel } from "./dialogs.js";
+import { widths } from "./panels.js";
+import { deleteBoard, saveBoard } from "./stored.js";
 
 /**
  * @typedef {import("./stored.js").Board} Board
- * @typedef {import("./own.js").Context} Context
- * @typedef {{text: string, action: () => unknown, confirm?: string} | false} Item `confirm` is its text after a first click
+ * @typedef {import("./stored.js").Panel} Panel
+ * @typedef {import("./panels.js").Context} Context
+ * @typedef {{text: string, action: () => unknown, confirm?: string, isChosen?: boolean}} Item
+ *     `confirm` is its text after a first click
  */
 
-/** @type {(label: string, id: string, items: Item[], context: Context) => HTMLElement} */
-function menuButton(label, id, items, {go}) {
-    /** @param {Error & {status?: number}} error */
-    const fail = (error) => (error.status === 409 ? notice(error.message, () => go({}), "Reload") : notice(error.message));
-    const onclick = () => {
-        const buttons = items.filter((item) => item !== false).map(({text, action, confirm}) => {
-            const button = el("button", {type: "button", onclick: async () => {
+const dragType = "application/x-sigyn-panel";
+
+/** @type {(action: () => unknown, context: Context) => Promise<void>} */
+async function attempt(action, { go }) {
+    try {
+        await action();
+    } catch (thrown) {
+        const { status, message } = /** @type {import("../common/api.js").Refusal} */ (thrown);
+        notice(message, status === 409 ? () => go({}) : null, "Reload");
+    }
+}
+
+/** @type {(label: string, id: string, items: (Item | false)[], context: Context) => HTMLElement} */
+function menuButton(label, id, items, context) {
+    function onclick() {
+        const buttons = items.flatMap((item) => {
+            if (!item) return [];
+            const { text, action, confirm, isChosen } = item;
+            const button = el("button", { type: "button", "aria-pressed": isChosen }, text);
+            button.onclick = () => {
                 if (confirm && button.textContent !== confirm) {
                     button.textContent = confirm;
                     return button.classList.add("danger");
                 }
                 panel.close();
-                await Promise.resolve(action()).catch(fail);
-            }}, text);
+                attempt(action, context);
+            };
             return button;
         });
-        const panel = popUp(menuKeys(el("div", {class: "menu", role: "group", "aria-label": label}, buttons)), opener, {align: "right"});
+        const menu = el("div", { class: "menu", role: "group", "aria-label": label }, buttons);
+        const panel = popUp(menuKeys(menu), opener, { align: "right" });
         buttons[0].focus();
-    };
-    const opener = el("button", {type: "button", id, class: "quiet", title: label, "aria-label": label, "aria-haspopup": "true", "aria-expanded": "false", onclick}, "⋯");
+    }
+    const roles = { "aria-label": label, "aria-haspopup": "true", "aria-expanded": "false" };
+    const properties = { type: "button", id, class: "quiet", title: label, onclick, ...roles };
+    const opener = el("button", properties, "⋯");
     return opener;
 }
 
-/**
- * A dialog that stays open until its values are saved.
- * @param {string} title
- * @param {Record<string, HTMLElement>} inputs by their labels
- * @param {() => Promise<void>} save
- */
-function editDialog(title, inputs, save) {
-    const problem = el("p", {class: "wrong", role: "alert"});
-    /** @param {Event} event */
-    const onsubmit = (event) => {
-        event.preventDefault();
-        save().then(() => box.close(), (error) => { problem.textContent = error.message; });
-    };
-    const labels = Object.entries(inputs).map(([label, input]) => el("label", {}, label, input));
-    const box = dialog(title, el("form", {class: "board-form", onsubmit}, labels, problem, el("button", {class: "strong"}, "Save")));
-    Object.values(inputs)[0].focus();
+/** @type {(board: Board, panels: Panel[], context: Context) => Promise<void>} */
+async function store(board, panels, { go }) {
+    await saveBoard({ ...board, panels });
+    go({});
 }
+
+/** @type {(panels: Panel[], at: number, removed: number, ...added: Panel[]) => Panel[]} */
+const spliced = (panels, at, removed, ...added) => [
+    ...panels.slice(0, at),
+    ...added,
+    ...panels.slice(at + removed),
+];
+
+/** @type {(panels: Panel[], from: number, to: number) => Panel[]} */
+const moved = (panels, from, to) => spliced(spliced(panels, from, 1), to, 0, panels[from]);
+
+/** @type {(board: Board, context: Context) => void} */
+export const addPanel = (board, context) =>
+    editPanel(null, context, (panel) => store(board, [...board.panels, panel], context));
 
 /** @type {(board: Board, index: number, context: Context) => HTMLElement} */
 export function panelMenu(board, index, context) {
-    const panel = board.panels[index], others = board.panels.filter((_, at) => at !== index);
-    /** @param {Board["panels"]} panels */
-    const store = async (panels) => {
-        await saveBoard({...board, panels});
-        context.go({});
-    };
-    /** @type {(place: number, placed?: typeof panel) => Promise<void>} */
-    const put = (place, placed = panel) => store([...others.slice(0, place), placed, ...others.slice(place)]);
-    const edit = () => {
-        const title = el("input", {value: panel.title, required: true}), query = el("textarea", {rows: 4, spellcheck: "false"}, panel.query);
-        editDialog("Edit panel", {Title: title, Search: query}, () => put(index, {...panel, title: title.value.trim(), query: query.value.trim()}));
-    };
-    return menuButton(`Options of ${panel.title}`, `panel-menu-${index}`, [
-        {text: "Rename or edit", action: edit},
-        index > 0 && {text: "Move earlier", action: () => put(index - 1)},
-        index < others.length && {text: "Move later", action: () => put(index + 1)},
-        {text: "Remove", confirm: "Remove for everyone", action: () => store(others)},
-    ], context);
+    const { panels } = board;
+    const panel = panels[index];
+    const save = (/** @type {Panel[]} */ changed) => store(board, changed, context);
+    const replace = (/** @type {Panel} */ changed) => save(spliced(panels, index, 1, changed));
+    const sizes = Object.entries(widths).map(([width, text]) => ({
+        text,
+        isChosen: width === panel.width,
+        action: () => replace({ ...panel, width }),
+    }));
+    const items = [
+        { text: "Edit", action: () => editPanel(panel, context, replace) },
+        ...sizes,
+        index > 0 && { text: "Move earlier", action: () => save(moved(panels, index, index - 1)) },
+        index < panels.length - 1 && {
+            text: "Move later",
+            action: () => save(moved(panels, index, index + 1)),
+        },
+        { text: "Duplicate", action: () => save(spliced(panels, index, 0, panel)) },
+        {
+            text: "Remove",
+            confirm: "Remove for everyone",
+            action: () => save(spliced(panels, index, 1)),
+        },
+    ];
+    return menuButton(`Options of ${panel.title}`, `panel-menu-${index}`, items, context);
 }
 
-/** @type {(board: Board, context: Context) => HTMLElement} */
-export function boardMenu(board, context) {
-    const rename = () => {
-        const name = el("input", {value: board.name, required: true});
-        editDialog("Rename dashboard", {Name: name}, async () => {
-            if (name.value.trim() === board.name) return;
-            // The name is its key. Saving it unchanged proves that the copy has its latest panels.
-            board.updated = (await saveBoard(board)).updated;
-            const {id} = await saveBoard({name: name.value.trim(), panels: board.panels});
-            await deleteBoard(board);
-            context.go({dashboard: id});
-        });
+/**
+ * Lets the user drag a panel by its head to the place of another.
+ * @type {(element: HTMLElement, board: Board, index: number, context: Context) => void}
+ */
+export function makeMovable(element, board, index, context) {
+    const head = /** @type {HTMLElement} */ (element.firstElementChild);
+    head.draggable = true;
+    head.ondragstart = ({ dataTransfer }) => dataTransfer?.setData(dragType, `${index}`);
+    element.ondragover = (event) => {
+        if (!event.dataTransfer?.types.includes(dragType)) return;
+        event.preventDefault();
+        element.classList.add("target");
     };
+    element.ondragleave = () => element.classList.remove("target");
+    element.ondrop = (event) => {
+        event.preventDefault();
+        element.classList.remove("target");
+        const from = Number(event.dataTransfer?.getData(dragType));
+        if (from === index || !board.panels[from]) return;
+        attempt(() => store(board, moved(board.panels, from, index), context), context);
+    };
+}
+
+/** @param {Board} board */
+export const copyBoard = ({ name, panels }) =>
+    createBoard("Copy dashboard", `${name} (copy)`, panels);
+
+/** @type {(board: Board, context: Context, more: Item[]) => HTMLElement} */
+export function boardMenu(board, context, more) {
+    const rename = () =>
+        askName("Rename dashboard", board.name, (name) =>
+            store({ ...board, name }, board.panels, context),
+        );
     const remove = async () => {
         await deleteBoard(board);
-        context.go({dashboard: "", variables: {}});
+        context.go({ dashboard: "", variables: {} });
     };
-    return menuButton("Dashboard options", "board-menu", [
-        {text: "Export for Grafana", action: async () => (await import("./grafana.js")).exportBoard(board, context)},
-        board.editable && {text: "Rename", action: rename},
-        board.editable && {text: "Delete", confirm: "Delete for everyone", action: remove},
-    ], context);
+    const exportIt = async () => (await import("./grafana.js")).exportBoard(board, context);
+    const items = [
+        ...more,
+        { text: "Export for Grafana", action: exportIt },
+        board.editable && { text: "Make a copy", action: () => copyBoard(board) },
+        board.editable && { text: "Rename", action: rename },
+        board.editable && { text: "Delete", confirm: "Delete for everyone", action: remove },
+    ];
+    return menuButton("Dashboard options", "board-menu", items, context);
 }

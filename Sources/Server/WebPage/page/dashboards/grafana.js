@@ -1,6 +1,7 @@
 // Exports a team's dashboard as the JSON that Grafana imports. Its panels run LogQL on a Loki data source that points to Sigyn.
 import {notice} from "../common/dom.js";
 import {save} from "../lines/export.js";
+import {widthOf} from "./panels.js";
 import {resolve} from "./resolve.js";
 import {iso, states} from "../common/state.js";
 
@@ -10,6 +11,8 @@ import {iso, states} from "../common/state.js";
 const datasource = {type: "loki", uid: "${logs}"};
 const noBuckets = "LogQL has no buckets, so only Sigyn shows this histogram.";
 const height = 9;
+/** @type {Record<string, number>} */
+const columns = {small: 6, medium: 12, full: 24};
 
 /** @param {number} index */
 const refId = (index) => String.fromCharCode(65 + index);
@@ -53,7 +56,8 @@ function largeNumbers({measures}) {
 }
 
 /** @type {(resolved: import("./resolve.js").Resolved, order?: string) => {type: string, targets?: object[], options?: object}} */
-function content({type, query, stats}, order) {
+function content({search, query, stats}, order) {
+    const type = search.kind === "metric" ? "timeseries" : "logs";
     if (stats?.measures.some(({logql}) => !logql)) return {type: "text", options: {mode: "markdown", content: noBuckets}};
     if (stats?.step) return chart(stats);
     if (stats) return stats.by.length ? table(stats) : largeNumbers(stats);
@@ -65,8 +69,10 @@ function content({type, query, stats}, order) {
 export async function exportBoard(board, {from, to}) {
     const panels = [];
     // The units of `stats` come from the lines, so its panels run.
+    let gridPos = {w: 0, h: height, x: 0, y: 0};
     for (const [index, panel] of board.panels.entries()) {
-        const gridPos = {w: 12, h: height, x: (index % 2) * 12, y: Math.floor(index / 2) * height};
+        const w = columns[widthOf(panel) || "medium"], x = gridPos.x + gridPos.w;
+        gridPos = x + w > columns.full ? {w, h: height, x: 0, y: gridPos.y + height} : {...gridPos, w, x};
         panels.push({id: index + 1, title: panel.title, description: panel.query, datasource, gridPos, ...content(await resolve(panel, "", {from, to}), panel.order)});
     }
     const isLookback = states.dashboards.from === null && /^\d+[smhdw]$/.test(states.dashboards.typed);

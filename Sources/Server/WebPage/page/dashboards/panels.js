@@ -1,185 +1,153 @@
-// The panels of a Grafana dashboard file: stat, timeseries, table and logs.
-import {aggregate} from "../common/api.js";
-import {el} from "../common/dom.js";
-import {noDataAdvice} from "../common/links.js";
-import {stepFor} from "../charts/histogram.js";
-import {makeRow, missingFields} from "../lines/line.js";
-import {gridOf, instantOf, loadSeries, plot, topSeries} from "../charts/plot.js";
-import {wholeRangeStages, withIntervals} from "../logql/query.js";
-import {cursorOf, stream} from "../logql/search.js";
-import {loadStyles} from "../common/styles.js";
-import {appendText, short} from "../common/text.js";
-import {parseDuration} from "../common/timeinput.js";
-import {formats} from "../charts/units.js";
-import {copyLink, moved} from "../common/state.js";
-import {linesOf} from "../logql/metric.js";
-
-await loadStyles("dashboards/dashboard.css");
+// The content of a panel: the result of `stats`, the series of a metric query, or lines.
+import { stepFor } from "../charts/histogram.js";
+import { gridOf, loadSeries, plot, topSeries } from "../charts/plot.js";
+import { formats, unitOfQuery } from "../charts/units.js";
+import { el } from "../common/dom.js";
+import { noDataAdvice } from "../common/links.js";
+import { appendText, short } from "../common/text.js";
+import { parseDuration } from "../common/timeinput.js";
+import { makeRow, missingFields } from "../lines/line.js";
+import { linesOf } from "../logql/metric.js";
+import { columnsOf } from "../logql/plain.js";
+import { wholeRangeStages, withIntervals } from "../logql/query.js";
+import { cursorOf, stream } from "../logql/search.js";
+import { renderStats } from "../stats/result.js";
+import { orderOf, resolve, unitOf } from "./resolve.js";
 
 /**
- * @typedef {{expr: string, legendFormat?: string}} Target with the dashboard's variables filled in
- * @typedef {{unit?: string, custom?: {drawStyle?: string, spanNulls?: boolean, stacking?: {mode: string}}, thresholds?: {steps: {color: string, value: number | null}[]}}} Defaults
- * @typedef {{matcher: {options: string}, properties: {id: string, value: {fixedColor?: string}}[]}} Override
- * @typedef {{type: string, title: string, description: string, gridPos: {w: number, h: number}, targets: Target[], columns?: string[], forward?: boolean, limit?: number, empty?: string,
- *     fieldConfig: {defaults: Defaults, overrides: Override[]}, transformations?: {options: {renameByName?: Record<string, string>}}[]}} Panel
- * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, width: number, grid: import("../charts/plot.js").Grid, go: (changes: object) => void,
- *     show: (query: string, changes?: object) => void}} Context
- * @typedef {(panel: Panel, context: Context) => Promise<(Node | string)[]>} Renderer
+ * @typedef {import("./stored.js").Panel} Panel
+ * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, filter: string,
+ *     go: (changes: object) => void, show: (query: string, changes?: object) => void}} Context
+ * @typedef {(panel: Panel, resolved: import("./resolve.js").Resolved, context: Context,
+ *     width: number) => Promise<(Node | string)[]>} Renderer
  */
 
 /** As many series as there are colors. */
-const seriesMax = 10, linesMax = 50;
-const concurrency = 3;
-/** @type {Record<string, string>} Grafana's colors as classes */
-const colors = {red: "error", orange: "warn", purple: "critical", green: "c5", blue: "c6", text: "c9"};
+const seriesMax = 10;
+const linesMax = 50;
+const stepsWanted = 60;
 
-/** @type {(range: {from: bigint, to: bigint}) => import("../charts/plot.js").Grid} */
-const gridFor = ({from, to}) => gridOf(from, to, Math.max(1, stepFor(from, to, 60)));
+/** @type {Record<string, string>} */
+export const widths = { small: "Small", medium: "Half width", full: "Full width" };
 
-/** @type {(range: {from: bigint, to: bigint}) => {from: bigint, to: bigint, grid: import("../charts/plot.js").Grid}} all panels cover whole steps, so that their totals agree */
-export function inSteps(range) {
-    const grid = gridFor(range);
-    return {from: instantOf(grid.start), to: instantOf(grid.end), grid};
-}
-
-/** @param {Panel} panel */
-const formatOf = (panel) => formats[panel.fieldConfig.defaults.unit ?? ""] ?? short;
-/** @param {Panel} panel */
-const noData = (panel) => [el("p", {}, panel.empty ?? noDataAdvice())];
+/** @param {Panel} panel returns none if it is left to its content */
+export const widthOf = ({ width = "" }) => (Object.hasOwn(widths, width) ? width : "");
 
 /** @param {string} text */
-function safe(text) {
-    const span = el("span", {});
-    appendText(span, text);
-    return span;
-}
-
-/** @type {(context: Context, target: Target, labels?: Record<string, string>, range?: {from: bigint, to: bigint}) => void} */
-export function showLines(context, {expr}, labels = {}, range = undefined) {
-    const lines = linesOf(expr, labels), back = parseDuration(lines?.offset ?? "") ?? 0n, {from, to} = range ?? context;
-    context.show(lines?.query ?? expr, {from: from - back, to: to - back});
-}
-
-/** @type {(panel: Panel, context: Context) => ReturnType<typeof aggregate>} */
-const instant = ({targets: [{expr}]}, {from, to, signal}) => aggregate({query: expr, from, to}, (range) => withIntervals(expr, range, range), signal);
+const note = (text) => el("p", {}, text);
 
 /** @type {Renderer} */
-async function stat(panel, context) {
-    const value = (await instant(panel, context))[0]?.value;
-    const color = panel.fieldConfig.defaults.thresholds?.steps.filter((step) => step.value === null || value >= step.value).pop()?.color;
-    // No matching line is a count or a share of zero, but not a latency of zero.
-    if (value === undefined && /quantile/.test(panel.targets[0].expr)) return noData(panel);
-    return [el("button", {type: "button", class: `stat ${color ?? ""}`, title: "Show the lines", onclick: () => showLines(context, panel.targets[0])}, formatOf(panel)(value ?? 0))];
-}
-
-/** @type {Renderer} */
-async function table(panel, context) {
-    const rows = (await instant(panel, context)).sort((a, b) => b.value - a.value);
-    if (!rows.length) return noData(panel);
-    const hidden = panel.fieldConfig.overrides.filter(({properties}) => properties[0].id === "custom.hidden").map(({matcher}) => matcher.options);
-    const names = [...new Set(rows.flatMap(({labels}) => Object.keys(labels)))].filter((name) => !hidden.includes(name));
-    const title = panel.transformations?.[0].options.renameByName?.["Value #A"] ?? "value";
-    return [el("table", {}, el("thead", {}, el("tr", {}, el("th", {scope: "col"}, names.join(", ")), el("th", {scope: "col"}, title))), el("tbody", {}, rows.map(({labels, value}) => {
-        const bar = el("i", {}), onclick = () => showLines(context, panel.targets[0], Object.fromEntries(names.map((name) => [name, labels[name] ?? ""])));
-        bar.style.width = `${(value / (rows[0].value || 1)) * 100}%`;
-        return el("tr", {}, el("th", {scope: "row"}, el("button", {type: "button", title: "Show the lines", onclick}, bar, safe(names.map((name) => labels[name] ?? "(none)").join(", ")))),
-            el("td", {}, formatOf(panel)(value)));
-    })))];
-}
-
-/** @type {Renderer} */
-async function timeseries(panel, context) {
-    const {grid, zone, signal, width} = context, {drawStyle, stacking, spanNulls} = panel.fieldConfig.defaults.custom ?? {};
-    const hasBars = drawStyle === "bars", isStacked = hasBars && stacking?.mode === "normal";
+async function metric(panel, { query }, { from, to, zone, signal, go, show }, width) {
+    const grid = gridOf(from, to, Math.max(1, stepFor(from, to, stepsWanted)));
     // A step includes its start, as the range of lines does.
-    const exact = (/** @type {string} */ expr) => withIntervals(expr.replace(/\[\$__auto\](?! offset)/g, "$& offset 1ns"), grid.step, grid.end - grid.start);
-    const responses = await Promise.all(panel.targets.map(({expr}) => loadSeries(exact(expr), grid, signal)));
-    const all = responses.flatMap(({series}, index) => topSeries(panel.targets[index].expr, series).map(({labels, points}) => {
-        const target = panel.targets[index], name = target.legendFormat?.replace(/\{\{(\w+)\}\}/g, (_, label) => labels[label] ?? "(none)") ?? (Object.values(labels).join(", ") || "all");
-        const values = [...points.values()];
-        return {name, labels, points, target, color: "", total: hasBars ? values.reduce((sum, value) => sum + value, 0) : Math.max(...values)};
-    })).sort((a, b) => b.total - a.total);
-    if (!all.length) return noData(panel);
-    const drawn = all.slice(0, seriesMax);
-    // A stack must reach its total, so the smallest series become one.
-    if (isStacked && all.length > seriesMax) {
-        const other = {...all[0], name: "other", labels: {}, points: new Map(), total: 0};
-        for (const [time, value] of all.slice(seriesMax - 1).flatMap(({points}) => [...points])) {
-            other.points.set(time, (other.points.get(time) ?? 0) + value);
-            other.total += value;
-        }
-        drawn[seriesMax - 1] = other;
+    const exact = query.replace(/\[\$__auto\](?! offset)/g, "$& offset 1ns");
+    const filled = withIntervals(exact, grid.step, grid.end - grid.start);
+    const { series, warnings } = await loadSeries(filled, grid, signal);
+    const all = topSeries(query, series)
+        .map(({ labels, points }) => ({
+            name: Object.values(labels).join(", ") || "all",
+            labels,
+            points,
+            max: Math.max(...points.values()),
+        }))
+        .sort((a, b) => b.max - a.max);
+    if (!all.length) return [el("p", {}, noDataAdvice()), ...warnings.map(note)];
+    const drawn = all.slice(0, seriesMax).map((one, index) => ({ ...one, color: `c${index}` }));
+    const format = formats[unitOf(panel) || unitOfQuery(query)] ?? short;
+    /** @type {(labels: Record<string, string>, from: bigint, to: bigint) => void} */
+    function showLines(labels, from, to) {
+        const lines = linesOf(query, labels);
+        const back = parseDuration(lines?.offset ?? "") ?? 0n;
+        show(lines?.query ?? query, { from: from - back, to: to - back });
     }
-    drawn.forEach((series, index) => {
-        const fixed = panel.fieldConfig.overrides.find(({matcher}) => matcher.options === series.name)?.properties[0].value.fixedColor;
-        series.color = colors[fixed ?? ""] ?? `c${index % 10}`;
+    const keys = drawn.map(({ name, color, labels, max }) => {
+        const text = el("span", {});
+        appendText(text, name);
+        const onclick = () => showLines(labels, from, to);
+        const properties = {
+            type: "button",
+            class: `key ${color}`,
+            title: "Show the lines",
+            onclick,
+        };
+        return el("button", properties, el("i", {}), text, el("b", {}, format(max)));
     });
-    return [
-        plot(drawn, {
-            title: panel.title, grid, zone, width, height: 180, hasBars, isStacked, connects: spanNulls, format: formatOf(panel), zoom: (from, to) => context.go({from, to}),
-            pick: (series, from, to) => showLines(context, /** @type {typeof all[0]} */ (series).target, series.labels, {from, to}),
-        }),
-        el("div", {class: "legend"}, el("span", {}, hasBars ? "total" : "max"), drawn.map(({name, color, labels, target, total}) =>
-            el("button", {type: "button", class: `key ${color}`, title: "Show the lines", onclick: () => showLines(context, target, labels)},
-                el("i", {}), safe(name), el("b", {}, formatOf(panel)(total)))), !isStacked && all.length > seriesMax && el("span", {}, `${all.length - seriesMax} smaller series not shown`)),
-    ];
+    const rest = all.length - drawn.length;
+    const picture = plot(drawn, {
+        title: panel.title,
+        grid,
+        zone,
+        width,
+        format,
+        height: 180,
+        // Stored series may have fewer samples than there are steps.
+        connects: query.includes("__metric__"),
+        zoom: (from, to) => go({ from, to }),
+        pick: ({ labels }, from, to) => showLines(labels, from, to),
+    });
+    const omitted = rest > 0 && el("span", {}, `${rest} smaller series not shown`);
+    const legend = el("div", { class: "legend" }, el("span", {}, "max"), keys, omitted);
+    return [picture, legend, ...warnings.map(note)];
 }
 
 /** @type {Renderer} */
-async function logs(panel, context) {
-    const {targets: [target], columns: chosen, forward} = panel;
-    const {from, to, zone, signal} = context, query = linesOf(target.expr)?.query ?? target.expr;
+async function lines(panel, { query, search }, { from, to, zone, signal, show }) {
+    const chosen = columnsOf(search) ?? panel.columns?.split(",").filter(Boolean);
+    const forward = (search.order ?? panel.order) === "oldest";
+    const limit = Math.min(search.limit ?? linesMax + 1, linesMax + 1);
     /** @type {import("../logql/search.js").Entry[]} */
     const entries = [];
     /** @type {string[]} */
     let warnings = [];
-    await stream({query, from, to, forward, limit: Math.min(panel.limit ?? linesMax + 1, linesMax + 1)}, signal, (batch, status) => {
+    await stream({ query, from, to, forward, limit }, signal, (batch, status) => {
         entries.push(...batch);
         warnings = status.warnings;
     });
-    if (!entries.length) return noData(panel);
-    const columns = chosen ?? (new Set(entries.map(({labels}) => labels.service_name)).size > 1 ? ["service_name"] : []);
+    if (!entries.length) return [el("p", {}, noDataAdvice()), ...warnings.map(note)];
+    const services = new Set(entries.map(({ labels }) => labels.service_name));
+    const columns = chosen ?? (services.size > 1 ? ["service_name"] : []);
     const rows = entries.slice(0, linesMax).map((entry) => {
-        const row = makeRow(entry, {zone, hasDates: false, columns});
-        row.onclick = () => { if (getSelection()?.isCollapsed) context.show(query, {from, to, at: cursorOf(entry)}); };
+        const row = makeRow(entry, { zone, hasDates: false, columns });
+        const place = { from, to, order: orderOf(panel), at: cursorOf(entry) };
+        row.onclick = () => getSelection()?.isCollapsed && show(search.text, place);
         return row;
     });
-    const grid = el("div", {role: "grid", "aria-label": "Lines", tabindex: "0"}, rows);
-    grid.style.setProperty("--template", `12ch 5ch ${"minmax(0, 16ch) ".repeat(columns.length)}minmax(0, 1fr)`);
-    const end = wholeRangeStages(query).sort ? "first" : forward ? "oldest" : "newest";
-    const notes = [...warnings, ...missingFields(entries, chosen)].map((text) => el("p", {}, text));
-    return [grid, entries.length > linesMax ? el("p", {}, `The ${end} ${linesMax} lines; click the title for all.`) : "", ...notes];
+    const grid = el("div", { role: "grid", "aria-label": "Lines", tabindex: "0" }, rows);
+    const template = `12ch 5ch ${"minmax(0, 16ch) ".repeat(columns.length)}minmax(0, 1fr)`;
+    grid.style.setProperty("--template", template);
+    const byTime = forward ? "oldest" : "newest";
+    const end = wholeRangeStages(query).sort ? "first" : byTime;
+    const cut =
+        entries.length > linesMax && `The ${end} ${linesMax} lines; click the title for all.`;
+    return [grid, ...[cut || [], warnings, missingFields(entries, chosen)].flat().map(note)];
 }
-
-/** @type {Record<string, Renderer>} */
-export const renderers = {stat, table, timeseries, logs};
 
 /**
- * Fills the body of each panel, a few at a time. A panel that fails shows its error.
- * @param {Element} panels
- * @param {AbortSignal} signal
- * @param {(share: number) => void} progress
- * @param {(index: number, body: HTMLElement) => Promise<(Node | string)[]>} render
+ * Runs a panel's search, and fills its body. A panel that fails shows its error.
+ * @param {Panel} panel
+ * @param {HTMLElement} body the last child of the panel's element
+ * @param {Context} context
+ * @returns {Promise<string>} its search with the filter
  */
-export async function drawPanels(panels, signal, progress, render) {
-    const queue = [...Array.from(panels.children).entries()], count = queue.length;
-    let done = 0;
-    await Promise.all(Array.from({length: concurrency}, async () => {
-        for (let next = queue.shift(); next && !signal.aborted; next = queue.shift()) {
-            const body = /** @type {HTMLElement} */ (next[1].lastElementChild);
-            const content = await render(next[0], body).catch((error) => {
-                if (error.status === 401) throw error;
-                return [el("p", {class: "wrong"}, error.message)];
-            });
-            if (signal.aborted) return;
-            body.replaceChildren(...content);
-            progress(++done / count);
-        }
-    }));
+export async function fillPanel(panel, body, context) {
+    try {
+        const resolved = await resolve(panel, context.filter, context);
+        const { search, stats } = resolved;
+        const isNumber = stats && !stats.by.length && !stats.step && stats.measures.length < 3;
+        const size = widthOf(panel) || (isNumber ? "small" : "medium");
+        body.parentElement?.setAttribute("data-width", size);
+        const width = body.clientWidth;
+        const content = stats
+            ? renderStats(stats, { ...context, width, isPanel: true })
+            : await (search.kind === "metric" ? metric : lines)(panel, resolved, context, width);
+        const warnings = ((stats ?? search).warnings ?? []).map(note);
+        if (!context.signal.aborted) body.replaceChildren(...content, ...warnings);
+        return search.text;
+    } catch (thrown) {
+        const error = /** @type {import("../common/api.js").Refusal} */ (thrown);
+        if (error.status === 401) throw error;
+        if (!context.signal.aborted)
+            body.replaceChildren(el("p", { class: "wrong" }, error.message));
+        return panel.query;
+    }
 }
-
-/** @param {Context["go"]} go */
-export const boardTools = (go) => [
-    el("button", {type: "button", class: "quiet", onclick: () => go(moved("wider"))}, "Zoom out"),
-    el("button", {type: "button", class: "quiet", onclick: () => copyLink()}, "Copy link"),
-];

@@ -1,10 +1,13 @@
 // A team's own dashboards, as the server stores them.
-import {send} from "../common/api.js";
-import {auditTenant, scope} from "../common/state.js";
+import { send } from "../common/api.js";
+import { auditTenant, scope } from "../common/state.js";
 
 /**
- * @typedef {{title: string, query: string, order?: string, columns?: string}} OwnPanel `query` as typed
- * @typedef {{id: string, name: string, panels: OwnPanel[], updated: string, editable: boolean}} Board
+ * @typedef {{title: string, query: string, width?: string, unit?: string, order?: string,
+ *     columns?: string}} Panel `query` as typed
+ * @typedef {{id: string, name: string, panels: Panel[], editable: boolean, updated?: string,
+ *     author?: string, description?: string, note?: unknown}} Board
+ *     one that comes with Sigyn has a `description`
  */
 
 const path = "sigyn/api/v1/dashboards";
@@ -13,17 +16,20 @@ const path = "sigyn/api/v1/dashboards";
 export const hasBoards = () => scope.tenant !== auditTenant && !scope.tenant.includes("|");
 
 /** @type {(signal?: AbortSignal) => Promise<{dashboards: Board[], warnings: string[]}>} */
-export const listBoards = async (signal) => (hasBoards() ? (await send(path, {signal})).json() : {dashboards: [], warnings: []});
+export const listBoards = async (signal) =>
+    hasBoards() ? (await send(path, { signal })).json() : { dashboards: [], warnings: [] };
 
 /**
- * Rejects with status 409 if another user has changed the dashboard since `updated`.
- * @param {{name: string, panels: OwnPanel[], updated?: string}} board without `updated`, it is new
+ * Rejects with status 409 if the name is taken, or another user has changed the dashboard since
+ * `updated`.
+ * @param {{name: string, panels: Panel[], id?: string, updated?: string}} board new without an `id`
  * @returns {Promise<Board>}
  */
-export async function saveBoard({name, panels, updated = ""}) {
-    const body = JSON.stringify({name, panels, replaces: updated});
-    return (await send(path, {method: "POST", body, type: "application/json"})).json();
+export async function saveBoard({ id, name, panels, updated = "" }) {
+    const body = JSON.stringify({ name, panels, edits: id, replaces: updated });
+    return (await send(path, { method: "POST", body, type: "application/json" })).json();
 }
 
 /** @param {Board} board */
-export const deleteBoard = ({id}) => send(`${path}/${encodeURIComponent(id)}`, {method: "DELETE"});
+export const deleteBoard = ({ id }) =>
+    send(`${path}/${encodeURIComponent(id)}`, { method: "DELETE" });

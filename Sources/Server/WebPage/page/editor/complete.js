@@ -1,9 +1,10 @@
 // What could stand at the caret: names and values that the server has, stages and functions of LogQL.
 import {postJSON} from "../common/api.js";
 import {phrase, translate} from "../logql/plain.js";
-import {addsFailureRate, loadClause, splitStats, withStats} from "../stats/compose.js";
+import {addsFailureRate, loadClause} from "../stats/compose.js";
+import {aroundStats, looksLikeLogQL} from "./syntax.js";
 import {read} from "../logql/search.js";
-import {escapeRegex, fieldName, isPlain, parse, quote, tokens, unquote, withParsers} from "../logql/query.js";
+import {escapeRegex, fieldName, parse, quote, tokens, unquote, withParsers} from "../logql/query.js";
 
 const stages = [
     ["json", "parse JSON"], ["logfmt", "parse key=value"], ["autoparse", "parse any format"], ["errors", "only errors"], ["fingerprint", "group errors"],
@@ -83,9 +84,9 @@ export async function candidates(text, caret, range, isAskedFor = false) {
     const previous = signs.at(-1)?.text;
     const opened = signs.findLastIndex(({text}) => text === "{"), closed = signs.findLastIndex(({text}) => text === "}");
     if (opened > closed) return inSelector(text, caret, signs.slice(opened + 1), {typed, from, previous, range});
-    const stats = splitStats(text.slice(0, caret));
+    const stats = aroundStats(text.slice(0, caret));
     if (stats && typed !== "stats") return inStats(stats, caret, range);
-    if (isPlain(text)) {
+    if (!looksLikeLogQL(text)) {
         if (previous === "|" && signs.at(-2)?.text !== "|") return {from, list: matching(choices(stages.filter(([name]) => ["stats", "sort", "distinct"].includes(name))), typed)};
         const found = await inSearch(text, caret, range, isAskedFor);
         // The first word may also begin a metric query.
@@ -207,7 +208,7 @@ async function searchNames(search, range) {
 /** @type {(lines: string, head: string) => Promise<object[]>} the error rate may rewrite all that has been typed */
 async function measuresAfter(lines, head) {
     const end = /(^|,)\s*$/.exec(head);
-    const clause = end && await loadClause(withStats(lines, head.slice(0, end.index))).catch(() => null);
+    const clause = end && await loadClause(`${lines}\n| stats ${head.slice(0, end.index)}`.trim()).catch(() => null);
     if (!clause?.withErrorRate) return measures;
     const rate = addsFailureRate(clause) ? {text: "failure_rate", hint: "the share of failed and abandoned"} : {text: "error_rate", hint: "the share of errors"};
     return [measures[0], {...rate, from: 0, insert: clause.withErrorRate}, ...measures.slice(1)];
@@ -233,7 +234,7 @@ async function inStats({lines, rest}, caret, range) {
     if (/\|\s*$/.test(outer)) return offer(resultStages);
     if (/\|\s*compare\s+$/.test(outer)) return offer(words(["1d", "1w"]));
     if (/\b(sort|filter|where|and|or)\s+$/.test(outer)) {
-        const clause = await loadClause(withStats("", head.slice(0, outer.indexOf("|")))).catch(() => null);
+        const clause = await loadClause(`| stats ${head.slice(0, outer.indexOf("|"))}`).catch(() => null);
         return offer(words(clause?.names ?? []));
     }
     if (outer.includes("|")) return null;

@@ -1,7 +1,8 @@
 // The query box: colours behind the text, the place of a mistake, former queries, completion.
 import {postJSON} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
-import {isPlain, tokens, withIntervals} from "../logql/query.js";
+import {tokens, withIntervals} from "../logql/query.js";
+import {looksLikeLogQL} from "./syntax.js";
 import {kept} from "../common/state.js";
 
 const formerMax = 50;
@@ -68,7 +69,7 @@ export class Editor {
         const text = this.box.value;
         const parts = [];
         let name = "";
-        for (const token of isPlain(text) ? [{kind: "", text}] : tokens(text)) {
+        for (const token of looksLikeLogQL(text) ? tokens(text) : [{kind: "", text}]) {
             const kind = token.kind === "word" ? (/^\s*[=!<>]/.test(text.slice(token.end)) ? "name" : /^\s*\(/.test(text.slice(token.end)) ? "call" : name === "|" ? "call" : "") : token.kind;
             if (token.kind !== "space") name = token.text;
             const wrong = this.#mistake && token.start < this.#mistake.end && token.end > this.#mistake.start;
@@ -99,7 +100,7 @@ export class Editor {
     /// Asks the server whether it can read the text; an end that is still being typed is no mistake yet.
     async check() {
         const text = this.text;
-        if (isPlain(text) || /\|\s*stats\b/i.test(text)) return;
+        if (!looksLikeLogQL(text) || /\|\s*stats\b/i.test(text)) return;
         try {
             await postJSON("format_query", {query: checkable(text)});
         } catch (error) {

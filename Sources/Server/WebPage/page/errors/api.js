@@ -1,14 +1,16 @@
 // The server's error routes.
 import { send } from "../common/api.js";
+import { byId } from "../common/dom.js";
+import { short } from "../common/text.js";
 
 /**
  * @typedef {{service: string, fingerprint: string, variant: string, term: string, title: string,
  *     state: string, muted: boolean, folded: number, resolved: string | null, count: number,
  *     trend: number[], firstSeen: string, lastSeen: string, firstVersion: string,
- *     lastVersion: string, environments: string[], newIn: string[], headline: string,
+ *     lastVersion: string, environments: string[], newIn: string[], headline: string, template: string,
  *     exception: string, place: string, function: string}} Group
  * @typedef {{groups: Group[], total: number, counts: Record<string, number>,
- *     warnings: string[], notes?: {kind: string, text: string}[]}} Listing
+ *     services: string[], warnings: string[], notes?: {kind: string, text: string}[]}} Listing
  * @typedef {{field: string, lines: number, isSample: boolean, distinct: number,
  *     values: {value: string, count: number}[]}} Affected
  * @typedef {{group: Group, start: string, end: string, variants: Group[],
@@ -28,7 +30,8 @@ export const may = ({ name, permissions = [] }, permission) =>
 
 /**
  * The first `count` groups.
- * @param {{query: string, start: bigint, end: bigint, state: string, sort: string}} question
+ * @param {{query: string, start: bigint, end: bigint, state: string, sort: string,
+ *     earlier?: boolean}} question `earlier` adds the errors from before the range
  * @param {number} count
  * @param {AbortSignal} signal
  * @returns {Promise<Listing>}
@@ -74,4 +77,11 @@ export function changeGroups(route, isOn, groups) {
     if (!isOn) form.set("undo", "true");
     const type = "application/x-www-form-urlencoded";
     return send(`${errorsPath}/${route}`, { method: "POST", body: `${form}`, type });
+}
+
+/** @param {number} count of the errors that are new or have returned */
+export function showUnseen(count) {
+    const link = byId("errors");
+    link.children[0].textContent = count ? short(count) : "";
+    link.title = link.ariaLabel = count ? `Errors: ${count} new` : "Errors";
 }

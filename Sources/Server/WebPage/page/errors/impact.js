@@ -12,7 +12,7 @@ import { ago, button, exactTime, headlineParts, origin, quoted } from "./parts.j
  * @typedef {import("../app.js").Context} Context
  */
 
-const kinds = ["route", "host", "user", "version", "environment"];
+const kinds = ["route", "host", "user", "version", "environment", "message"];
 const openValuesMax = 3;
 const hour = 3600n * second;
 
@@ -98,9 +98,9 @@ function valuesSection(kind, { field, lines, isSample, distinct, values }, term)
 /** @param {Detail} detail */
 export function affectedSections({ group, affected }) {
     if (!group.count) return [];
-    // A single environment is in the title already.
+    // A single environment or message is in the title already.
     const known = kinds.filter(
-        (kind) => affected[`${kind}s`].distinct > (kind === "environment" ? 1 : 0),
+        (kind) => affected[`${kind}s`].distinct > Number(/environment|message/.test(kind)),
     );
     const missing = kinds.slice(0, 3).filter((kind) => !known.includes(kind));
     const sample = Object.values(affected).find(({ isSample }) => isSample);

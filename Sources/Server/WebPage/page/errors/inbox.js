@@ -1,18 +1,17 @@
-// The inbox: the errors among the lines of a search, as a page or as the search's Errors tab.
+// The inbox: the errors among the lines of a search.
 import { Refusal } from "../common/api.js";
-import { el, say, withCode } from "../common/dom.js";
+import { el, notice, say, withCode } from "../common/dom.js";
 import { manualLink, pageLink } from "../common/links.js";
-import { address, linkTo, rangeState, shownRange } from "../common/state.js";
+import { address, linkTo, range, rangeState, shownRange } from "../common/state.js";
 import { number, plural } from "../common/text.js";
 import { second } from "../common/time.js";
-import { phrase } from "../logql/plain.js";
-import { parse } from "../logql/query.js";
-import { groupsMax, loadGroups } from "./api.js";
+import { edited } from "../logql/plain.js";
+import { groupsMax, loadGroups, showUnseen } from "./api.js";
 import { staleMutes } from "./mutes.js";
 import { notificationSwitch } from "./notifications.js";
 import { button, listen, problem, stylesWith } from "./parts.js";
 import { Table } from "./table.js";
-import { mute, resolution, Triage } from "./triage.js";
+import { mute, resolution, seen, Triage } from "./triage.js";
 
 /**
  * @typedef {import("./api.js").Group} Group
@@ -21,14 +20,15 @@ import { mute, resolution, Triage } from "./triage.js";
 
 const styles = stylesWith("errors/inbox.css");
 const pageSize = 50;
-const week = 7n * 86_400n * second;
+const day = 86_400n * second;
+const week = 7n * day;
 const filters = new Map([
     ["open", ["Open", "Neither resolved nor muted"]],
-    ["new", ["New", "First seen in the last 24 hours"]],
+    ["new", ["New", "Nobody has looked at it yet"]],
     ["returned", ["Returned", "Occurred again after it was resolved"]],
     ["resolved", ["Resolved", "Not seen since it was resolved"]],
     ["muted", ["Muted", "Notifies nobody"]],
-    ["all", ["All", "Every error in this range"]],
+    ["all", ["All", "In any state"]],
 ]);
 const sorts = new Map([
     ["priority", "Priority"],
@@ -54,7 +54,7 @@ class Inbox {
     rowsWanted = pageSize;
     scrollTop = 0;
     /** @type {import("./api.js").Listing} */
-    #listing = { groups: [], total: 0, counts: {}, warnings: [] };
+    #listing = { groups: [], total: 0, counts: {}, services: [], warnings: [] };
     #loads = 0;
     #shownLoad = 0;
     #filters = el("div", { class: "filters", role: "group", "aria-label": "State" });
@@ -79,6 +79,8 @@ class Inbox {
             end: to,
             state: filters.has(state.state) ? state.state : "open",
             sort: sorts.has(state.sort) ? state.sort : "priority",
+            // A short or past range asks only about its own time.
+            earlier: Boolean(range().isRelative) && to - from >= day,
         };
         /** @type {Triage} */
         this.triage = new Triage(session, (done) => {
@@ -88,8 +90,12 @@ class Inbox {
         /** @type {Table} */
         this.table = new Table({
             // After a search, the page opens at an occurrence that matches it.
-            href: ({ term, lastSeen }) =>
-                linkTo("error", { term, ...rangeState(), at: search.text ? lastSeen : null }),
+            href: ({ term, lastSeen, count }) =>
+                linkTo("error", {
+                    term,
+                    ...(count ? rangeState() : { typed: "30d" }),
+                    at: search.text ? lastSeen : null,
+                }),
             actions: (group) => this.triage.buttons([group], (mark) => this.#toggle(mark, [group])),
             selected: () => this.#showSelection(),
         });
@@ -105,8 +111,8 @@ class Inbox {
         this.#problems.replaceChildren(...listing.warnings.map((text) => problem(text)));
         this.#notes.replaceChildren(...(listing.notes ?? []).map(note));
         this.#showFilters();
-        // The search's tools take all its errors, so they are absent while the list omits some.
-        this.#filters.toggleAttribute("data-omits", listing.total < listing.counts.all);
+        if (this.question.earlier && !this.context.search.text)
+            showUnseen(listing.counts.new + listing.counts.returned);
         this.#foot.replaceChildren(listing.total ? this.#summary() : this.#emptyState());
         say(plural(listing.total, "error"));
     }
@@ -168,6 +174,9 @@ class Inbox {
         this.#bulk.replaceChildren(
             el("b", {}, `${number(selection.length)} selected`),
             ...this.triage.buttons(selection, (mark) => this.#toggle(mark)),
+            selection.some(({ state }) => state === "new")
+                ? button(seen.verbs[1], () => this.#toggle(seen), { title: `${seen.hint} (s)` })
+                : "",
             hasAll && reach > groups.length ? button(label, selectMore, { class: "quiet" }) : "",
         );
     }
@@ -204,7 +213,7 @@ class Inbox {
                 .filter((name) => counts[name])
                 .map((name) => `${number(counts[name])} ${name}`);
             const showAll = button("Show all", () => go({ state: "all" }));
-            return card(`No ${state} errors`, `${tally.join(", ")} in this range.`, showAll, wider);
+            return card(`No ${state} errors`, `${tally.join(", ")}.`, showAll, wider);
         }
         const definition = manualLink("what counts as an error", "reference/logql:errors");
         if (search.text) {
@@ -215,29 +224,23 @@ class Inbox {
         return card("No errors in this range", advice, wider);
     }
 
-    /** Adds a service to a plain search, or removes it. */
+    /** Adds a service to the search, or removes it. */
     #serviceMenu() {
-        const { text, plain, terms } = this.context.search;
-        const chosen = terms.find((term) =>
-            /^service==?("(\\.|[^"\\])*"|[\w.-]+)$/.test(term.text),
-        );
-        const services = [...new Set(this.table.groups.map(({ service }) => service))].sort();
-        // Beside another term, an ID would be a word.
-        if (!plain || terms[0]?.kind === "id" || (!chosen && services.length < 2)) return null;
-        const end = terms.find(({ kind }) => kind === "stages")?.start ?? text.length;
-        /** @param {string} name */
-        const narrowed = (name) =>
-            `${text.slice(0, end)} service==${phrase(name)} ${text.slice(end)}`.trim();
+        const { text, parts } = this.context.search;
+        const chosen = parts.find(({ field }) => field === "service_name");
+        const { services } = this.#listing;
+        if (!chosen && services.length < 2) return null;
         const options = chosen
-            ? new Option(chosen.text.replace(/^service=+|"/g, ""), text, true, true)
-            : services.map((name) => new Option(name, narrowed(name)));
-        const onchange = () => location.assign(address({ text: menu.value }));
-        const menu = el(
-            "select",
-            { id: "service", onchange },
-            new Option("All", chosen?.without ?? text),
-            options,
-        );
+            ? new Option(chosen.values.join(", "), chosen.label, true, true)
+            : services.map((name) => new Option(name, name));
+        const onchange = () => {
+            const edit = { field: "service_name", values: [menu.value], sources: ["label"] };
+            edited(chosen?.without ?? text, menu.selectedIndex ? [edit] : []).then(
+                (text) => location.assign(address({ text })),
+                (error) => notice(error.message),
+            );
+        };
+        const menu = el("select", { id: "service", onchange }, new Option("All", ""), options);
         return el("label", {}, "Service", menu);
     }
 
@@ -294,6 +297,7 @@ class Inbox {
             Enter: () => table.link?.click(),
             r: () => this.#toggle(resolution),
             m: () => this.#toggle(mute),
+            s: () => this.#toggle(seen),
             u: () => this.triage.undo(),
         };
     }
@@ -314,8 +318,6 @@ class Inbox {
             this.#foot,
             this.triage.box,
         ];
-        // The page and the tab would share their IDs.
-        document.getElementById("inbox")?.remove();
         box.replaceChildren(el("div", { id: "inbox", class: "inbox", tabindex: -1 }, content));
         box.scrollTop = 0;
         if (focusedID) document.getElementById(focusedID)?.focus();
@@ -350,8 +352,8 @@ export async function showPage(context) {
     inbox.rowsWanted = earlier?.rowsWanted ?? pageSize;
     const loadingSwitch = notificationSwitch(context.session, context.signal);
     try {
-        if (parse(context.search.query).isMetric) {
-            throw new Refusal(400, "Errors need a search or a log query, not a metric query.");
+        if (context.search.kind !== "lines") {
+            throw new Refusal(400, "Errors need a search or a log query, without an aggregation.");
         }
         await Promise.all([inbox.load(), styles]);
     } catch (error) {

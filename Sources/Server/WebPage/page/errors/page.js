@@ -1,11 +1,11 @@
 // An error's page.
-import { el } from "../common/dom.js";
+import { el, notice } from "../common/dom.js";
 import { linkTo, shownRange, states } from "../common/state.js";
-import { loadDetail } from "./api.js";
+import { changeGroups, loadDetail } from "./api.js";
 import { affectedSections, facts, trend, variantsSection } from "./impact.js";
 import { Occurrences } from "./occurrences.js";
 import { exactTime, headlineParts, listen, origin, problem, stylesWith } from "./parts.js";
-import { mute, readOnlyReason, resolution, Triage } from "./triage.js";
+import { mute, readOnlyReason, resolution, seen, Triage } from "./triage.js";
 
 /**
  * @typedef {import("./api.js").Detail} Detail
@@ -147,5 +147,11 @@ export async function showPage(context) {
     const page = new ErrorPage(context, detail);
     const endsEarlier = detail.group.count && BigInt(detail.end) < BigInt(detail.group.lastSeen);
     await page.occurrences.load(state.at || (endsEarlier ? detail.end : "newest"));
-    if (!signal.aborted) page.mount();
+    if (signal.aborted) return;
+    page.mount();
+    if (seen.isOn(detail.group)) return;
+    await changeGroups(seen.route, true, [detail.group]).catch((error) => {
+        // A reader of only some of its streams cannot speak for the team.
+        if (![400, 403].includes(error.status)) notice(`This error stays new: ${error.message}`);
+    });
 }

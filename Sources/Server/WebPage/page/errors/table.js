@@ -138,7 +138,7 @@ export class Table {
         const link = el(
             "a",
             { href: this.hooks.href(group), title: headline, onclick: makeCurrent },
-            headlineParts(group),
+            headlineParts({ ...group, headline: group.template }),
         );
         const isClosed = group.muted || group.state === "resolved";
         return el(
@@ -147,7 +147,11 @@ export class Table {
             el("td", { class: "pick" }, el("label", {}, checkbox)),
             el("th", { scope: "row" }, link, origin(group)),
             el("td", { class: "trend" }, sparkline(group.trend)),
-            el("td", { class: "count", title: plural(group.count, "time") }, short(group.count)),
+            el(
+                "td",
+                { class: "count", title: `${plural(group.count, "time")} in this range` },
+                group.count ? short(group.count) : "–",
+            ),
             el("td", { class: "last" }, ago(group.lastSeen)),
             el("td", { class: "first" }, ago(group.firstSeen)),
             el("td", { class: "triage" }, this.hooks.actions(group)),

@@ -29,6 +29,15 @@ export const mute = {
     pastVerbs: ["Unmuted", "Muted"],
     isOn: ({ muted }) => muted,
 };
+/** @type {Mark} */
+export const seen = {
+    route: "seen",
+    key: "s",
+    hint: "An error is new until someone opens it, or marks it as seen",
+    verbs: ["Mark as new", "Mark as seen"],
+    pastVerbs: ["Marked as new:", "Marked as seen:"],
+    isOn: ({ state }) => state !== "new",
+};
 export const readOnlyReason = "Resolving and muting need the permission “rules”.";
 
 /**
@@ -93,7 +102,7 @@ export class Triage {
      * @type {(mark: Mark, groups: Group[]) => Promise<void>}
      */
     async toggle(mark, groups) {
-        if (!this.isAllowed) return this.#report(readOnlyReason, true);
+        if (!this.isAllowed && mark !== seen) return this.#report(readOnlyReason, true);
         const isOn = !groups.every(mark.isOn);
         const changing = groups.filter((group) => mark.isOn(group) !== isOn);
         await this.#enqueue(() => this.#apply(mark, isOn, changing, false));

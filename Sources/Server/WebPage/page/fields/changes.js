@@ -2,9 +2,10 @@
 import {postJSON} from "../common/api.js";
 import {el} from "../common/dom.js";
 import {dialog} from "../common/popups.js";
+import {withUnit} from "../charts/units.js";
 import {termName} from "../logql/plain.js";
 import {copyLink, linkTo, rangeState, states, update} from "../common/state.js";
-import {isPlain, parse, quote, selectorOf, withField, withParsers, withStage} from "../logql/query.js";
+import {parse, quote, selectorOf} from "../logql/query.js";
 import {appendPattern} from "./placeholders.js";
 import {appendText, number, percent, plural} from "../common/text.js";
 import {lasting, rangeLabel, second, spoken} from "../common/time.js";
@@ -17,6 +18,7 @@ import {lasting, rangeLabel, second, spoken} from "../common/time.js";
  * @typedef {{kind: string, start: string, end: string, count: number, expected: number, lasting?: boolean}} Spike
  * @typedef {{lines: number, baseLines: number, sampled: boolean, changes: Change[], baseStart?: string, baseEnd?: string, spikes?: Spike[]}} Comparison
  * @typedef {{from: bigint, to: bigint}} Range
+ * @typedef {import("../logql/search.js").Question & {zone: string, isPlain: boolean, narrow: import("../logql/plain.js").Narrow}} Page
  * @typedef {{label: string, parameters: {base_start?: bigint, base_end?: bigint, base_query?: string}, obstacle?: string}} Baseline
  */
 
@@ -72,17 +74,17 @@ function nearestSpike(spikes, start) {
 }
 
 /**
- * @param {string} query
  * @param {Change} change
+ * @param {boolean} isPlain whether the search takes terms
+ * @returns {import("../logql/plain.js").Edit[]}
  */
-function filtered(query, {kind, name, value, term, otherServices, parsers = [], stages = [`| headline ${quote(value)}`]}) {
-    if (kind === "volume") return query;
-    if (kind === "number") return withStage(withParsers(query, parsers), `| ${name} ${value}`);
-    if (kind !== "pattern") return withField(query, name, value, kind === "field" ? parsers : kind);
-    const {text} = states.search;
+function editsOf({kind, name, value, term, otherServices, parsers = [], stages}, isPlain) {
+    if (kind === "volume") return [];
+    if (kind === "number") return [{stages: (stages ?? [...parsers, `${name} ${value}`].map((stage) => `| ${stage}`)).join(" ")}];
+    if (kind !== "pattern") return [{field: name, values: [value], sources: kind === "field" ? parsers : [kind]}];
     // A term is shorter, but has only one service, and all levels.
-    if (term && isPlain(text) && !otherServices && stages.at(-1)?.startsWith("| error_variant")) return `${term} ${text}`.trim();
-    return stages.reduce((text, stage) => withStage(text, stage), query);
+    if (term && isPlain && !otherServices && stages?.at(-1)?.startsWith("| error_variant")) return [{terms: term}];
+    return [{stages: stages?.join(" ") ?? `| headline ${quote(value)}`}];
 }
 
 /** @param {Spike} spike */
@@ -104,8 +106,9 @@ function linkedChoice(choice) {
  */
 function detail(found, timeText) {
     const {kind, count, expected, service, otherServices = [], relatedPatterns, start, earlierCount, place, term} = found;
+    const shown = (/** @type {number | undefined} */ value) => withUnit(value, found.name === "operation_seconds" ? "s" : "");
     const size = kind === "number"
-        ? `p50 ${number(found.baseP50)} → ${number(found.p50)}, p99 ${number(found.baseP99)} → ${number(found.p99)}`
+        ? `p50 ${shown(found.baseP50)} → ${shown(found.p50)}, p99 ${shown(found.baseP99)} → ${shown(found.p99)}`
         : `${plural(count, "line")}, expected ${number(expected)}`;
     const parts = [
         service && [service, ...otherServices].join(", "), place, size, start && `since ${timeText(start)}`,
@@ -158,22 +161,23 @@ function coverage({parameters: {base_start: start, base_end: end}}, {baseStart, 
 
 /**
  * The first findings against the preceding time, for another page to show.
- * @param {import("../logql/search.js").Question & {zone: string, show: (query: string, changes?: object) => void}} page
- * @param {number} count
+ * @param {Page} page
+ * @param {{count: number, listed: string[]}} wanted `listed` has the terms of the errors that the page shows already
  * @param {AbortSignal} signal
  */
-export async function changeRows({query, from, to, zone, show}, count, signal) {
+export async function changeRows({query, from, to, zone, isPlain, narrow}, {count, listed}, signal) {
     const form = {query, start: from, end: to, ...baselinesOf(query, {from, to})[0].parameters};
     /** @type {Comparison} */
     const {changes, baseLines} = (await postJSON("compare", form, signal)).data;
     const timeText = (/** @type {string} */ time) => spoken(BigInt(time), zone, {day: to - from > day});
-    // A term would be added to the Search page's text.
-    const open = (/** @type {Change} */ found) => show(filtered(query, {...found, term: ""}), {from: from - 2n * (to - from), to});
-    return {rows: changes.slice(0, count).map((found) => row(found, timeText, () => open(found))), hasBaseline: baseLines > 0};
+    const open = (/** @type {Change} */ found) => narrow(editsOf(found, isPlain), {from: from - 2n * (to - from), to});
+    const others = changes.filter(({term}) => !term || !listed.includes(term));
+    const rows = others.slice(0, count).map((found) => row(found, timeText, () => open(found)));
+    return {rows, hasBaseline: baseLines > 0, hasListed: others.length < changes.length};
 }
 
-/** @param {import("../logql/search.js").Question & {zone: string, show: (query: string, changes?: object) => void}} page */
-export function openChanges({query, from, to, zone, show}, chosen = "") {
+/** @param {Page} page */
+export function openChanges({query, from, to, zone, isPlain, narrow}, chosen = "") {
     const heading = el("p", {});
     const ranges = el("div", {role: "group", "aria-label": "Range"});
     const baselines = el("div", {class: "ways", role: "group", "aria-label": "Baseline"});
@@ -227,7 +231,7 @@ export function openChanges({query, from, to, zone, show}, chosen = "") {
         box.close();
         // What has stopped is visible only before the range.
         const earlier = {from: range.from - 2n * (range.to - range.from), to: range.to};
-        show(filtered(query, found), found.count < found.expected ? earlier : {});
+        narrow(editsOf(found, isPlain), found.count < found.expected ? earlier : {});
     }
 
     /**

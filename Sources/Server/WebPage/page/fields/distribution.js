@@ -1,6 +1,6 @@
 // What an open numeric field shows: its percentiles and histogram in the whole range.
 import { histogram } from "../stats/buckets.js";
-import { withStats } from "../stats/compose.js";
+import { edited } from "../logql/plain.js";
 import { el } from "../common/dom.js";
 import { loadStats } from "../stats/result.js";
 import { plural } from "../common/text.js";
@@ -16,11 +16,13 @@ const width = 220;
  * @param {(search: string) => void} show
  */
 export async function distribution(search, name, range, show) {
-    const text = withStats(search, `count() by bucket(${name})`);
-    const [buckets, { rows, measures, warnings }] = await Promise.all([
-        loadStats(text, range),
-        loadStats(withStats(search, functions.map((each) => `${each}(${name})`).join(", ")), range),
-    ]);
+    const clauses = [
+        `count() by bucket(${name})`,
+        functions.map((each) => `${each}(${name})`).join(", "),
+    ];
+    const [buckets, { rows, measures, warnings }] = await Promise.all(
+        clauses.map(async (stats) => loadStats(await edited(search, [{ stats }]), range)),
+    );
     const count = buckets.rows
         .filter((row) => row.bucket)
         .reduce((sum, row) => sum + Number(row.values[0]), 0);

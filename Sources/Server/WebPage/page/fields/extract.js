@@ -1,12 +1,10 @@
 // The dialog that makes a field of a value in plain text, by adding an `extract:` term.
 import { styles } from "../alerts/api.js";
 import { Check } from "../alerts/checks.js";
-import { appended } from "../stats/compose.js";
 import { el } from "../common/dom.js";
 import { dialog } from "../common/popups.js";
 import { largestTitle, wrapLines } from "./fields.js";
 import { phrase, translate } from "../logql/plain.js";
-import { selectorOf } from "../logql/query.js";
 import { read } from "../logql/search.js";
 import { shownRange, states } from "../common/state.js";
 import { unitInName } from "../charts/named-units.js";
@@ -73,20 +71,11 @@ export function suggest(selected) {
 }
 
 /** @type {(pattern: string) => Promise<import("../logql/plain.js").Translation>} */
-async function searchWith(pattern) {
-    const term = `extract:${phrase(pattern)}`;
-    const range = shownRange();
-    const { plain, text, terms } = await translate(states.search.text, range);
-    if (!plain) {
-        const { query } = await translate(term, range);
-        return translate(appended(text, query.slice(selectorOf(query).length).trim()), range);
-    }
-    const end = terms.find(({ kind }) => kind === "stages")?.start ?? text.length;
-    return translate(`${text.slice(0, end).trim()} ${term} ${text.slice(end)}`.trim(), range);
-}
+const searchWith = (pattern) =>
+    translate(states.search.text, {}, { edits: [{ terms: `extract:${phrase(pattern)}` }] });
 
-/** @type {(selected: Selected, show: (text: string, changes: object) => void) => Promise<void>} */
-export async function openExtract(selected, show) {
+/** @type {(selected: Selected, narrow: import("../logql/plain.js").Narrow) => Promise<void>} */
+export async function openExtract(selected, narrow) {
     await styles;
     const first = suggest(selected);
     const examples = new Check();
@@ -132,10 +121,8 @@ export async function openExtract(selected, show) {
         searchWith(pattern.value).then(({ text }) => {
             box.close();
             if (event.submitter === sort) wrapLines();
-            show(text, {
-                order,
-                columns: [...new Set([...(states.search.columns ?? []), capture])],
-            });
+            const columns = [...new Set([...(states.search.columns ?? []), capture])];
+            narrow([], { order, columns }, text);
         }, preview);
     };
     const form = el(

@@ -2,14 +2,14 @@
 import {byId, el, later} from "../common/dom.js";
 import {fieldsOf, traceKey} from "../lines/line.js";
 import {isLevelKey, numericLevel} from "../lines/message.js";
-import {termName} from "../logql/plain.js";
-import {escapeRegex, quote, withField, withStage} from "../logql/query.js";
+import {termName, translate} from "../logql/plain.js";
+import {parse} from "../logql/query.js";
 import {kept, states} from "../common/state.js";
 import {appendText, levelClass, number, plural, short, shortened} from "../common/text.js";
 
 const linesMax = 1000, parsedMax = 500, valuesMax = 20, fieldsMax = 200, exactValuesMax = 5;
 /// What most people look for first.
-const first = ["detected_level", "service_name", "service", "app", "status"];
+const first = ["service_name", "detected_level", "service", "app", "status"];
 const isNumber = (text) => /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/.test(text);
 const isDuration = (text) => /^(\d+(\.\d+)?( ?[nuµm]?s|m|h))+$/.test(text);
 
@@ -74,7 +74,9 @@ const isContinuous = (field) => unitOf(field) && field.values.size > exactValues
 export const largestTitle = (name) => (/dur|time|laten|took|elapsed|_m?s$|Ms$/i.test(name) ? "Slowest" : "Largest");
 
 export class Fields {
-    #open = new Set(["detected_level"]);
+    #open = new Set(["service_name", "detected_level"]);
+    /// The fields that the user has opened. Another one is counted only if that reads no lines.
+    #asked = new Set(["detected_level"]);
     #find = "";
     #fields = [];
     #counts = new Map();
@@ -82,7 +84,7 @@ export class Fields {
     #levels;
     #loadLevels;
 
-    /// - Parameter hooks: `{query(text, changes), question(), requests(field)}`; the question is what is shown, as `{query, from, to}`.
+    /// - Parameter hooks: `{narrow(edits, changes, text), search(), question(), requests(field)}`; the question is what is shown, as `{query, from, to}`.
     constructor(hooks) {
         this.hooks = hooks;
         this.box = byId("fields");
@@ -133,9 +135,19 @@ export class Fields {
             wanted.length || !this.#find ? "" : el("p", {}, "No such field. Select a value in a line to extract it."));
     }
 
-    #run(text, changes) {
+    #run(edits, changes, text) {
         if (this.narrow.matches) this.toggle(false);
-        this.hooks.query(text, changes);
+        this.hooks.narrow(edits, changes, text);
+    }
+
+    /// The part of the search that lists the wanted values of a field.
+    #choice(name) { return this.hooks.search().parts.find(({field}) => field === name); }
+
+    /// A field with chosen values also lists the others, so that they can be added.
+    async #count(field) {
+        const choice = this.#choice(field.name), question = this.hooks.question();
+        const query = choice ? (await translate(choice.without)).query : question.query;
+        return (await import("../logql/counts.js")).countValues({...question, query}, field, valuesMax);
     }
 
     #field(field) {
@@ -157,12 +169,15 @@ export class Fields {
             if (this.#coverage === "partial") return;
             try {
                 if (isContinuous(field)) {
-                    const {distribution} = await import("./distribution.js");
-                    if (!this.#counts.has(name)) this.#counts.set(name, distribution(states.search.text, termName(name), this.hooks.question(), (text) => this.#run(text)));
+                    const {distribution} = await later(() => import("./distribution.js"));
+                    if (!this.#counts.has(name)) this.#counts.set(name, distribution(states.search.text, termName(name), this.hooks.question(), (text) => this.#run([], {}, text)));
                     return body.replaceChildren(await this.#counts.get(name));
                 }
-                const known = this.#coverage === "all" ? {top: all} : name === "detected_level" && this.#levels;
-                if (!known && !this.#counts.has(name)) this.#counts.set(name, (await import("../logql/counts.js")).countValues(this.hooks.question(), field, valuesMax));
+                const choice = this.#choice(name);
+                const known = !choice && (this.#coverage === "all" ? {top: all} : name === "detected_level" && this.#levels);
+                const isCheap = !parse(this.hooks.question().query).stages.length;
+                if (!known && !isCheap && !this.#asked.has(name)) return body.lastChild.append(" · ", el("button", {type: "button", class: "small", onclick: () => { this.#asked.add(name); load(); }}, "Count all"));
+                if (!known && !this.#counts.has(name)) this.#counts.set(name, this.#count(field));
                 const {top, estimate, isPartial} = known || await this.#counts.get(name), counts = grouped(top);
                 if (!counts.length) return;
                 if (isPartial) return fill(counts, "At least: not fully counted");
@@ -171,29 +186,27 @@ export class Fields {
                 fill(counts.slice(0, valuesMax), `${counts.length > valuesMax ? `Top ${valuesMax} of ` : ""}${distinct} in the whole range`);
             } catch (error) { fill(loaded, `In the loaded lines only: ${error.message}`); }
         };
+        box.firstChild.addEventListener("click", () => this.#asked.add(name));
         if (name === "detected_level") this.#loadLevels = () => box.open && load();
         box.addEventListener("toggle", () => { if (box.open) { this.#open.add(name); load(); } else this.#open.delete(name); });
         return box;
     }
 
     #actions(field) {
-        const {name} = field, term = termName(name), unit = unitOf(field), {query} = this.hooks.question();
+        const {name} = field, term = termName(name), unit = unitOf(field);
         const button = (text, title, onclick) => el("button", {type: "button", class: "small", title, onclick}, text);
-        const stats = (clause) => async () => {
-            const module = await later("stats/compose");
-            if (module) this.#run(module.withStats(states.search.text, clause));
-        };
+        const stats = (clause) => () => this.#run([{stats: clause}]);
         const group = [/(route|endpoint|operation|statement)$/i, /(path|ur[li])$/i].map((pattern) => this.#fields.find((other) => pattern.test(other.name))).find(Boolean)?.name ?? "service";
         return el("div", {class: "field-actions"},
             isContinuous(field) ? button("Distribution", `A histogram of ${term}`, stats(`count() by bucket(${term})`))
                 : button("Count", `A table of the lines by ${term}`, stats(`count() by ${term}`)),
             unit && button(`Top 10 by ${group}`, `A table of the highest p95 of ${term}`, stats(`p95(${term}), count() by ${group} | head 10`)),
-            name !== "detected_level" && button("Split", `Split the histogram by ${term}`, () => this.#run(query, {split: name})),
+            name !== "detected_level" && button("Split", `Split the histogram by ${term}`, () => this.#run([], {split: name})),
             unit && button("p50, p99", `Chart the percentiles of ${term}`, stats(`p50(${term}), p99(${term}) by time()`)),
             unit && button(unit === "duration" ? "Slowest" : largestTitle(name), `Sort the whole range by ${name}`,
                 () => {
                     wrapLines();
-                    this.#run(query, {order: `by:${name}`, columns: [name], tab: "lines"});
+                    this.#run([], {order: `by:${name}`, columns: [name], tab: "lines"});
                 }),
             (traceKey.test(name) || /(^|_)(id|request|session)$|[a-z]I[dD]$/.test(name)) && button("All their lines", `All lines, in all services, with a value of ${name} that these lines have`, () => {
                 if (this.narrow.matches) this.toggle(false);
@@ -205,13 +218,14 @@ export class Fields {
         const text = el("span", {class: "value"}), bar = el("i", {}), level = isLevelKey(name) && numericLevel(value);
         appendText(text, level ? `${level} (${value})` : shortened(value, 200));
         bar.style.width = `${share * 100}%`;
-        const run = (isNot) => {
-            const {query} = this.hooks.question();
-            if (spellings.length === 1) return this.#run(withField(query, name, spellings[0], sources, isNot));
-            this.#run(withStage(query, `| ${name}${isNot ? "!~" : "=~"}${quote(spellings.map(escapeRegex).join("|"))}`));
-        };
+        const choice = this.#choice(name), isOwn = (other) => (name === "detected_level" ? levelClass(other) === value : other === value);
+        const choose = (values) => this.#run(values.length ? [{field: name, values, sources}] : [], {}, choice?.without);
+        const run = (isNot) => (isNot ? this.#run([{field: name, values: spellings, sources, exclude: true}]) : choose(spellings));
+        const checked = choice?.values.some(isOwn) ?? false;
+        const onchange = () => choose([...choice?.values.filter((other) => !isOwn(other)) ?? [], ...checked ? [] : spellings]);
         return el("div", {class: "pair"},
-            el("button", {type: "button", title: `Include ${termName(name)} = ${value.slice(0, 200)}; with Alt, exclude it`, onclick: (event) => run(event.altKey)}, bar, text, el("b", {}, short(count))),
+            el("input", {type: "checkbox", checked, "aria-label": `Add ${value.slice(0, 200)}`, onchange}),
+            el("button", {type: "button", class: "only", title: `Include ${termName(name)} = ${value.slice(0, 200)}; with Alt, exclude it`, onclick: (event) => run(event.altKey)}, bar, text, el("b", {}, short(count))),
             el("button", {type: "button", class: "not", title: "Exclude", "aria-label": `Exclude ${value.slice(0, 200)}`, onclick: () => run(true)}, "≠"));
     }
 }

@@ -1,12 +1,9 @@
 // The patterns of the shown query, at full width. Each can be included or excluded.
 import {send} from "../common/api.js";
 import {byId, el, svg} from "../common/dom.js";
-import {quote, withStage} from "../logql/query.js";
+import {quote} from "../logql/query.js";
 import {appendPattern} from "./placeholders.js";
 import {levelClass, number, percent, plural} from "../common/text.js";
-import {loadStyles} from "../common/styles.js";
-
-await loadStyles("fields/patterns.css");
 
 /** @typedef {{pattern: string, level: string, total: number, bars: number[], exclusions: string[], ambiguous: boolean,
  *     stages?: string[]}} Row */
@@ -22,10 +19,10 @@ export function sparkline(bars) {
 
 /**
  * @param {import("../logql/search.js").Question} question
- * @param {(query: string, changes?: object) => void} show
+ * @param {import("../logql/plain.js").Narrow} narrow
  * @param {AbortSignal} signal
  */
-export async function showPatterns({query, from, to}, show, signal) {
+export async function showPatterns({query, from, to}, narrow, signal) {
     const step = Math.max(1, Math.ceil(Number(to - from) / 1e9 / barCount)), first = Math.floor(Number(from) / 1e9 / step);
     const form = {query, start: from, end: to, step, headlines: true};
     const {data, total, sampledLines} = await (await send("sigyn/api/v1/patterns", {form, signal})).json();
@@ -48,8 +45,7 @@ export async function showPatterns({query, from, to}, show, signal) {
     function tableRow({pattern, level, total, bars, exclusions, ambiguous, stages}) {
         // During an upgrade, an older server mines whole lines.
         const filters = stages ?? [`|> ${quote(pattern)}`, ...exclusions.map((other) => `!> ${quote(other)}`)];
-        const selection = () => filters.reduce(withStage, query);
-        const hide = () => show(withStage(query, `${stages ? "| headline not" : "!>"} ${quote(pattern)}`));
+        const hide = () => narrow([{stages: `${stages ? "| headline not" : "!>"} ${quote(pattern)}`}]);
         // A filter cannot spare the more specific patterns that this one matches.
         const isBroad = ambiguous || exclusions.length > 0;
         const exclude = {type: "button", class: "small quiet", title: isBroad ? "Also hides the more specific patterns that this one matches" : null};
@@ -58,7 +54,7 @@ export async function showPatterns({query, from, to}, show, signal) {
         return el("tr", {class: level},
             el("td", {class: "count"}, number(total)), el("td", {class: "share"}, percent(total / lines)), el("td", {class: "trend"}, sparkline(bars)),
             el("td", {class: "level"}, level === "unknown" ? "–" : level),
-            el("th", {scope: "row"}, el("button", {type: "button", title: ambiguous ? "Show these and similar lines" : "Show these lines", onclick: () => show(selection(), {tab: "lines"})}, text)),
+            el("th", {scope: "row"}, el("button", {type: "button", title: ambiguous ? "Show these and similar lines" : "Show these lines", onclick: () => narrow([{stages: filters.join(" ")}], {tab: "lines"})}, text)),
             el("td", {}, el("button", {...exclude, onclick: hide}, isBroad ? "Exclude similar" : "Exclude")));
     }
 

@@ -14,7 +14,7 @@ import { traceView } from "./trace.js";
  * @typedef {import("./message.js").Value} Value
  * @typedef {import("./results.js").Results["acts"]} Actions
  * @typedef {{entry: Entry, act: Actions, source: string | string[]}} Origin
- *     `source` as `withField` takes it
+ *     `source` as an edit of a search takes it
  */
 
 /** Longer values get the full width. */

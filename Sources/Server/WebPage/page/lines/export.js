@@ -77,10 +77,9 @@ export function save(parts, {extension, type}, name = "logs") {
 /**
  * @param {HTMLElement} opener
  * @param {{results: import("./results.js").Results, query: string, total: number | null,
- *     hasLoaded: boolean, notice: (text: string, action?: () => void, label?: string, isCalm?: boolean) => void}} page
- *     `hasLoaded`: the loaded lines are those of the query, which is not so on the Errors tab
+ *     notice: (text: string, action?: () => void, label?: string, isCalm?: boolean) => void}} page
  */
-export function openExport(opener, {results, query, total, hasLoaded, notice}) {
+export function openExport(opener, {results, query, total, notice}) {
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Export"}));
     const panel = popUp(menu, opener, {align: "right"});
     /** @type {(text: string, action: () => unknown) => HTMLElement} */
@@ -109,8 +108,8 @@ export function openExport(opener, {results, query, total, hasLoaded, notice}) {
         }
     };
     const all = Object.entries(formats);
-    menu.append(el("h2", {}, `All matching ${hasLoaded ? "lines" : "errors"}`, el("small", {}, total === null ? "" : number(total))), ...all.map(([name, format]) => item(name, () => saveAll(format))));
-    if (hasLoaded) menu.append(el("hr", {}), el("h2", {}, "Loaded lines", el("small", {}, number(results.list.count))),
+    menu.append(el("h2", {}, "All matching lines", el("small", {}, total === null ? "" : number(total))), ...all.map(([name, format]) => item(name, () => saveAll(format))));
+    menu.append(el("hr", {}), el("h2", {}, "Loaded lines", el("small", {}, number(results.list.count))),
         ...all.map(([name, format]) => item(name, () => save([format.head?.(columns) ?? "", piece(format, results.list.entries)], format))));
     menu.append(el("hr", {}), item("Copy as a logq command", () => copy(command(query), "Command copied")), item("Copy link", () => copyLink({at: ""})));
     panel.place();

@@ -1,7 +1,7 @@
 // One line: its fields and its row.
 import {el} from "../common/dom.js";
 import {readObject, readWrapped} from "../common/json.js";
-import {levelOf, messageOf, readFields} from "./message.js";
+import {isFailure, levelOf, messageOf, readFields} from "./message.js";
 import {fieldName} from "../logql/query.js";
 import {appendLine, appendText, bytes, lineMax, shortened} from "../common/text.js";
 import {clock} from "../common/time.js";
@@ -22,7 +22,7 @@ export function valueOf(entry, name) {
 export const missingFields = (entries, columns = []) =>
     columns.filter((name) => entries.length && !entries.some((entry) => valueOf(entry, name))).map((name) => `no listed line has the field \`${name}\``);
 
-/// The fields of a line, and those inside Docker's wrapper: `[{title, pairs, sources}]`, with the sources that `withField` takes.
+/// The fields of a line, and those inside Docker's wrapper: `[{title, pairs, sources}]`, with the sources that an edit of a search takes.
 export function layersOf(entry) {
     const object = readObject(entry.text), inner = readWrapped(object);
     const found = inner ? inner.pairs : readFields(entry);
@@ -75,9 +75,9 @@ export function makeRow(entry, view) {
     const level = levelOf(entry);
     const line = el("span", {role: "gridcell", class: "line"});
     fillLine(line, entry, view.isRaw ? null : messageOf(entry), lineMax, false);
-    return el("div", {role: "row", class: `row ${level}`},
+    return el("div", {role: "row", class: `row ${level}${isFailure(entry) ? " failed" : ""}`},
         el("span", {role: "gridcell", class: "time"}, clock(BigInt(entry.time), view.zone, {date: view.hasDates})),
-        el("span", {role: "gridcell", class: "level"}, level === "unknown" ? "–" : level.replace("critical", "crit")),
+        el("span", {role: "gridcell", class: "level"}, isFailure(entry) ? "fail" : level === "unknown" ? "–" : level.replace("critical", "crit")),
         view.columns.map((name) => {
             const cell = el("span", {role: "gridcell", class: "column"});
             appendText(cell, shortened(valueOf(entry, name), lineMax));

@@ -11,8 +11,8 @@ import {nowNanoseconds, second, spoken} from "../common/time.js";
  * @typedef {import("../logql/search.js").Labels} Labels
  * @typedef {{streams?: {stream: Labels, values: [string, string, {id: string, structuredMetadata?: Labels, parsed?: Labels, reading?: Entry["reading"]}][]}[],
  *     dropped_entries?: unknown[], dropped_unnamed?: number, history_end?: boolean}} Message
- * @typedef {{query: string, list: import("./list.js").List, first: (entries: Entry[]) => void, failed: (error: Error) => void}} Options
- *     `first` shows the first lines, and `list` takes those that follow
+ * @typedef {{query: string, list: import("./list.js").List, first: (entries: Entry[]) => void, tick: () => void,
+ *     failed: (error: Error) => void}} Options `first` shows the first lines, `list` takes those that follow, and `tick` is called every second
  */
 
 const linesMax = 20_000, rememberedMax = 100_000, refusedCloseCode = 1008;
@@ -36,6 +36,7 @@ export class Live {
     #floor = nowNanoseconds() - 3600n * second;
     #oldest = nowNanoseconds();
     #newest = 0n;
+    #clearedAt = 0n;
     #hasHistory = false;
     /** @type {WebSocket | null} */
     #socket = null;
@@ -64,7 +65,10 @@ export class Live {
             const selection = getSelection();
             if (selection && !selection.isCollapsed && list.grid.contains(selection.anchorNode)) this.pause(true);
         }, {signal});
-        this.ticking = setInterval(() => this.#showStatus(), 1000);
+        this.ticking = setInterval(() => {
+            this.#showStatus();
+            options.tick();
+        }, 1000);
         this.#connect();
     }
 
@@ -72,6 +76,15 @@ export class Live {
     get range() {
         const now = nowNanoseconds();
         return {from: this.#oldest, to: (this.#newest > now ? this.#newest : now) + 1n};
+    }
+
+    /** @returns {Entry[]} the lines that it holds, shown or not */
+    get entries() { return [...this.options.list.entries, ...this.#waiting]; }
+
+    /** Earlier lines may be missing from `entries`. */
+    get completeSince() {
+        const [first] = this.#removed ? this.entries : [];
+        return [this.#floor, this.#clearedAt, BigInt(first?.time ?? 0)].reduce((a, b) => (a > b ? a : b));
     }
 
     #connect() {
@@ -150,6 +163,7 @@ export class Live {
     #show() {
         const {list, first} = this.options, fresh = this.#waiting;
         byId("fresh").hidden = !this.isPaused;
+        byId("tail-pause").textContent = this.isPaused ? "Resume" : "Pause";
         if (this.isPaused) byId("fresh").textContent = fresh.length ? `${plural(fresh.length, "new line")} ↓` : "Paused · Resume ↓";
         if (this.isPaused || !fresh.length) return;
         this.#waiting = [];
@@ -168,6 +182,16 @@ export class Live {
         this.#isPausedByUser ||= isByUser;
         this.isPaused = true;
         this.#show();
+    }
+
+    toggle() {
+        if (this.isPaused) this.resume(); else this.pause(true);
+    }
+
+    clear() {
+        [this.#waiting, this.#removed, this.#clearedAt] = [[], 0, nowNanoseconds()];
+        this.options.first([]);
+        this.resume();
     }
 
     resume() {
@@ -197,5 +221,6 @@ export class Live {
         clearInterval(this.ticking);
         cancelAnimationFrame(this.#frame);
         byId("fresh").hidden = true;
+        byId("tail-pause").textContent = "Pause";
     }
 }

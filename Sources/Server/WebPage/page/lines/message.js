@@ -71,6 +71,10 @@ export function leaves(entry) {
 export const levelOf = ({ labels, metadata, parsed }) =>
     levelClass(metadata.detected_level ?? labels.detected_level ?? parsed.detected_level);
 
+/** @param {Entry} entry whether it ends a request or job that failed, although its level is harmless */
+export const isFailure = (entry) =>
+    Boolean(entry.reading?.failed) && !["error", "critical"].includes(levelOf(entry));
+
 /**
  * A headline is one short line without colors. Returns the text from the headline on, if it has it.
  * @type {(text: string, headline: string) => string | undefined}

@@ -71,9 +71,10 @@ export class Pager {
         const place = isReturn ? this.#places.get(address({ columns: null })) : null;
         const key = sortKey(),
             at = place?.first ?? states.search.at;
-        const module = key || at ? await later("lines/seek") : {};
-        if (!module) throw new Refusal(0, "The server does not respond.");
-        const { query, sample } = key ? await module.sorted(question, key, signal) : question;
+        const module = key || at ? await later(() => import("./seek.js")) : null;
+        if (module === undefined) throw new Refusal(0, "The server does not respond.");
+        const sorted = key && (await module?.sorted(question, key, signal));
+        const { query, sample } = sorted || { ...question, sample: null };
         const search = new Search({
             ...question,
             query,
@@ -81,7 +82,7 @@ export class Pager {
         });
         const isSinglePage = Boolean(wholeRangeStages(query).sort || this.limit);
         this.#pageSize = Math.min(this.limit ?? singlePage, singlePage);
-        const link = at && !isSinglePage ? await module.seek(search, at, signal) : null;
+        const link = at && !isSinglePage ? await module?.seek(search, at, signal) : null;
         let limit = isSinglePage ? this.#pageSize : firstPage;
         return async (signal, onBatch) => {
             if (limit && !search.isDone)
@@ -107,7 +108,7 @@ export class Pager {
             this.hasFirstPage = true;
             say(`${plural(this.list.count, "line")} shown`);
             if (place) this.list.restorePlace(place, cursorOf);
-            else if (at) module.openLine(this.list, link?.cursor ?? at, isSinglePage);
+            else if (at) module?.openLine(this.list, link?.cursor ?? at, isSinglePage);
         };
     }
 

@@ -12,7 +12,6 @@ import { phrase } from "../logql/plain.js";
 import { withExtracted } from "../logql/extracted.js";
 import { escapeRegex, everything, fieldName, quote, withoutSort } from "../logql/query.js";
 import { cursorOf, read } from "../logql/search.js";
-import { appended } from "../stats/compose.js";
 import { traceKey, valueOf as fieldValue } from "./line.js";
 
 /**
@@ -150,6 +149,9 @@ export async function requestLines(entry, signal) {
     const href = linkTo("search", { ...search, ...range });
     return { ids: ids.map(({ value }) => value), entries, isPartial, href };
 }
+
+/** @type {(query: string, rest: string) => string} a line feed ends a comment of LogQL */
+const appended = (query, rest) => `${query}${query.includes("#") ? "\n" : " "}${rest}`;
 
 /** @type {(question: Question, field: Field, signal?: AbortSignal) => Promise<Entry[]>} */
 function lineForEachValue(question, { name, sources }, signal) {

@@ -8,6 +8,7 @@ const durationUnits = {
     request_time: 1000,
     total_ms: 1,
     duration_ms: 1,
+    responseTime: 1,
 };
 
 /** @param {number} milliseconds */

@@ -3,13 +3,13 @@ import {byId, el, later, toast} from "../common/dom.js";
 import {makeRow, valueOf} from "./line.js";
 import {List} from "./list.js";
 import {levelOf} from "./message.js";
-import {wholeRangeStages, withField} from "../logql/query.js";
+import {wholeRangeStages} from "../logql/query.js";
 import {cursorOf} from "../logql/search.js";
 import {copyLink, kept, range, scope, sortKey, states, update} from "../common/state.js";
 import {termName} from "../logql/plain.js";
 import {written} from "../common/time.js";
 
-const columnMax = 60;
+const columnMax = 60, serviceColumnMax = 24;
 
 export class Results {
     columns = [];
@@ -17,7 +17,7 @@ export class Results {
     /** What the lines are the result of, also while another search runs. */
     source = {query: "", order: ""};
 
-    /// - Parameter hooks: `{query(text) runs another query, go(changes), trace(entry), nearEnd(), nearStart(), drawn()}`.
+    /// - Parameter hooks: `{narrow(edits), go(changes), trace(entry), nearEnd(), nearStart(), drawn()}`.
     constructor(hooks) {
         this.hooks = hooks;
         this.list = new List(byId("scroller"), byId("lines"), {
@@ -31,12 +31,12 @@ export class Results {
             },
         });
         this.acts = {
-            filter: (name, value, source, isNot) => hooks.query(withField(states.search.query, name, value, source, isNot)),
+            filter: (name, value, source, isNot) => hooks.narrow([{field: name, values: [value], sources: [source].flat(), exclude: isNot}]),
             column: (name) => this.toggleColumn(name),
             hasColumn: (name) => this.columns.includes(name),
             link: (entry) => copyLink({at: cursorOf(entry)}),
             trace: hooks.trace,
-            around: async (entry, row) => (await later("lines/around"))?.around(entry, row, this.shown, (change) => this.list.stay(entry, change)),
+            around: async (entry, row) => (await later(() => import("./around.js")))?.around(entry, row, this.shown, (change) => this.list.stay(entry, change)),
         };
         this.setWrapped(kept.get("wrap", false));
         byId("lines").addEventListener("click", (event) => this.#click(event));
@@ -46,7 +46,7 @@ export class Results {
     }
 
     #details;
-    async #loadDetails() { this.#details ??= await later("lines/details"); }
+    async #loadDetails() { this.#details ??= await later(() => import("./details.js")); }
 
     async #fillDetails(entry, row) {
         if (!this.#details) await this.#loadDetails();
@@ -74,7 +74,8 @@ export class Results {
 
     #chooseColumns(entries) {
         const services = new Set(entries.slice(0, 500).map((entry) => entry.labels.service_name));
-        const sorted = sortKey()?.name ?? wholeRangeStages(states.search.query).sort?.label.match(/^sort (?:field\(")?([^\s,"]+)/)?.[1];
+        const sorted = sortKey()?.name ?? wholeRangeStages(states.search.query).sort?.words
+            .slice(1).find(({text}) => !["field", "("].includes(text))?.text.replaceAll('"', "");
         this.columns = states.search.columns ?? [...new Set([services.size > 1 && "service_name", sorted].filter(Boolean))];
         this.#template(entries);
     }
@@ -83,7 +84,7 @@ export class Results {
         const hasLine = kept.get("line", true) || !states.search.columns?.length;
         const widths = this.columns.map((name) => {
             const longest = entries.slice(0, 300).reduce((most, entry) => Math.max(most, valueOf(entry, name).length), Math.min(name.length + 4, 16));
-            return `minmax(0, ${Math.min(columnMax, longest)}ch)`;
+            return `minmax(0, ${Math.min(name === "service_name" ? serviceColumnMax : columnMax, longest)}ch)`;
         });
         byId("scroller").style.setProperty("--template", [this.hasDates ? "18ch" : "12ch", "5ch", ...(hasLine ? widths : widths.slice(0, -1)), "minmax(0, 1fr)"].join(" "));
         byId("scroller").classList.toggle("columns-only", !hasLine);
@@ -152,7 +153,7 @@ export class Results {
 
     /** @param {number} step */
     async nextError(step) {
-        (await later("errors/tab"))?.nextError(this, step);
+        (await later(() => import("../errors/next.js")))?.nextError(this, step);
     }
 
     /** @param {number} step */
@@ -175,7 +176,7 @@ export class Results {
         clearTimeout(this.#offerTimer);
         this.#offerTimer = setTimeout(async () => {
             byId("offer")?.remove();
-            if (!getSelection().isCollapsed) (await later("lines/selection"))?.offerSelection(this.hooks.query);
+            if (!getSelection().isCollapsed) (await later(() => import("./selection.js")))?.offerSelection(this.hooks.narrow);
         }, 150);
     }
 }

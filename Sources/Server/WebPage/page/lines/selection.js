@@ -1,8 +1,6 @@
 // The toolbar for text that is selected in a line.
 import { byId, copy, el } from "../common/dom.js";
 import { openExtract } from "../fields/extract.js";
-import { quote, withStage } from "../logql/query.js";
-import { states } from "../common/state.js";
 import { bare } from "../common/text.js";
 
 const lengthMax = 500;
@@ -11,8 +9,8 @@ const lengthMax = 500;
 const lineOf = (node) =>
     (node instanceof Element ? node : node?.parentElement)?.closest("#lines .line");
 
-/** @param {(text: string, changes?: object) => void} query */
-export function offerSelection(query) {
+/** @param {import("../logql/plain.js").Narrow} narrow */
+export function offerSelection(narrow) {
     document.getElementById("offer")?.remove();
     const selection = /** @type {Selection} */ (getSelection());
     const line = lineOf(selection.anchorNode);
@@ -43,9 +41,9 @@ export function offerSelection(query) {
     const bar = el(
         "div",
         { id: "offer", role: "toolbar", "aria-label": "Selected text", onpointerdown },
-        button("Include", () => query(withStage(states.search.query, `|= ${quote(text)}`))),
-        button("Exclude", () => query(withStage(states.search.query, `!= ${quote(text)}`))),
-        isStored && button("Extract field", () => openExtract(selected, query)),
+        button("Include", () => narrow([{ text }])),
+        button("Exclude", () => narrow([{ text, exclude: true }])),
+        isStored && button("Extract field", () => openExtract(selected, narrow)),
         button("Copy", () => copy(text)),
     );
     byId("result").append(bar);

@@ -1,12 +1,11 @@
 // Aggregates over exactly the range of a question.
 import {aggregate, incidental, send} from "../common/api.js";
 import {duration} from "../common/time.js";
-import {withStats} from "../stats/compose.js";
-import {counting, dropErrors, withParsers} from "./query.js";
+import {counting, dropErrors, withoutSort, withParsers} from "./query.js";
 
 /**
  * @typedef {import("./search.js").Question} Question
- * @typedef {{name: string, sources: string[]}} Field where it comes from, as `withField` takes it
+ * @typedef {{name: string, sources: string[]}} Field where it comes from, as an edit of a search takes it
  */
 
 /**
@@ -80,7 +79,7 @@ export async function countBars({question, split, step, count, indexOf}, signal)
         // In `stats`, some names and arrays have a meaning of their own, so the field is copied.
         const stages = [filter && `| ${filter}`, isSplit && `| label_format bar_part="{{.${by}}}"`].filter(Boolean);
         const clause = `count() by detected_level, ${isSplit ? "bar_part, " : ""}time(${duration(seconds)})`;
-        const rows = await allRows({...range, query: withStats([query, ...stages].join("\n"), clause)}, signal);
+        const rows = await allRows({...range, query: [withoutSort(query), ...stages, `| stats ${clause}`].join("\n")}, signal);
         for (const {by: [level, part], points = []} of rows) {
             for (const [start, value] of points) {
                 const middle = BigInt(Math.round((Number(start) + seconds / 2) * 1e6)) * 1000n;

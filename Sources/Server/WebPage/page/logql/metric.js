@@ -1,5 +1,5 @@
 // The log query inside a metric query.
-import { parse, tokens, unquote, withField, without } from "./query.js";
+import { parse, quote, tokens, unquote, without, withStage } from "./query.js";
 
 /**
  * The lines that a metric query, or one of its series, is about. Omits filters that pass every line.
@@ -35,7 +35,7 @@ export function linesOf(text, labels = {}) {
               .map(({ text }) => unquote(text))
         : [];
     for (const [name, value] of Object.entries(labels))
-        if (!written.includes(name)) query = withField(query, name, value, "parsed");
+        if (!written.includes(name)) query = withStage(query, `| ${name}=${quote(value)}`);
     const [, range = "", offset = ""] =
         bracket < 0
             ? []

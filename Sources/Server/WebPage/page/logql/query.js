@@ -1,4 +1,4 @@
-// Reads LogQL as far as the page needs it: where its parts stand, and how one more is put in. The text stays the only truth.
+// Derives the queries for counts, sorted pages and charts from the LogQL that the server has returned for a search.
 
 const word = /[A-Za-z_][A-Za-z0-9_]*/y;
 const space = /(?:\s|#[^\n]*)*/y;
@@ -54,7 +54,7 @@ export function quote(text) {
 
 /// A log query taken apart.
 ///
-/// - Returns: `{isLog, selector: {start, end}, matchers, stages}`; matchers are `{name, op, value, start, end}`, stages `{op, label, start, end}` with
+/// - Returns: `{isLog, selector: {start, end}, matchers, stages}`; matchers are `{name, op, value, start, end}`, stages `{op, words, start, end}` with
 ///   the sign or name they begin with. `isLog` is false for metric queries, and for what has no whole selector.
 export function parse(text) {
     const list = tokens(text).filter((token) => token.kind !== "space");
@@ -87,7 +87,6 @@ export function parse(text) {
     }
     for (const stage of result.stages) {
         if (stage.op === "|") stage.op = stage.words[0]?.text ?? "|";
-        stage.label = stage.words.length ? stageLabel(stage, text) : "";
     }
     return result;
 }
@@ -118,38 +117,9 @@ export function withoutSort(text) {
 }
 
 const parsers = ["json", "logfmt", "autoparse", "unpack", "pattern", "regexp", "decolorize"];
-const meaning = {"|=": "contains", "!=": "without", "|~": "matches", "!~": "does not match", "|>": "has pattern", "!>": "lacks pattern"};
 
-function stageLabel(stage, text) {
-    const rest = stage.words.length ? text.slice(stage.words[0].start, stage.end).replace(/\s+/g, " ") : "";
-    return meaning[stage.op] ? `${meaning[stage.op]} ${rest}` : rest;
-}
-
-/// Without one of its parts, and without the comma or space that held it.
-export function without(text, part) {
-    let {start, end} = part;
-    if (part.name !== undefined) {
-        const after = /^\s*,\s*/.exec(text.slice(end));
-        const before = /\s*,\s*$/.exec(text.slice(0, start));
-        if (after) end += after[0].length; else if (before) start -= before[0].length;
-    } else {
-        start -= /\s*$/.exec(text.slice(0, start))[0].length;
-    }
-    return text.slice(0, start) + text.slice(end);
-}
-
-/// `name="value"` in the selector, in place of an equal condition on the same name.
-export function withMatcher(text, name, op, value) {
-    const {isLog, selector, matchers} = parse(text);
-    if (!isLog) return text;
-    const matcher = `${name}${op}${quote(value)}`;
-    const same = matchers.find((other) => other.name === name && (op === "=" || other.op === op && other.value === value));
-    if (same) return text.slice(0, same.start) + matcher + text.slice(same.end);
-    const end = selector.end - 1;
-    const inside = text.slice(selector.start + 1, end);
-    const comma = inside.trim() && !/,\s*$/.test(inside) ? ", " : "";
-    return text.slice(0, end) + comma + matcher + text.slice(end);
-}
+/// Without one of its stages, and without the space before it.
+export const without = (text, {start, end}) => text.slice(0, start).trimEnd() + text.slice(end);
 
 /// One more stage: line filters behind those at the front, where they cost least, all else at the end.
 export function withStage(text, stage) {
@@ -186,32 +156,10 @@ export function withParsers(text, sources) {
 export const anyParser = ["autoparse"];
 export const dropErrors = "| drop __error__, __error_details__";
 
-/// The stages as chips show them: without the dropping of errors.
-export const chipStages = (text) => parse(text).stages.filter(({label, start, end}) => label && text.slice(start, end) !== dropErrors);
-
-/// Only the lines with this value, or only the others. Where the field comes from decides the filter.
-///
-/// - Parameter source: one or several of "label", "metadata", "parsed" (by the query itself), "json", "logfmt" and "autoparse"; or "element" of an array.
-export function withField(text, name, value, source, isNot = false) {
-    const op = isNot ? "!=" : "=", sources = [source].flat();
-    if (source === "element") return withStage(withParsers(text, anyParser), `| search ${isNot ? "not " : ""}field("${name}")=${quote(value)}`);
-    if (sources.join() === "label") return withMatcher(text, name, op, value);
-    return withStage(withParsers(text, sources), `| ${name}${op}${quote(value)}`);
-}
-
 export const escapeRegex = (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 
 /// The selector for all streams, from the names of their labels.
 export const everything = (names) => `{${["service_name", "job", "app"].find((name) => names.includes(name)) ?? names[0] ?? "service_name"}=~".+"}`;
-
-/// Whether the text is a search in words, and not an attempt at LogQL.
-export function isPlain(text) {
-    const code = tokens(text).filter(({kind}) => kind !== "space").map(({kind, text}) => (kind === "string" ? '""' : text)).join(" ");
-    const isMetric = /^(\( )*(sum|avg|min|max|count|stddev|stdvar|sort(_desc)?|(approx_)?topk|bottomk|vector|label_(replace|join)|approx_count_distinct|new_errors|abs|ceil|floor|round|clamp_(min|max)|(bytes_)?rate(_counter)?|\w+_over_time) (by |without )?\(/.test(code);
-    // The stages of a plain search may have a subquery.
-    const [outer] = code.split(/\| \w+(?: \. \w+)* in \(/);
-    return !isMetric && !/^\{(?! ""|[ (]*\$ \.)|\{ \w+ (=|!=|=~|!~) ""/.test(outer) && !/^[\d.()\s]+( [-+*/%^] [\d.()\s]+)+$/.test(text);
-}
 
 /// Fills in Grafana's `$__auto`, `$__interval` and `$__range`; each is seconds or a duration.
 export function withIntervals(text, step, range) {

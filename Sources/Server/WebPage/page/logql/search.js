@@ -7,7 +7,7 @@ import {Refusal, credentials, send} from "../common/api.js";
  * @typedef {{type: string, message: string}} Exception
  * @typedef {{kind: string, text: string, path?: string, line?: number, function?: string, place?: string, source?: string}} TracePart
  * @typedef {{format: string, message?: string, isRequest?: boolean, seconds?: string, fields: Labels, headline?: string, place?: string,
- *     fromMetadata?: boolean, logged?: string, exception?: Exception, outer?: Exception, trace?: TracePart[], error?: string,
+ *     fromMetadata?: boolean, logged?: string, exception?: Exception, outer?: Exception, trace?: TracePart[], error?: string, failed?: boolean,
  *     ids?: {name: string, value: string, kind: string}[]}} Reading how the server reads the line
  * @typedef {{query: string, from: bigint, to: bigint}} Question a log query; `to` is exclusive
  * @typedef {Question & {forward?: boolean, limit?: number, cursor?: string | null, progress?: boolean}} Request

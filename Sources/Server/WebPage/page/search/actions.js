@@ -2,48 +2,58 @@
 import { byId, el, later, notice, say } from "../common/dom.js";
 import { address, copyLink, range, scope, shownRange, states } from "../common/state.js";
 import { bytes, number } from "../common/text.js";
-import { summarise } from "../fields/fields.js";
 import { traceKey } from "../lines/line.js";
-import { refined } from "../logql/plain.js";
 
 /** @typedef {import("./page.js").SearchPage} Page */
 
 const state = states.search;
 
 /** @param {Page} page */
-export async function openQueries({ app, scopedText }) {
-    await (await later("editor/saved"))?.openQueries(scopedText, app.show, await app.connecting);
+export async function openQueries({ app, editor }) {
+    await (await later(() => import("../editor/saved.js")))?.openQueries(
+        editor.text.trim(),
+        app.show,
+        await app.connecting,
+    );
 }
 
 /** @type {(page: Page, choice?: string) => Promise<void>} `choice` is that of a link */
-export async function openChanges({ app, search }, choice) {
-    /** @type {(query: string, changes?: object) => unknown} */
-    const show = (query, changes) => app.show(refined(search, query), changes);
-    const question = { query: search.query, ...shownRange() };
-    (await later("fields/changes"))?.openChanges({ ...question, zone: scope.zone, show }, choice);
+export async function openChanges({ search, narrow }, choice) {
+    const question = { query: search.query, isPlain: search.plain, ...shownRange() };
+    (await later(() => import("../fields/changes.js")))?.openChanges(
+        { ...question, zone: scope.zone, narrow },
+        choice,
+    );
 }
 
 /** @param {Page} page */
-export async function openAlert({ app, shown, fields }) {
-    const options = { search: shown.text, fields: fields.all, done: app.countAlerts };
-    await (await later("alerts/newalert"))?.openAlertDialog(options);
+export async function openAlert({ app, search, fields }) {
+    const options = { search: search.text, fields: fields.all, done: app.countAlerts };
+    await (await later(() => import("../alerts/newalert.js")))?.openAlertDialog(options);
 }
 
 /** @param {Page} page */
-export async function openExport({ search, shown, pager, results }) {
-    const hasLoaded = shown === search;
-    const lines = { query: shown.query, total: hasLoaded ? pager.total : null, hasLoaded };
-    (await later("lines/export"))?.openExport(byId("export"), { ...lines, results, notice });
+export async function openExport({ search, pager, results }) {
+    const lines = { query: search.query, total: pager.total };
+    (await later(() => import("../lines/export.js")))?.openExport(byId("export"), {
+        ...lines,
+        results,
+        notice,
+    });
 }
 
 /** @param {Page} page */
-export async function openAdd({ app, shown }) {
-    await (await later("dashboards/add"))?.openAdd(byId("pin"), shown, app.navigate);
+export async function openAdd({ app, search }) {
+    await (await later(() => import("../dashboards/add.js")))?.openAdd(
+        byId("pin"),
+        search,
+        app.navigate,
+    );
 }
 
 /** @param {Page} page */
 export async function openColumns({ results }) {
-    (await later("shell/menu"))?.openColumns(byId("columns"), results);
+    (await later(() => import("../shell/menu.js")))?.openColumns(byId("columns"), results);
 }
 
 /**
@@ -63,7 +73,7 @@ async function findRelated(page, find) {
     };
     notice("Following the IDs…", cancel, "Cancel", true);
     try {
-        const module = await later("lines/related");
+        const module = await later(() => import("../lines/related.js"));
         const found = module ? await find(module, signal) : undefined;
         return signal.aborted ? undefined : found;
     } catch (error) {
@@ -84,7 +94,7 @@ export async function followTrace(page, entry) {
 
 /** @type {(page: Page, field?: import("../logql/counts.js").Field) => Promise<void>} */
 export async function showRequests(page, field) {
-    const question = { query: page.shown.query, ...shownRange() };
+    const question = { query: page.search.query, ...shownRange() };
     const fields = page.fields.all.filter(({ name }) => traceKey.test(name));
     fields.sort((a, b) => b.lines - a.lines);
     const found = await findRelated(page, ({ sameValues, sameRequests }, signal) =>
@@ -100,7 +110,7 @@ export async function showRequests(page, field) {
 
 /** @type {(page: Page, signal: AbortSignal) => Promise<void>} */
 export async function runChart(page, signal) {
-    const module = await later("charts/chart");
+    const module = await later(() => import("../charts/chart.js"));
     if (!module || signal.aborted) return;
     state.shown = range();
     const hooks = { go: page.app.go, show: page.app.show, link: () => copyLink() };
@@ -117,9 +127,12 @@ export async function runChart(page, signal) {
 
 /** @type {(page: Page, signal: AbortSignal) => Promise<void>} */
 export async function runTail(page, signal) {
-    const { app, results, fields } = page;
-    const module = await later("lines/live");
-    if (!module || signal.aborted) return;
+    const { app, results } = page;
+    const [module, overview] = await Promise.all([
+        later(() => import("../lines/live.js")),
+        later(() => import("./tail.js")),
+    ]);
+    if (!module || !overview || signal.aborted) return;
     page.arrived();
     results.show([]);
     const live = new module.Live({
@@ -127,13 +140,14 @@ export async function runTail(page, signal) {
         list: results.list,
         first(/** @type {import("../logql/search.js").Entry[]} */ entries) {
             results.show(entries);
-            fields.show(summarise(entries));
+            overview.showTail(page, live);
         },
-        failed(/** @type {import("../common/api.js").Refusal} */ error) {
+        tick: () => overview.showTail(page, live),
+        failed(/** @type {Error} */ error) {
             state.live = false;
-            page.show("lines");
+            page.set({ hasHistogram: false });
             byId("found").replaceChildren(el("b", {}, "Live tail stopped"));
-            app.refused(error);
+            app.refused(/** @type {import("../common/api.js").Refusal} */ (error));
         },
     });
     page.live = live;

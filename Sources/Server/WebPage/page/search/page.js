@@ -1,8 +1,8 @@
-// The Search page: the query box, and its result as lines, patterns, errors or a chart.
+// The Search page: the query box, and its result as lines, patterns or a chart.
 import { barStart, Histogram, stepFor } from "../charts/histogram.js";
 import { byField, chooseSplit, valuesMax } from "../charts/split.js";
 import { Tally } from "../charts/tally.js";
-import { byId, card, copy, el, later, notice, showView, toast } from "../common/dom.js";
+import { byId, card, copy, el, later, notice, toast } from "../common/dom.js";
 import {
     current,
     kept,
@@ -20,45 +20,23 @@ import { Editor } from "../editor/editor.js";
 import { Fields, summarise } from "../fields/fields.js";
 import { Find, mark, wantedBy } from "../lines/find.js";
 import { traceKey } from "../lines/line.js";
+import { isFailure } from "../lines/message.js";
 import { Pager } from "../lines/pager.js";
 import { Results } from "../lines/results.js";
-import { columnsOf, refined, translate } from "../logql/plain.js";
-import { chipStages, parse, wholeRangeStages, withMatcher, without } from "../logql/query.js";
+import { columnsOf, edited, translate } from "../logql/plain.js";
+import { wholeRangeStages } from "../logql/query.js";
 import { firstPage } from "../logql/search.js";
 import { listenToKeys } from "../shell/keys.js";
+import { draw, tabs } from "./controls.js";
 
 /**
  * @typedef {Omit<import("../app.js").Context, "box" | "session" | "search">} Context
- * @typedef {import("../logql/plain.js").Translation & {errors?: any}} Search
+ * @typedef {import("../logql/plain.js").Translation} Search
+ * @typedef {import("./controls.js").PageState} PageState
  * @typedef {{tally: Tally, load: Function, isCounting?: boolean, needsTop?: boolean}} Scan
  */
 
 const state = states.search;
-const tabs = ["lines", "patterns", "errors"];
-
-/** @type {(text: string) => string[][]} the chips of LogQL, as `[label, the query without it]` */
-function partsOf(text) {
-    const { isLog, matchers } = parse(text);
-    /** @type {any[]} */
-    const parts = isLog ? [...matchers, ...chipStages(text)] : [];
-    if (parts.length < 2) return [];
-    return parts.map((part) => {
-        const rest = without(text, part);
-        // A selector needs one positive matcher.
-        const isValid = parse(rest).matchers.some(({ op }) => op[0] === "=");
-        return [
-            part.label ?? `${part.name} ${part.op} ${part.value}`,
-            isValid ? rest : withMatcher(rest, "service_name", "=~", ".+"),
-        ];
-    });
-}
-
-function orderName() {
-    const key = sortKey();
-    if (key) return `${key.isDescending ? "Largest" : "Smallest"} ${key.name} first`;
-    if (wholeRangeStages(state.query).sort) return "Sorted by the query";
-    return state.order === "oldest" ? "Oldest first" : "Newest first";
-}
 
 /** @param {string} id */
 function toggle(id) {
@@ -68,14 +46,29 @@ function toggle(id) {
 }
 
 export class SearchPage {
-    /** @type {Search} */
-    search = { text: "", plain: false, query: "", terms: [] };
+    /** @type {PageState} only `set` changes it */
+    #shown = {
+        search: {
+            text: "",
+            kind: "lines",
+            plain: true,
+            lines: "",
+            query: "",
+            terms: [],
+            parts: [],
+        },
+        typed: "",
+        view: "lines",
+        hasResult: false,
+        isCurrent: false,
+        hasHistogram: false,
+        hasRequests: false,
+        showsLogQL: false,
+    };
     /** @type {import("../lines/live.js").Live | null} */
     live = null;
     /** @type {string[]} */
     wanted = [];
-    /** False while the page may still show another search's result. */
-    isCurrent = false;
     readAt = 0n;
     /** The address to which Back or Forward has just led. */
     returnsTo = "";
@@ -89,17 +82,25 @@ export class SearchPage {
     /** @param {import("../app.js").App} app */
     constructor(app) {
         const { go, show } = app;
-        const query = this.narrow;
-        /** @type {(name: string) => (argument?: unknown) => unknown} */
-        const action = (name) => async (argument) =>
-            (await later("search/actions"))?.[name](this, argument).catch(app.refused);
+        const { narrow } = this;
+        /**
+         * @template T
+         * @param {(actions: typeof import("./actions.js"), argument?: T) => Promise<unknown>} run
+         * @returns {(argument?: T) => Promise<unknown>}
+         */
+        const action = (run) => async (argument) => {
+            const actions = await later(() => import("./actions.js"));
+            return actions && run(actions, argument).catch(app.refused);
+        };
         this.app = app;
-        this.openChanges = action("openChanges");
+        this.openChanges = action((actions, /** @type {string | undefined} */ choice) =>
+            actions.openChanges(this, choice),
+        );
         this.editor = new Editor({
             range,
             run: () => this.submit(),
-            changed: () => this.showParts(),
-            history: action("openQueries"),
+            changed: (/** @type {string} */ text) => this.set({ typed: text.trim() }),
+            history: action((actions) => actions.openQueries(this)),
             left: () => {
                 if (app.isRunning) return false;
                 if (this.results.list.count) byId("lines").focus({ preventScroll: true });
@@ -108,9 +109,9 @@ export class SearchPage {
             },
         });
         this.results = new Results({
-            query,
+            narrow,
             go,
-            trace: action("followTrace"),
+            trace: action((actions, /** @type {any} */ entry) => actions.followTrace(this, entry)),
             nearEnd: () => (app.isRunning && !this.counting) || this.pager.loadNext(),
             nearStart: () => (app.isRunning && !this.counting) || this.pager.loadPrevious(),
             drawn: () => {
@@ -121,12 +122,15 @@ export class SearchPage {
         const { results } = this;
         const find = new Find(results.list);
         this.fields = new Fields({
-            query,
+            narrow,
+            search: () => this.search,
             question: this.question,
-            requests: action("showRequests"),
+            requests: action((actions, /** @type {any} */ field) =>
+                actions.showRequests(this, field),
+            ),
         });
         this.histogram = new Histogram({
-            query,
+            narrow,
             zoom: (/** @type {bigint[]} */ ...[from, to]) => go({ from, to }),
         });
         this.pager = new Pager(results, this.histogram);
@@ -134,7 +138,7 @@ export class SearchPage {
             app,
             results,
             find,
-            hold: () => (this.live?.isPaused ? this.live.resume() : this.live?.pause(true)),
+            hold: () => this.live?.toggle(),
         });
 
         /** @type {(id: string, action: () => unknown) => void} */
@@ -145,38 +149,67 @@ export class SearchPage {
             on(direction, () => go(moved(direction)));
         for (const tab of tabs) on(`tab-${tab}`, () => go({ tab }));
         on("changed", this.openChanges);
-        on("alert", action("openAlert"));
-        on("requests", action("showRequests"));
-        on("export", action("openExport"));
-        on("pin", action("openAdd"));
-        on("columns", action("openColumns"));
-        on("logql-open", () => {
-            toggle("logql-open");
-            this.showParts();
-        });
+        on(
+            "alert",
+            action((actions) => actions.openAlert(this)),
+        );
+        on(
+            "requests",
+            action((actions) => actions.showRequests(this)),
+        );
+        on(
+            "export",
+            action((actions) => actions.openExport(this)),
+        );
+        on(
+            "pin",
+            action((actions) => actions.openAdd(this)),
+        );
+        on(
+            "columns",
+            action((actions) => actions.openColumns(this)),
+        );
+        on("logql-open", () => this.set({ showsLogQL: !this.#shown.showsLogQL }));
         on("logql-edit", () => this.edit(this.search.query));
         on("logql-copy", () => copy(this.search.query, "LogQL copied"));
         on("tools-open", () => document.body.classList.toggle("tools", toggle("tools-open")));
         on("order", () => go({ order: state.order === "newest" ? "oldest" : "newest" }));
         on("wrap", () => results.setWrapped(!results.list.isWrapped));
-        on("live", () => show(this.scopedText, { live: !state.live }));
+        on("live", () => show(this.editor.text.trim(), { live: !state.live }));
         on("fresh", () => this.live?.resume());
+        on("tail-pause", () => this.live?.toggle());
+        on("tail-clear", () => this.live?.clear());
     }
 
     question = () => ({ query: state.query, ...shownRange() });
 
-    /** @type {(query: string, changes?: object) => unknown} a plain search stays plain */
-    narrow = (query, changes) => this.app.show(refined(this.search, query), changes);
+    /** @type {(...all: Parameters<import("../logql/plain.js").Narrow>) => Promise<void>} */
+    narrow = async (edits, changes, text = this.search.text) => {
+        const { search } = this;
+        try {
+            const result = await edited(text, edits);
+            // The user may have gone on meanwhile.
+            if (current.page === "search" && this.search.text === search.text)
+                await this.app.show(result, changes);
+        } catch (error) {
+            this.app.refused(/** @type {any} */ (error));
+        }
+    };
 
-    /** @returns {{text: string, query: string}} the search that actions on the result take */
-    get shown() {
-        return document.body.dataset.view === "errors" ? this.search.errors : this.search;
+    get search() {
+        return this.#shown.search;
     }
 
-    /** The text of the query box; unless it was edited, that of the result. */
-    get scopedText() {
-        const text = this.editor.text.trim();
-        return text === this.search.text ? this.shown.text : text;
+    get isCurrent() {
+        return this.#shown.isCurrent;
+    }
+
+    /** @param {Partial<PageState>} changes */
+    set(changes) {
+        if (changes.isCurrent && !this.isCurrent)
+            for (const id of ["patterns", "chart"]) byId(id).scrollTop = 0;
+        this.#shown = { ...this.#shown, ...changes };
+        draw(this.#shown, (text) => this.edit(text));
     }
 
     /** @param {string} text */
@@ -201,95 +234,49 @@ export class SearchPage {
     clear() {
         this.pager.reset();
         this.results.show([]);
-        this.setCurrent(false);
-        for (const id of ["over-time", "bar", "find"]) byId(id).hidden = true;
+        this.set({ view: "lines", isCurrent: false, hasResult: false, hasHistogram: false });
+        byId("find").hidden = true;
         card(null);
-    }
-
-    /** @param {boolean} isCurrent */
-    setCurrent(isCurrent) {
-        if (isCurrent && !this.isCurrent)
-            for (const id of ["patterns", "chart"]) byId(id).scrollTop = 0;
-        this.isCurrent = isCurrent;
-        for (const id of ["export", "pin", "alert", "requests"])
-            byId(id).toggleAttribute("disabled", !isCurrent);
-    }
-
-    /** A chip for each term or stage. Terms are known only after a run, so the old ones stay. */
-    showParts() {
-        const { search } = this;
-        const { text } = this.editor;
-        const isPlain = search.plain && !parse(text).isLog;
-        const disabled = isPlain && text.trim() !== search.text;
-        const parts = isPlain
-            ? search.terms.map((term) => [term.grouped ?? term.text, term.without])
-            : partsOf(text);
-        const chips = parts.map(([label, rest]) => {
-            const remove = { type: "button", "aria-label": `Remove: ${label}`, title: "Remove" };
-            const button = el(
-                "button",
-                { ...remove, disabled, onclick: () => this.edit(rest) },
-                "×",
-            );
-            return el("li", {}, el("span", { title: label }, label), button);
-        });
-        byId("parts").replaceChildren(...chips);
-        byId("chips").hidden = !parts.length;
-        byId("literal").textContent = search.warnings?.join("\n") ?? "";
-        byId("literal").hidden = !isPlain || !search.warnings?.length;
-        byId("logql-open").hidden = !isPlain;
-        byId("logql").hidden =
-            !isPlain || !parts.length || byId("logql-open").ariaExpanded !== "true";
-        byId("logql-text").textContent = search.query;
-    }
-
-    /** @param {string} view a tab, or "chart" */
-    show(view) {
-        showView(view);
-        document.body.classList.toggle("live", state.live);
-        byId("live").ariaPressed = state.live;
-        for (const tab of tabs) byId(`tab-${tab}`).ariaPressed = `${view === tab}`;
-        byId("order").textContent = orderName();
-        if (view !== "chart" && !state.live) return;
-        card(null);
-        this.pager.reset();
-        byId("requests").hidden = byId("over-time").hidden = true;
     }
 
     /** @type {(search: Search, view: string, context: Context) => void} */
     accept(search, view, { record }) {
         const { text, query, terms } = search;
-        this.search = search;
         this.wanted = [...wantedBy(query), ...terms.flatMap(({ words }) => words ?? [])];
-        Object.assign(state, { text, query }, view !== "errors" && { state: "", sort: "" });
+        Object.assign(state, { text, query });
         record();
-        document.title = text ? `${text.slice(0, 80)} · Sigyn` : "Sigyn";
-        this.showParts();
-        this.show(view);
+        document.title = text ? `${text.slice(0, 80)} · Sigyn` : "Search · Sigyn";
+        const isPaged = view !== "chart" && !state.live;
+        const typed = this.editor.text.trim();
+        this.set({
+            search,
+            view,
+            typed,
+            ...(!isPaged && { hasRequests: false, hasHistogram: false }),
+        });
+        if (isPaged) return;
+        card(null);
+        this.pager.reset();
     }
 
-    /** Patterns and errors are complete only after a further request. */
+    /** Patterns are complete only after a further request. */
     arrived(isComplete = true) {
-        if (isComplete) this.setCurrent(true);
+        this.set({ hasResult: true, ...(isComplete && { isCurrent: true }) });
         this.editor.right();
         byId("result").classList.remove("stale");
-        byId("bar").hidden = false;
     }
 
     /** @param {Context} context */
     async run(context) {
         const text = this.editor.text.trim();
         const { changes } = state;
-        if (!context.isRefresh) this.setCurrent(false);
+        if (!context.isRefresh) this.set({ isCurrent: false });
         if (text !== state.trace) state.trace = "";
         try {
-            const isStats =
-                /\bstats\b/i.test(text) &&
-                (await (await later("stats/view"))?.runStats(text, context, this));
-            if (!isStats) await this.#query(text, context);
+            await this.#query(text, context);
         } catch (error) {
             if (context.signal.aborted) return;
-            this.setCurrent(false);
+            this.set({ isCurrent: false });
             // A search that needs a sign-in or a retry stays in the address.
             if (/** @type {any} */ (error).status !== 400) {
                 state.text = text;
@@ -306,14 +293,12 @@ export class SearchPage {
     /** @type {(text: string, context: Context) => Promise<void>} */
     async #query(text, context) {
         const { signal } = context;
-        /** @type {Search} */
         const search = await translate(text, range(), { isID: Boolean(state.trace), signal });
-        if (state.tab === "errors") {
-            search.errors = (await later("errors/tab"))?.errorsOf(search);
-            if (!search.errors) return;
+        if (search.kind === "stats") {
+            const view = await later(() => import("../stats/view.js"));
+            return signal.aborted ? undefined : view?.runStats(search, context, this);
         }
-        if (signal.aborted) return;
-        const { isMetric } = parse(search.query);
+        const isMetric = search.kind === "metric";
         if (isMetric && state.live) {
             state.live = false;
             toast("Live tail needs a log query");
@@ -324,7 +309,8 @@ export class SearchPage {
         this.pager.limit = search.limit;
         this.accept(search, isMetric ? "chart" : state.live ? "lines" : state.tab, context);
         if (!isMetric && !state.live) return this.#lines(context);
-        await (await later("search/actions"))?.[isMetric ? "runChart" : "runTail"](this, signal);
+        const actions = await later(() => import("./actions.js"));
+        await (isMetric ? actions?.runChart : actions?.runTail)?.(this, signal);
     }
 
     /** @type {(context: Context, isExact?: boolean) => Promise<void>} */
@@ -344,7 +330,7 @@ export class SearchPage {
                 this.readAt = readAt;
                 this.arrived(state.tab === "lines");
                 card(null);
-                byId("over-time").hidden = !kept.get("bars", true);
+                this.set({ hasHistogram: true });
                 byId("firings").replaceChildren();
                 performance.mark("first lines");
             });
@@ -387,21 +373,19 @@ export class SearchPage {
         // A hidden histogram costs nothing.
         if (kept.get("bars", true)) this.counting = this.#count(scan, signal, show).catch(fail);
         if (!this.results.list.count)
-            await (await later("shell/states"))?.nothingFound(search, tally.question, signal, app);
+            await (await later(() => import("../shell/states.js")))?.nothingFound(
+                search,
+                tally.question,
+                signal,
+                app,
+            );
         else if (state.tab === "patterns")
-            await (await later("fields/patterns"))?.showPatterns(
+            await (await later(() => import("../fields/patterns.js")))?.showPatterns(
                 this.question(),
                 this.narrow,
                 signal,
             );
-        else if (state.tab === "errors")
-            await (await later("errors/inbox"))?.showPage({
-                ...context,
-                box: byId("errors"),
-                session: await app.connecting,
-                search,
-            });
-        if (!signal.aborted) this.setCurrent(true);
+        if (!signal.aborted) this.set({ isCurrent: true });
     }
 
     /** @param {Scan} scan */
@@ -415,7 +399,8 @@ export class SearchPage {
         this.fields.show(summary, hasAll ? "all" : hasFirstPage ? "" : "partial");
         scan.needsTop =
             state.split && !(hasAll && summary.some(({ name }) => name === state.split));
-        tally.split = chooseSplit(state.query, state.split, summary);
+        const hidesFailures = 4 * sample.filter(isFailure).length > sample.length;
+        tally.split = chooseSplit(state.query, state.split, summary, hidesFailures);
         tally.countLines(list.entries, scan.needsTop ? tally.question : rest);
         if (!state.split) byId("split").children[0].textContent = tally.split.name;
         const ids = new Set(
@@ -423,8 +408,8 @@ export class SearchPage {
         );
         const isOneRequest = ids.size < 2 && this.search.terms.some(({ kind }) => kind === "id");
         const hasIDs = ids.size || summary.some(({ name }) => traceKey.test(name));
-        byId("requests").hidden =
-            !hasIDs || isOneRequest || Boolean(wholeRangeStages(state.query).subquery);
+        const { subquery } = wholeRangeStages(state.query);
+        this.set({ hasRequests: Boolean(hasIDs) && !isOneRequest && !subquery });
     }
 
     /** @type {(scan: Scan, signal: AbortSignal, show: () => void) => Promise<void>} */
@@ -444,7 +429,7 @@ export class SearchPage {
         const open = () => app.navigate(linkTo("alerts", rangeState()));
         app.counted?.then(async (counts) => {
             if (!counts?.hasRules || signal.aborted) return;
-            (await later("alerts/history"))
+            (await later(() => import("../alerts/history.js")))
                 ?.markHistogram(tally, { zone: scope.zone, signal, open })
                 .catch(
                     (/** @type {Error} */ { message }) =>
@@ -468,7 +453,7 @@ export class SearchPage {
         const { tally, isCounting } = scan;
         const { rest, warnings } = this.pager;
         this.#showCounts(tally, true);
-        if (!isCounting) this.setCurrent(false);
+        if (!isCounting) this.set({ isCurrent: false });
         if (!this.isCurrent && state.tab !== "lines") byId(state.tab).replaceChildren();
         const at = (/** @type {bigint} */ time) => spoken(time, scope.zone, { seconds: true });
         let reach = "";

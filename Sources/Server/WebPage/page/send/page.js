@@ -206,11 +206,7 @@ class Steps {
     #showSteps() {
         const { title, note, manual, checks } = this.snippet;
         const explanation = [`${note} `, manualLink("More in the manual", manual)];
-        const services = [
-            "All senders are listed under ",
-            pageLink("Services", "admin", "services"),
-            ".",
-        ];
+        const services = ["All senders are listed under ", pageLink("Services", "services"), "."];
         this.#inputs = [];
         const details = this.#asks
             .filter((name) => name !== "token")

@@ -33,6 +33,7 @@ function linesCell(item) {
 /** @type {(item: Item, zone: string) => HTMLElement} */
 function timeCell(item, zone) {
     if (!item.takesEffect) return el("td", {}, "not scheduled");
+    if (item.kind === "ingest_rule") return el("td", {}, "in effect");
     const time = BigInt(item.takesEffect);
     const left = time - nowNanoseconds();
     const distance = left > 0n ? `in ${lasting(left)}` : "in progress";

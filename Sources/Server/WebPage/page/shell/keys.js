@@ -27,7 +27,7 @@ export function listenToKeys({app, results, find, hold}) {
         if (event.key === "f" && (event.ctrlKey || event.metaKey) && !event.shiftKey && event.target === byId("lines")) { event.preventDefault(); return find.open(); }
         if (event.altKey || event.metaKey || event.ctrlKey || isTyping) return;
         if (event.key === "/") { event.preventDefault(); return byId("query").focus(); }
-        if (event.key === "?") { event.preventDefault(); return later("shell/menu").then((menu) => menu?.openKeys()); }
+        if (event.key === "?") { event.preventDefault(); return later(() => import("./menu.js")).then((menu) => menu?.openKeys()); }
         if (event.target !== byId("lines") || !keys[event.key]) return;
         event.preventDefault();
         keys[event.key]();

@@ -6,9 +6,6 @@ import {manualLink} from "../common/links.js";
 import {summarise} from "../fields/fields.js";
 import {termName} from "../logql/plain.js";
 import {applyTheme, current, kept, linkTo, scope, shownRange, states, themes} from "../common/state.js";
-import {loadStyles} from "../common/styles.js";
-
-await loadStyles("shell/menu.css");
 
 const examples = [
     ["timeout -healthcheck", "lines with one word and without another, in any case"], ['"connection refused" OR reset', "a phrase, or a word"],
@@ -30,7 +27,7 @@ const shortcuts = [
         ["x", "show context"], ["c", "copy the line"], ["l", "copy a link to it"], ["z", "wrap"], ["f", "find in the loaded lines"], ["n N", "next and previous match"]]],
     ["Time", [["[ ]", "earlier and later"], ["-", "zoom out"], ["t", "type a time"], ["v", "live"], ["p", "pause, resume"]]],
     ["Errors", [["j k", "next and previous"], ["Enter", "open"], ["x X", "select one, or a range"], ["a", "select all"],
-        ["r", "resolve, reopen"], ["m", "mute, unmute"], ["u", "undo"]]],
+        ["r", "resolve, reopen"], ["m", "mute, unmute"], ["s", "mark as seen"], ["u", "undo"]]],
     ["An error's page", [["j k", "older and newer occurrence"], ["g G", "newest and oldest"], ["c l", "copy it, or a link to it"],
         ["r m", "resolve, mute"], ["u", "undo"], ["i", "back to the inbox"]]],
 ];
@@ -48,9 +45,8 @@ export function openKeys() {
  * @param {import("../search/page.js").SearchPage} page
  * @returns {import("../logql/search.js").Question | null}
  */
-function erasable({shown: {query}, isCurrent, readAt, results}) {
+function erasable({search: {query}, isCurrent, readAt, results}) {
     if (!isCurrent || states.search.live || document.body.dataset.view !== states.search.tab) return null;
-    if (document.querySelector("[data-view=errors] [data-omits]")) return null;
     const {from, to} = shownRange();
     // A range that ends in the future has gained lines since it was read.
     const ends = results.list.entries.map(({time}) => BigInt(time) + 1n);
@@ -88,22 +84,23 @@ export async function openMore(opener, {go, show, session}, searchPage) {
     const more = el("div", {});
     menu.append(
         item("Query help", () => openHelp(show)), el("a", {class: "button", href: linkTo("manual"), onclick: () => panel.close()}, "Manual"),
+        el("a", {class: "button", href: linkTo("send"), onclick: () => panel.close()}, "Send logs"),
         item("Keyboard shortcuts", openKeys, "?"), item(kept.get("bars", true) ? "Hide histogram" : "Show histogram", () => { kept.set("bars", !kept.get("bars", true)); run(); }), more,
         el("hr", {}),
         ...Object.keys(themes).map((name) => el("button", {type: "button", "aria-pressed": kept.get("theme", "system") === name, onclick: () => { kept.set("theme", name); applyTheme(); panel.close(); }},
             {system: "System theme", light: "Light theme", dark: "Dark theme"}[name])));
     if (session.name || credentials.authorization) menu.append(el("hr", {}));
     if (session.name) menu.append(el("p", {class: "who"}, `Signed in as ${session.name}`, session.selectors && ", limited to", session.selectors?.map((text) => el("code", {}, text))));
-    if (session.changesPassword) menu.append(item("Change password", async () => (await later("admin/account"))?.openPassword(session.name)));
-    if (credentials.authorization) menu.append(item("Sign out", async () => (await later("shell/session"))?.signOut()));
+    if (session.changesPassword) menu.append(item("Change password", async () => (await later(() => import("../admin/account.js")))?.openPassword(session.name)));
+    if (credentials.authorization) menu.append(item("Sign out", async () => (await later(() => import("./session.js")))?.signOut()));
     panel.place();
     menu.firstChild.focus();
     if (current.page !== "search") return;
-    const manage = await later("shell/manage"), deletes = await manage?.offersDeletes();
+    const manage = await later(() => import("./manage.js")), deletes = await manage?.offersDeletes();
     const lines = erasable(searchPage);
     if (!deletes || !lines) return;
     const search = {...lines, zone: scope.zone, done: run};
-    more.append(item("Mask text in matching logs…", async () => (await later("shell/redact"))?.openRedact(search)),
+    more.append(item("Mask text in matching logs…", async () => (await later(() => import("./redact.js")))?.openRedact(search)),
         item("Delete matching logs…", () => manage.openDelete(search)));
     panel.place();
 }

@@ -39,7 +39,7 @@ function rejectedNote() {
 
 export function notFound() {
     document.title = "Page not found · Sigyn";
-    alone("Page not found", el("p", {}, "The link may be incomplete, or from a newer release."), pageLink("Open Search", "search"));
+    alone("Page not found", el("p", {}, "The link may be incomplete, or from a newer release."), pageLink("Open Services", "services"));
 }
 
 /// The server is replaying its WAL.
@@ -48,7 +48,7 @@ export function starting(reason, begin) {
     alone("Sigyn is starting", el("p", {}, reason.replace(/^Sigyn is starting: /, "").replace(/^./, (letter) => letter.toUpperCase()), ". This page reloads automatically."));
 }
 
-function emptyStore() {
+export function emptyStore() {
     alone("No logs yet", rejectedNote(),
         el("p", {}, "Connect a host, Docker, your application, or any agent for Loki or OpenTelemetry. The first line that arrives opens this view."),
         el("a", {class: "button strong", href: linkTo("send")}, "Send your first logs"));
@@ -122,7 +122,7 @@ function nothingHere(question, when, diagnosis, go) {
         const found = await newest(question.query).catch((error) => ({error}));
         look.disabled = false;
         if (found?.error) answer.textContent = found.error.message;
-        else if (!found) answer.replaceChildren("Nothing in the last 30 days either. Remove a term, or ", pageLink("see which services send logs", "admin", "services"), ".");
+        else if (!found) answer.replaceChildren("Nothing in the last 30 days either. Remove a term, or ", pageLink("see which services send logs", "services"), ".");
         else {
             answer.textContent = `The newest matching line is ${lasting(BigInt(Date.now()) * 1_000_000n - found.time)} old.`;
             look.replaceWith(el("button", {type: "button", class: "strong", onclick: () => go({typed: found.days === 1 ? "24h" : `${found.days}d`})}, found.days === 1 ? "Show the last day" : `Show the last ${found.days} days`));

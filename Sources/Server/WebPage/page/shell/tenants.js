@@ -24,8 +24,8 @@ export function tenantChoices(allowed, select) {
     ];
 }
 
-/** @type {(opener: HTMLElement, session: {multiTenant: boolean, tenants: string[] | null}, select: (tenant: string) => void) => void} */
-export function openTenants(opener, {multiTenant, tenants}, select) {
+/** @type {(opener: HTMLElement, session: {multiTenant?: boolean, tenants?: string[] | null}, select: (tenant: string) => void) => void} */
+export function openTenants(opener, {multiTenant, tenants = null}, select) {
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Select tenant"}));
     const panel = popUp(menu, opener, {align: "right"});
     const choose = (/** @type {string} */ tenant) => { panel.close(); select(tenant); };

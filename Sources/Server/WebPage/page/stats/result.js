@@ -6,12 +6,9 @@ import { gridOf, instantOf, plot } from "../charts/plot.js";
 import { boundsOf, histogram, isHistogram } from "./buckets.js";
 import { figure } from "../charts/figure.js";
 import { scope } from "../common/state.js";
-import { loadStyles } from "../common/styles.js";
 import { appendText, number, short, shortened } from "../common/text.js";
 import { parseDuration } from "../common/timeinput.js";
 import { formats, withUnit } from "../charts/units.js";
-
-await loadStyles("stats/stats.css");
 
 /**
  * @typedef {{name: string, unit: string, additive: boolean, logql: string | null, earlier?: number,

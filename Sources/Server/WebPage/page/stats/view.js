@@ -2,12 +2,11 @@
 import {byId, copy, el, notice, say} from "../common/dom.js";
 import {menuKeys, popUp} from "../common/popups.js";
 import {cell, quoted, save, serverFlags} from "../lines/export.js";
-import {addsFailureRate, clauseText, splitStats} from "./compose.js";
+import {addsFailureRate, clauseText} from "./compose.js";
 import {allSeries, button, chartTools, showChart, stepMenu} from "../charts/figure.js";
 import {termName} from "../logql/plain.js";
 import {summarise, unitOf} from "../fields/fields.js";
 import {instantOf} from "../charts/plot.js";
-import {isPlain} from "../logql/query.js";
 import {loadStats, renderStats} from "./result.js";
 import {read} from "../logql/search.js";
 import {copyLink, iso, range, scope, shownRange} from "../common/state.js";
@@ -112,11 +111,11 @@ function exportCSV({by, measures, rows, step}) {
     save([names, ...lines].map((line) => `${line.map((value) => cell(String(value ?? ""))).join(",")}\n`), {extension: "csv", type: "text/csv"});
 }
 
-/** @type {(text: string, stats: Stats, app: Page["app"]) => void} */
-function draw(text, stats, {show: query, go}) {
+/** @type {(text: string, stats: Stats, page: Page) => void} */
+function draw(text, stats, {app: {show: query, go}, narrow}) {
     const {clause} = stats, box = byId("chart"), {from, to} = shownRange();
     /** @type {Change} */
-    const change = (changes) => query(typeof changes === "string" ? changes : clauseText({...clause, ...changes}));
+    const change = (changes) => (typeof changes === "string" ? query(changes) : narrow([{stats: clauseText({...clause, ...changes})}]));
     const context = {
         from, to, zone: scope.zone, go, link: () => copyLink(), show: query,
         sort: (/** @type {string} */ name, /** @type {boolean} */ isDescending) => change({sort: `${name} ${isDescending ? "desc" : "asc"}`}),
@@ -137,30 +136,25 @@ function draw(text, stats, {show: query, go}) {
 }
 
 /**
- * Runs the text if it has `stats`, and tells whether it has.
- * @param {string} text
+ * @param {import("../logql/plain.js").Translation} search
  * @param {import("../search/page.js").Context} context
  * @param {Page} page
  */
-export async function runStats(text, context, page) {
-    const {state, signal} = context;
-    if (signal.aborted) return true;
-    if (!splitStats(text)) return false;
-    const {from, to} = range();
+export async function runStats(search, context, page) {
+    const {state, signal} = context, {text} = search, {from, to} = range();
     const stats = await loadStats(text, {from, to}, signal).catch((error) => {
         // These are the terms of the previous search.
-        if (!signal.aborted && isPlain(text)) byId("chips").hidden = byId("logql").hidden = true;
+        if (!signal.aborted) page.set({search: {...page.search, parts: []}});
         throw error;
     });
     Object.assign(state, {live: false, shown: {from, to}});
-    page.accept({text, plain: isPlain(text), query: stats.logql, terms: []}, "chart", context);
+    page.accept({...search, query: stats.logql, parts: [], warnings: []}, "chart", context);
     page.arrived();
-    draw(text, stats, page.app);
+    draw(text, stats, page);
     const summary = `${plural(stats.groups, "group")} of ${plural(stats.lines, "line")}`;
     byId("found").replaceChildren(el("b", {}, stats.by.length ? summary : plural(stats.lines, "line")),
         el("span", {}, stats.cost.bytes ? ` · ${bytes(stats.cost.bytes)} read in ${stats.cost.seconds.toFixed(2)} s` : ""));
     if (stats.lines) notice(stats.warnings.join("\n"));
     else notice(["No lines match.", ...stats.warnings].join("\n"), () => context.show(stats.clause.lines), "Show why", true);
     say(summary);
-    return true;
 }

@@ -1,8 +1,10 @@
 // The dashboards and rules that read the lines which an ingest rule would drop.
 import { incidental, send } from "../common/api.js";
-import { splitStats } from "../stats/compose.js";
+import { translate } from "../logql/plain.js";
 import { joined, selectorOf, tokens, withoutSort } from "../logql/query.js";
 import { linesOf } from "../logql/metric.js";
+
+const namesMax = 4;
 
 /** @param {string} expr the log query of each of its selectors */
 const logQueries = (expr) =>
@@ -62,9 +64,7 @@ export async function readers(tenant, dropped, signal) {
     const possible = [];
     for (const [name, text] of all) {
         try {
-            const { query } = await load("sigyn/api/v1/translate", {
-                query: splitStats(text)?.lines ?? text,
-            });
+            const { query } = await translate(text, {}, { signal, more });
             const queries = logQueries(query);
             if (!(await anyOverlaps(queries.map(selectorOf)))) continue;
             if (await anyOverlaps(queries)) certain.push(name);
@@ -74,11 +74,17 @@ export async function readers(tenant, dropped, signal) {
             warnings.push(`Cannot check ${name}: ${/** @type {Error} */ (error).message}`);
         }
     }
+    /** @param {string[]} names */
+    const listed = (names) => {
+        const distinct = [...new Set(names)];
+        const rest = distinct.length - namesMax;
+        return distinct.slice(0, namesMax).join(", ") + (rest > 0 ? ` and ${rest} more` : "");
+    };
     const text = [
-        certain.length && `A drop would blind, and a sample would skew: ${certain.join(", ")}.`,
+        certain.length && `A drop would blind, and a sample would skew: ${listed(certain)}.`,
         possible.length &&
             `These read the same streams, but matched none of these lines in 24 hours: ` +
-                `${possible.join(", ")}.`,
+                `${listed(possible)}.`,
         ...warnings,
     ]
         .filter(Boolean)

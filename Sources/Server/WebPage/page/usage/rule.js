@@ -1,9 +1,10 @@
-// Previews an ingest rule that drops or samples the lines of a pattern, and offers it for the overrides file.
+// Previews an ingest rule that drops or samples the lines of a pattern, and applies it.
 import {incidental, send} from "../common/api.js";
 import {Check} from "../alerts/checks.js";
-import {copy, el} from "../common/dom.js";
+import {copy, el, toast} from "../common/dom.js";
 import {dialog} from "../common/popups.js";
 import {readers} from "./readers.js";
+import {change} from "./settings.js";
 import {bytes, number, plural} from "../common/text.js";
 
 /**
@@ -37,13 +38,14 @@ function effect({selected, saved, levels, examples, warnings = []}) {
     ];
 }
 
-/** @param {{tenant: string, service: string, selector: string, ruleSelector: string, pattern: string}} lines `ruleSelector` spares warnings and errors */
-export function openRulePreview({tenant, service, selector, ruleSelector, pattern}) {
+/** @param {{tenant: string, service: string, selector: string, ruleSelector: string, pattern: string, mayApply: boolean}} lines `ruleSelector` spares warnings and errors */
+export function openRulePreview({tenant, service, selector, ruleSelector, pattern, mayApply}) {
     const rate = el("select", {}, choices.map(([value, text]) => el("option", {value, selected: value === "0.1"}, text)));
     const field = el("input", {placeholder: "trace_id", autocomplete: "off", autocapitalize: "off", spellcheck: "false"});
     const levels = el("select", {onchange: () => checkReaders()}, el("option", {value: "keep"}, "Keep them all"), el("option", {value: "reduce"}, "Reduce them too"));
     const result = el("div", {class: "backtest", "aria-live": "polite"}), yaml = el("pre", {});
-    const copyButton = el("button", {class: "strong"}, "Copy rule");
+    const copyButton = el("button", {type: "button", onclick: () => copy(yaml.textContent, "Rule copied")}, "Copy rule");
+    const apply = el("button", {class: "strong"}, "Apply"), problem = el("p", {class: "wrong", role: "alert"});
     let request = new AbortController(), timer = 0;
     const affected = new Check();
     const chosenSelector = () => (levels.value === "keep" ? ruleSelector : selector);
@@ -53,19 +55,23 @@ export function openRulePreview({tenant, service, selector, ruleSelector, patter
         affected.run("dashboards and rules", (signal) => readers(tenant, chosenSelector(), signal));
     }
 
+    function definition() {
+        const action = rate.value === "0" ? {action: "drop"} : {action: "sample", rate: rate.value, by: field.value.trim()};
+        return {name: ruleName(service, pattern), selector: chosenSelector(), ...action};
+    }
+
     async function preview() {
         request.abort();
         request = new AbortController();
         const {signal} = request;
-        const action = rate.value === "0" ? {action: "drop"} : {action: "sample", rate: rate.value, by: field.value.trim()};
-        const form = {name: ruleName(service, pattern), selector: chosenSelector(), since: "24h", ...action};
+        const form = {...definition(), since: "24h"};
         result.replaceChildren(el("p", {}, "Loading…"));
         try {
             /** @type {Preview} */
             const response = await (await send("sigyn/api/v1/ingest_rules/preview", {form, signal, more: {...incidental, "X-Scope-OrgID": tenant}})).json();
             result.replaceChildren(...effect(response));
             yaml.textContent = overrides(tenant, response.rule);
-            copyButton.disabled = false;
+            copyButton.disabled = apply.disabled = false;
         } catch (error) {
             if (!signal.aborted) result.replaceChildren(el("p", {class: "wrong"}, /** @type {Error} */ (error).message));
         }
@@ -76,14 +82,22 @@ export function openRulePreview({tenant, service, selector, ruleSelector, patter
         request.abort();
         clearTimeout(timer);
         field.disabled = rate.value === "0";
-        copyButton.disabled = true;
+        copyButton.disabled = apply.disabled = true;
         timer = setTimeout(preview, delay);
     }
 
     /** @param {Event} event */
-    function onsubmit(event) {
+    async function onsubmit(event) {
         event.preventDefault();
-        copy(yaml.textContent, "Rule copied");
+        // Enter in the field must not start to drop lines.
+        if (!mayApply || document.activeElement === field) return;
+        try {
+            await change(tenant, "ingest_rules", {form: definition()});
+            box.close();
+            toast("The rule applies to new lines");
+        } catch (error) {
+            problem.textContent = /** @type {Error} */ (error).message;
+        }
     }
 
     function onclose() {
@@ -94,9 +108,11 @@ export function openRulePreview({tenant, service, selector, ruleSelector, patter
 
     const form = el("form", {class: "alert-form", onsubmit, oninput: () => schedule(typingMilliseconds)},
         el("div", {class: "inputs"}, el("label", {}, "Action", rate), el("label", {}, "Keep together by field", field), el("label", {}, "Warnings and errors", levels)),
-        affected.box, result, yaml,
-        el("p", {}, "Nothing changes until you add the rule to the server's overrides file. It then applies to new lines."), copyButton);
-    dialog("Reduce these lines", [form], onclose);
+        affected.box, result,
+        el("details", {open: !mayApply}, el("summary", {}, "As a rule for the overrides file"), yaml, copyButton),
+        el("p", {}, mayApply ? "The rule applies to new lines, until you switch it off on this page. Lines that it drops cannot be recovered."
+            : "Only an administrator of the whole server can apply the rule."), problem, mayApply && apply);
+    const box = dialog("Reduce these lines", [form], onclose);
     schedule(0);
     checkReaders();
 }

@@ -60,6 +60,8 @@ function perDay(name, days, {linesPerDay, bytesPerDay}) {
 }
 
 export class Tables {
+    mayApply = false;
+
     /** @param {boolean} hasTenants whether rows name their tenant */
     constructor(hasTenants) { this.hasTenants = hasTenants; }
 
@@ -118,7 +120,7 @@ export class Tables {
             const text = el("code", {});
             appendPattern(text, pattern);
             if (!selector || !ruleSelector) return row(text, number(lines), bytes(storedBytes), bar(share), "too general");
-            const onclick = () => openRulePreview({tenant: service.tenant, service: service.value, selector, ruleSelector, pattern});
+            const onclick = () => openRulePreview({tenant: service.tenant, service: service.value, selector, ruleSelector, pattern, mayApply: this.mayApply});
             const reduce = el("button", {type: "button", class: "small", title: "Preview a rule that drops or samples these lines", onclick}, "Reduce…");
             return row(this.#link(service.tenant, selector, text), number(lines), bytes(storedBytes), bar(share), reduce);
         });

@@ -7,6 +7,7 @@ import {scope, states} from "../common/state.js";
 import {loadStyles} from "../common/styles.js";
 import {bytes, number} from "../common/text.js";
 import {nowNanoseconds, second} from "../common/time.js";
+import {maySet, settingsChanges, settingsContent} from "./settings.js";
 import {Tables, trackedSince} from "./tables.js";
 
 /**
@@ -62,8 +63,8 @@ function overview(usage, tables) {
             rows.length > 0 && tables.amounts(usage)),
         tenants.length > 0 && section("Quotas", limited.length ? "A self-alert fires at 80%."
             : ["No daily quota or size limit is set. ", manualLink("Cap the cost", "how-to/reduce-volume")], limited.length > 0 && tables.quotas(limited)),
-        tenants.length > 0 && section("Ingest rules", hasRules ? "They apply in this order: to new lines, or after an age to stored ones."
-            : ["No ingest rule is active. ", manualLink("Drop, sample or mask lines", "reference/ingest-rules")], hasRules && tables.rules(tenants)),
+        hasRules && section("Ingest rules", ["These are active, in this order: for new lines, or after an age for stored ones. ",
+            manualLink("Drop, sample or mask lines", "reference/ingest-rules")], tables.rules(tenants)),
     ];
 }
 
@@ -99,11 +100,13 @@ async function unqueried(by, tables, signal) {
 }
 
 /** @param {import("../app.js").Context} context */
-export async function showPage({box: page, session, signal, go}) {
+export async function showPage({box: page, session, signal, go, refresh, isRefresh}) {
     const hasTenants = Boolean(session.multiTenant);
-    page.scrollTop = 0;
+    if (!isRefresh) page.scrollTop = 0;
     const by = states.usage.by || (hasTenants ? byTenant : service), label = by === byTenant ? service : by;
     const tables = new Tables(hasTenants), now = nowNanoseconds();
+    tables.mayApply = maySet(session);
+    settingsChanges.addEventListener("change", refresh, {signal});
     const bar = controls(by, hasTenants, go);
     await styles;
     // After an error the choices can still be changed.
@@ -111,7 +114,15 @@ export async function showPage({box: page, session, signal, go}) {
     const start = now - (now % day) - (BigInt(states.usage.days) - 1n) * day;
     const usage = await get("", {start: `${start}`, end: `${now}`, ...(by !== byTenant && {by})}, signal);
     const [largest, unused] = [1, 2].map(() => el("div", {}, el("p", {}, "Loading…")));
+    // On a server with several tenants, each has settings of its own.
+    const tenants = hasTenants ? usage.tenants.map((/** @type {{tenant: string}} */ {tenant}) => tenant) : [""];
+    const settings = (tables.mayApply ? tenants : []).map((/** @type {string} */ tenant) => {
+        const part = el("div", {class: "settings"}), load = () => fill(part, signal, () => settingsContent(tenant, signal));
+        if (!tenant) load();
+        return tenant ? el("details", {ontoggle: load, open: tenant === scope.tenant}, el("summary", {}, `Tenant ${tenant}`), part) : part;
+    });
     page.replaceChildren(el("div", {}, bar, warnings(usage), overview(usage, tables),
+        settings.length > 0 && section("Retention and applied rules", "Changes are recorded in the audit log.", settings),
         section("Largest patterns", `The kinds of lines that take the most space since yesterday, by ${termName(label)}. Estimated from a sample.`, largest),
         section(`Not queried in ${unqueriedDays} days`, "Logs that are stored, but that nobody reads. They may be worth dropping or sampling. Browsing all services at once does not count.", unused)));
     byId("result").classList.remove("stale");

@@ -1,16 +1,11 @@
-// Admin's section about what sends logs: failures, services and agents.
-import { Refusal } from "../common/api.js";
+// Admin's section about the agents that send logs, and their failures.
 import { el, toast, withCode } from "../common/dom.js";
 import { manualLink, pageLink } from "../common/links.js";
 import { plural } from "../common/text.js";
-import { lasting, nowNanoseconds, second, spoken } from "../common/time.js";
-import { action, ago, api, badge, empty, messageOf, section, table, warnings } from "./parts.js";
+import { action, ago, api, badge, empty, section, table, warnings } from "./parts.js";
 
 /**
  * @typedef {import("./parts.js").Context} Context
- * @typedef {{tenant: string, service: string, lastLine: string | null,
- *     latenessSeconds: number | null,
- *     rejections: {reason: string, explanation: string, entries: number}[] | null}} Service
  * @typedef {{name: string, notes: string[],
  *     failures: {subject: string, error: string, remedy: string}[]}} Source
  * @typedef {{tenant: string, id: string, host: string, version: string, state: string,
@@ -19,47 +14,6 @@ import { action, ago, api, badge, empty, messageOf, section, table, warnings } f
 
 /** @type {(tenant: string) => HTMLElement | false} */
 const owner = (tenant) => tenant !== "fake" && el("small", {}, `Tenant ${tenant}`);
-
-/** @type {(service: Service, zone: string) => unknown} */
-function lastLineCell({ lastLine }, zone) {
-    if (!lastLine) return "none";
-    const time = BigInt(lastLine);
-    if (time < nowNanoseconds() + 60n * second) return ago(time, zone);
-    return [badge("in the future", "warn"), el("small", {}, spoken(time, zone))];
-}
-
-/** @type {(service: Service) => unknown} */
-function latenessCell({ latenessSeconds: seconds }) {
-    if (seconds === null) return "–";
-    if (seconds < 1) return "under 1 s";
-    const text = lasting(BigInt(Math.round(seconds)) * second);
-    return seconds < 60 ? text : badge(text, "warn");
-}
-
-/** @type {(service: Service) => unknown} */
-function rejectionsCell({ rejections }) {
-    if (!rejections) return "–";
-    if (!rejections.length) return "none";
-    return rejections.map(({ entries, explanation, reason }) => [
-        badge(plural(entries, "line"), "bad"),
-        el("small", {}, explanation || reason),
-    ]);
-}
-
-/** @type {(services: Service[], zone: string) => HTMLElement} */
-function serviceTable(services, zone) {
-    if (!services.length) {
-        return empty("No service has lines from the last 7 days.", pageLink("Send logs", "send"));
-    }
-    services.sort((a, b) => (b.rejections?.length ?? 0) - (a.rejections?.length ?? 0));
-    const rows = services.map((service) => [
-        [service.service || "(no service name)", owner(service.tenant)],
-        lastLineCell(service, zone),
-        latenessCell(service),
-        rejectionsCell(service),
-    ]);
-    return table(["Service", "Last line", "Lateness", "Rejected"], rows);
-}
 
 /** @type {(agent: Agent) => unknown[][]} */
 function failureRows({ host, tenant, state, problem, sources }) {
@@ -121,27 +75,14 @@ function agentTable(agents, context) {
     return table(["Host", "State", "Sources", ""], rows);
 }
 
-/** @type {(error: unknown) => {warnings: string[]}} a failed query must not hide the agents */
-function asWarning(error) {
-    if (error instanceof Refusal && error.status === 401) throw error;
-    return { warnings: [messageOf(error)] };
-}
-
 /** @param {Context} context */
 export async function render(context) {
-    const { signal, zone } = context;
-    const [reported, stored] = await Promise.all([
-        api("agents", { signal }),
-        api("services", { signal }).catch(asWarning),
-    ]);
+    const reported = await api("agents", { signal: context.signal });
     const failures = reported.agents.flatMap(failureRows);
-    const note =
-        "Those with lines in the last 7 days. Lateness is the time that lines take to arrive. " +
-        "Rejections are shown for a day.";
-    const services = stored.services && serviceTable(stored.services, zone);
+    const note = [pageLink("Services", "services"), " shows what has arrived from each service."];
+    const agents = agentTable(reported.agents, context);
     return [
         failures.length > 0 && section("Failures", {}, table(["Host", "Problem"], failures)),
-        section("Services", { note }, warnings(stored.warnings), services),
-        section("Agents", {}, warnings(reported.warnings), agentTable(reported.agents, context)),
+        section("Agents", { note }, warnings(reported.warnings), agents),
     ];
 }

@@ -1,0 +1,217 @@
+// What has happened to services: incidents, other alerts, deployments and new errors.
+import { alertLink, get, instant } from "../alerts/api.js";
+import { loadHistory, withCurrent } from "../alerts/history.js";
+import { roughly, timeText } from "../alerts/status.js";
+import { el } from "../common/dom.js";
+import { linkTo, rangeState } from "../common/state.js";
+import { number, plural, shortened } from "../common/text.js";
+import { lasting, nowNanoseconds, second } from "../common/time.js";
+import { quoted } from "../errors/parts.js";
+import { serviceLink } from "./api.js";
+import { deploymentTitle, verdictOf } from "./deployments.js";
+import { firstRows, nameOf, optional, workOf } from "./parts.js";
+
+/**
+ * @typedef {{kind: string, time: bigint, end?: bigint | null, title: string, href: string,
+ *     detail: string, tone?: string, services: string[], id?: string}} Event
+ *     an alert or an incident has an `end`, which is null while it lasts
+ * @typedef {import("../errors/api.js").Group} Group
+ * @typedef {import("../alerts/incident.js").Incident & {id: string, services: string[]}} Incident
+ */
+
+const servicesNamed = 3;
+const titleMax = 140;
+/** A step with fewer failures is no event. */
+const burst = { failures: 10, rate: 0.05 };
+
+/** @type {(incident: Incident) => Event} */
+function incidentEvent({ id, startsAt, endsAt, state, services, members }) {
+    const [lead] = members;
+    const error = members.find(({ labels }) => labels.error_title)?.labels.error_title;
+    const subject = [lead.labels.service_name, lead.labels.operation].filter(Boolean).join(" ");
+    const others = services.filter((name) => name !== lead.labels.service_name);
+    const rest = others.length - servicesNamed;
+    const affected =
+        others.slice(0, servicesNamed).join(", ") + (rest > 0 ? ` and ${rest} more` : "");
+    return {
+        kind: "incident",
+        id,
+        time: instant(startsAt),
+        end: state === "firing" ? null : instant(endsAt ?? startsAt),
+        title: [subject, lead.statement ?? lead.labels.alertname].filter(Boolean).join(": "),
+        detail: [error, affected && `Also affects ${affected}`].filter(Boolean).join(" · "),
+        href: linkTo("incident", { id }),
+        services,
+    };
+}
+
+/** @type {(episode: import("../alerts/history.js").Episode) => Event} */
+function alertEvent({ name = "", labels, start, activeAt, end, summary, problem }) {
+    return {
+        kind: "alert",
+        time: problem?.start ?? BigInt(start),
+        end: end === null ? null : (problem?.end ?? BigInt(end)),
+        title: [labels.service_name, name].filter(Boolean).join(": "),
+        detail: summary ?? "",
+        href: alertLink(name, labels, activeAt ?? start),
+        services: [labels.service_name ?? ""],
+    };
+}
+
+/**
+ * Incidents, and the alerts outside of them, that overlap the range or still last.
+ * @param {import("./api.js").Range} range
+ * @param {AbortSignal} signal
+ * @param {string[]} problems receives what could not be loaded
+ */
+export async function loadAlerts({ from, to }, signal, problems) {
+    const [listed, overview, history] = await Promise.all([
+        optional("incidents", get("incidents", signal), problems),
+        optional("alerts", get("alerts", signal), problems),
+        optional("the history of alerts", loadHistory(from, to, signal), problems),
+    ]);
+    problems.push(...(listed?.warnings ?? []));
+    /** @type {Incident[]} */
+    const incidents = listed?.incidents ?? [];
+    const known = new Set(incidents.map(({ id }) => id));
+    const episodes = withCurrent(history?.episodes ?? [], overview?.alerts ?? [], from, to).filter(
+        ({ labels, incident }) => !labels.error_variant && !known.has(incident ?? ""),
+    );
+    const events = [...incidents.map(incidentEvent), ...episodes.map(alertEvent)].filter(
+        ({ time, end }) => end == null || (time < to && end >= from),
+    );
+    /** @type {import("../alerts/api.js").Rule[] | undefined} */
+    const rules = overview?.restricted ? undefined : overview?.rules;
+    return { events, rules, isComplete: Boolean(listed && overview) };
+}
+
+/** @type {(deployment: import("./api.js").Deployment, errors: Group[]) => Event} */
+export function deploymentEvent(deployment, errors) {
+    const { text, tone } = verdictOf(deployment, errors);
+    const place = deployment.environment && ` in ${deployment.environment}`;
+    const change = deploymentTitle(deployment);
+    return {
+        kind: change === "restarted" ? "restart" : "deployment",
+        time: BigInt(deployment.time),
+        title: `${nameOf(deployment)} ${change}${place}`,
+        detail: text,
+        tone,
+        href: serviceLink(deployment, rangeState()),
+        services: [deployment.service],
+    };
+}
+
+/**
+ * One event for each service, with its most frequent new error.
+ * @type {(groups: Group[], range: import("./api.js").Range) => Event[]}
+ */
+export function errorEvents(groups, { from }) {
+    const added = groups
+        .filter(
+            ({ state, count, firstSeen }) => state === "new" && count && BigInt(firstSeen) >= from,
+        )
+        .sort(
+            (a, b) =>
+                Number(Boolean(b.exception)) - Number(Boolean(a.exception)) || b.count - a.count,
+        );
+    return [...new Set(added.map(({ service }) => service))].map((service) => {
+        const [first, ...others] = added.filter((group) => group.service === service);
+        const more = others.length ? `, and ${plural(others.length, "other new error")}` : "";
+        return {
+            kind: "error",
+            time: BigInt(first.firstSeen),
+            title: `${service}: ${shortened(first.template || first.headline || first.title, titleMax)}`,
+            detail: plural(first.count, "time") + more,
+            href: linkTo("error", { term: first.term, ...rangeState() }),
+            services: [service],
+        };
+    });
+}
+
+/**
+ * The worst step of each service whose requests failed without an alert.
+ * @type {(health: import("./api.js").Health, alerts: Event[]) => Event[]}
+ */
+export function failureEvents({ services, origin, stepSeconds }, alerts) {
+    const step = BigInt(stepSeconds) * second;
+    return services.flatMap((service) => {
+        const { failureSteps = [], outcomeSteps = [], failures, outcomes } = service;
+        const count = Math.max(0, ...failureSteps);
+        const index = failureSteps.indexOf(count);
+        const rate = count / outcomeSteps[index];
+        const usual = (failures - count) / (outcomes - outcomeSteps[index] || 1);
+        if (count < burst.failures || rate < burst.rate + usual * 2) return [];
+        const time = BigInt(origin) + BigInt(index) * step;
+        const isReported = alerts.some(
+            (alert) => alert.time < time + step && (alert.end ?? time) >= time,
+        );
+        if (isReported || service.state === "failing") return [];
+        return {
+            kind: "failures",
+            time,
+            title: `${nameOf(service)}: ${number(count)} of ${plural(outcomeSteps[index], workOf(service))} failed`,
+            detail: `within ${lasting(step)}, without an alert`,
+            href: serviceLink(service, { from: time - step, to: time + 2n * step }),
+            services: [service.service],
+        };
+    });
+}
+
+/**
+ * Adds the likely cause to an incident that has no new error among its members.
+ * @type {(event: Event, signal: AbortSignal) => Promise<void>}
+ */
+export async function addCause(event, signal) {
+    /** @type {Incident} */
+    const { cause } = await get(`incidents/${event.id}`, signal);
+    const error = cause?.errors.find(({ change }) => change);
+    const { service, version } = cause?.deployment ?? {};
+    const parts = [
+        error && !event.detail.includes(error.headline) && shortened(error.headline, titleMax),
+        version && `Version ${version} of ${service} began shortly before`,
+        event.detail,
+    ];
+    event.detail = parts.filter(Boolean).join(" · ");
+}
+
+/** @param {Event} event */
+function eventRow({ kind, time, end, title, detail, tone, href }) {
+    const length =
+        end === null
+            ? `ongoing for ${roughly(nowNanoseconds() - time)}`
+            : end && `lasted ${roughly(end - time)}`;
+    return el(
+        "li",
+        { class: end === null && "ongoing" },
+        el("time", {}, timeText(time)),
+        el("span", { class: `event ${kind}` }, kind === "error" ? "new error" : kind),
+        el(
+            "div",
+            {},
+            quoted("a", { href }, title),
+            length && el("span", { class: "length" }, length),
+            detail && quoted("small", { class: tone }, detail),
+        ),
+    );
+}
+
+/**
+ * The newest first. If there are too many, those that matter least are left out at first.
+ * @type {(events: Event[], count: number) => (HTMLElement | string)[]}
+ */
+export function eventList(events, count) {
+    /** @param {Event} event */
+    const rank = ({ kind, tone }) => {
+        if (kind === "incident") return -1;
+        const isAlert = ["alert", "failures"].includes(kind);
+        return isAlert || tone === "bad" ? 0 : 1 + ["deployment", "restart", "error"].indexOf(kind);
+    };
+    /** @type {(a: Event, b: Event) => number} */
+    const newestFirst = (a, b) => Number(b.time - a.time);
+    const ranked = [...events].sort((a, b) => rank(a) - rank(b) || newestFirst(a, b));
+    const ordered = [ranked.slice(0, count), ranked.slice(count)].flatMap((part) =>
+        part.sort(newestFirst),
+    );
+    const list = el("ul", { class: "events" });
+    return [list, firstRows(list, ordered, eventRow, count)];
+}

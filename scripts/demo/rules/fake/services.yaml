@@ -1,0 +1,1 @@
+../../../../config/rules/services.yaml

@@ -758,6 +758,9 @@
 {"reference/series.md", (const unsigned char[]){
 #embed "../../../docs/reference/series.md" suffix(, 0)
 }},
+{"reference/services.md", (const unsigned char[]){
+#embed "../../../docs/reference/services.md" suffix(, 0)
+}},
 {"reference/single-sign-on.md", (const unsigned char[]){
 #embed "../../../docs/reference/single-sign-on.md" suffix(, 0)
 }},

@@ -44,6 +44,11 @@ def by_level(query: str, window: str, offset: str = "") -> str:
     return f"sum by (detected_level) (count_over_time({query}{drop}\n[{window}]{offset}))"
 
 
+def by_service(query: str, window: str) -> str:
+    lines = f'{query}\n| service_name!=""\n| drop __error__, __error_details__'
+    return f"topk(21, sum by (service_name) (count_over_time({lines}\n[{window}])))"
+
+
 class Page:
     """The page with a range such as "last hour". Searches are plain, without `sort` or `in`."""
 
@@ -58,7 +63,12 @@ class Page:
 
     def search(self, text: str) -> int:
         """Returns the total that the page shows."""
-        return self._count(*self._first_page(text))
+        page = self._first_page(text)
+        jobs: list[Callable[[], Any]] = [partial(self._count, *page)]
+        # The sidebar counts services only where that is cheap, and the loaded lines are not all.
+        if not text and page[2] != self.first:
+            jobs.append(partial(self._instant, partial(by_service, page[0]), self.first, self.end))
+        return int(together(jobs)[0])
 
     def errors(self, text: str) -> int:
         """Returns the number of open groups in the inbox."""

@@ -38,3 +38,28 @@ class ComparisonTest(ProcessTest):
         found = self.compare(rows, seconds=3600)
         self.assertGreater(found["baseLines"], 0)
         self.assertEqual(found["changes"], [])
+
+    def test_a_rare_route_that_has_become_slower_is_found(self):
+        chance = random.Random(2)
+        usual = {"/cart": 60, "/search": 120, "/products": 30, "/orders": 45}
+        rows = []
+        for age in range(1, 9 * 3600, 2):
+            [path] = chance.choices(list(usual), [30, 30, 34, 6])
+            factor = 9 if path == "/orders" and age < 3600 else 1
+            took = usual[path] * factor * chance.lognormvariate(0, 0.4)
+            rows.append((age, f"method=GET path={path} status=200 duration_ms={took:.1f}"))
+        changes = self.compare(rows, seconds=3600)["changes"]
+        named = [path for path in usual if path in str(changes)]
+        self.assertEqual(named, ["/orders"], changes)
+
+    def test_a_version_that_was_rolled_back_is_named(self):
+        rows = []
+        for age in range(1, 12 * 3600, 5):
+            is_faulty = 3000 < age < 3600
+            version = "2.5.0" if is_faulty else "2.4.0"
+            text = (
+                "level=error msg=refused" if is_faulty and age % 3 == 0 else "level=info msg=paid"
+            )
+            rows.append((age, f"{text} version={version}"))
+        changes = self.compare(rows, seconds=3 * 3600)["changes"]
+        self.assertIn("2.5.0", [change["value"] for change in changes])

@@ -127,7 +127,7 @@ class ServicesTest(SharingTest):
         [(term, state)] = error_states(reader).items()
         self.assertEqual(state, "new")
         reader.send("POST", SIGYN + "errors/seen", group=term).checked("the view")
-        self.stop(node, kill=True)
+        node.stop(kill=True)
         node = self.node()
         self.assertEqual(error_states(User(node, tenant="a")), {term: "known"})
         self.assertEqual(error_states(User(node, tenant="b")), {term: "new"})
@@ -141,7 +141,7 @@ class VolumeSettingsTest(SharingTest):
     def test_a_rule_drops_only_while_it_is_on_and_only_in_its_tenant(self):
         node = self.node()
         User(node, tenant="a").send("POST", RULES, **DROP).checked("the rule")
-        self.stop(node, kill=True)
+        node.stop(kill=True)
         node = self.node()
         own, other = User(node, tenant="a"), User(node, tenant="b")
         for client in own, other:

@@ -11,7 +11,7 @@ COMMON = '10.0.0.7 - - [01/Mar/2026:10:00:03 +0000] "GET PATH HTTP/1.1" CODE 12'
 COMBINED = COMMON + ' "-" "curl/8.5"'
 CADDY = (
     '{"logger":"http.log.access","msg":"handled request",'
-    '"request":{"method":"GET","uri":"PATH"},"duration":0.25,"status":CODE}'
+    '"request":{"method":"GET","uri":"PATH"},"duration":0.25,"status":CODE,"resp_headers":{}}'
 )
 UNTIMED = {"apache": COMMON, "gunicorn": COMBINED}
 TIMED = {

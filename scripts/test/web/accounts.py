@@ -124,6 +124,8 @@ def first_day(web, link):
     page.get_by_text("Setup is complete").wait_for()
     assert view.violations() == []
 
+    bob.page.locator(".health-table").wait_for()
+    bob.page.click("#search")
     bob.page.locator("#lines .line", has_text="hello, Sigyn").wait_for()
     bob.page.click("#alerts")
     bob.page.get_by_role("button", name="ServiceOutage").first.wait_for()

@@ -63,7 +63,8 @@ def alert_page_explains(web):
     expect(page.locator(".curve :is(path.series, .threshold)")).to_have_count(2)
     expect(region(page, "Top errors").get_by_role("link", name=HEADLINE)).to_be_in_viewport()
     expect(region(page, "What changed")).to_contain_text("Version 41 of shop began")
-    expect(region(page, "What changed").locator("table")).to_contain_text("too many clients")
+    expect(region(page, "What changed").locator("table")).to_contain_text("status = 500")
+    expect(region(page, "What changed")).not_to_contain_text("too many clients")
     expect(region(page, "Lines").locator(".row", has_text="status=500")).to_have_count(10)
     assert page.get_by_text("Runbook").get_attribute("href") == "https://wiki.test/shop"
     look(web, view, "alert")

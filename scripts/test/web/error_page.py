@@ -63,7 +63,13 @@ def error_page(web):
     page.get_by_text("2 library frames: django").click()
     expect(page.get_by_text("get_response")).to_be_visible()
     expect(page.locator(".facts dd")).to_contain_text(["3", "version 2.1", "version 2.3"])
-    assert view.texts(".affected h3") == ["1 route", "1 host", "2 users", "3 versions"]
+    assert view.texts(".affected h3") == [
+        "1 route",
+        "1 host",
+        "2 users",
+        "3 versions",
+        "3 messages",
+    ]
     assert view.texts(".users :is(a, b)") == ["ann", "67%", HOSTILE, "33%"]
     expect(page.locator(".related .column")).to_have_text(["proxy", "shop", "bank"])
     page.get_by_text("refunded").click()
@@ -124,8 +130,8 @@ def error_with_variants(web):
     view.page.get_by_role("link", name="cart is empty").click()
     view.page.get_by_role("heading", name="Similar errors").wait_for()
     press(view, "Reopen")
-    expect(view.page.locator(".subject .state")).to_have_text(["new"])
-    assert [group["state"] for group in groups(server, "twins")] == ["new", "resolved"]
+    expect(view.page.locator(".subject .state")).to_have_text([])
+    assert [group["state"] for group in groups(server, "twins")] == ["known", "resolved"]
 
 
 @test

@@ -137,7 +137,7 @@ def inbox_rows(web):
     push(server, [(now - 200 * MINUTE, f"ERROR {HOSTILE}\u202e!")], {"service_name": HOSTILE})
     press(view, "Show the last week")
     links = page.locator(LINKS)
-    expect(links.last).to_have_text("order 7 timed out")
+    expect(links.first).to_have_text("order 7 timed out")
     page.get_by_label("Sort by").select_option("First seen")
     page.locator(".first[aria-sort]").wait_for()
     expect(links).to_have_text(["KeyError: 'blue'", HOSTILE + "\\u202e!", "order 7 timed out"])
@@ -190,7 +190,7 @@ def inbox_keys(web):
     keys.type("ar")
     page.get_by_role("heading", name="No open errors").wait_for()
     page.reload()
-    page.get_by_text("2 resolved, 3 muted in this range").wait_for()
+    page.get_by_text("2 resolved, 3 muted").wait_for()
     choose(view, "muted")
     assert view.texts(".inbox .state") == ["muted"] * 3
     keys.type("jm")
@@ -232,7 +232,7 @@ def inbox_selection(web):
 
 @test
 def inbox_of_many(web):
-    """every error can be reached and selected, and Back keeps the place, also on the tab"""
+    """every error can be reached and selected, and Back keeps the place"""
     server = web.server("inbox-many")
     names = ["".join(letters) for letters in itertools.product("bcd", "aeiou", "lmnr")]
     push(server, [f'level=error msg="{name} failed" error_group={name}' for name in names])
@@ -335,7 +335,7 @@ def inbox_switch(web):
 
 @test
 def errors_among_alerts(web):
-    """a burst of errors is one row on the Alerts page, and counts once in the badge"""
+    """new errors count on Errors until they are seen, and not on Alerts"""
     server = web.server("inbox-alerts")
     rule = {"alert": "NewError", "expr": 'new_errors({service_name=~".+"} [1h])'}
     group = json.dumps({"name": "errors", "interval": "1s", "rules": [rule]}).encode()
@@ -344,7 +344,24 @@ def errors_among_alerts(web):
     server.push([(time.time_ns(), {"service": "shop"}, line) for line in lines]).checked("the push")
     until(lambda: len(server.alerts()) == len(PARTS), "the errors are listed")
     view = web.view(server.url + "/#/alerts")
-    expect(view.page.locator("[aria-label=Now] li")).to_contain_text("and 4 more errors")
-    expect(view.page.locator("#alerts")).to_have_attribute("title", "Alerts: 1 firing")
-    view.page.get_by_role("link", name="Open errors").click()
-    expect(view.page.locator(LINKS)).to_have_count(len(PARTS))
+    view.page.get_by_text("No alert is firing").wait_for()
+    expect(view.page.locator("#alerts b")).to_have_text("")
+    view.page.click("#errors")
+    expect(view.page.locator("#errors b")).to_have_text("5")
+    with view.page.expect_request_finished(lambda request: request.url.endswith("/seen")):
+        view.page.locator(LINKS).first.click()
+    view.page.go_back()
+    expect(view.page.locator("#errors b")).to_have_text("4")
+
+
+@test
+def open_until_resolved(web):
+    """an error of two days ago is still open and new, and its service is in the menu"""
+    server = web.server("inbox-earlier")
+    push(server, [(time.time_ns() - 2 * DAY - 120 * MINUTE, "ERROR the till is down")])
+    push(server, ["ERROR the cache is down"], {"service": "shop"})
+    view = web.view(server.url + "/#/errors")
+    shows(view, "cache", "till")
+    assert view.texts(".inbox .state") == ["new", "new"]
+    view.page.get_by_label("Service").select_option("test")
+    shows(view, "till")

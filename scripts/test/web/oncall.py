@@ -189,7 +189,7 @@ def zones(web):
     page.get_by_role("button", name="Apply").click()
     view.settled()
     counted(view, 1500)
-    view.visit(server(web).url)
+    view.visit(server(web).url + "/#/search")
     view.rows()
     assert page.inner_text("#zone") == "UTC"
     view.ask(f"sum(rate({PINO}[1m]))")

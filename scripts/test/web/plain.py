@@ -7,29 +7,28 @@ from server_process import ROOT
 
 QUERIES = [
     # What is done, to which query, and what it becomes.
-    ("withField", ['{app="a"}', "app", "b", "label"], '{app="b"}'),
-    ("withField", ['{app="a"}', "env", 'x"y', "label", True], '{app="a", env!="x\\"y"}'),
-    ("withField", ['{app="a"}', "user", "u1", "metadata"], '{app="a"} | user="u1"'),
-    ("withField", ['{app="a"} |= "x"', "status", "500", "json"], '{app="a"} |= "x" | json | status="500"'),
-    ("withField", ['{app="a"} | json', "status", "500", "json", True], '{app="a"} | json | status!="500"'),
     ("withStage", ['{app="a"} | json | status="1"', '|= "x"'], '{app="a"} |= "x" | json | status="1"'),
     ("withStage", ['{app="a"} | line_format "{{.x}}"', '|= "x"'], '{app="a"} | line_format "{{.x}}" |= "x"'),
     ("withStage", ['{app="a"} # why\n', '|= "x"'], '{app="a"} |= "x" # why\n'),
     ("selectorOf", ['{app="}", b=`"`} | json'], '{app="}", b=`"`}'),
     ("counting", ['{app="a"} # why', "5m"], 'count_over_time({app="a"} # why\n[5m])'),
-    ("withField", ['{app="a"} | json ip="req.ip"', "msg", "x", "json"], '{app="a"} | json ip="req.ip" | json | msg="x"'),
-    ("withField", ['{app="a"} | json | line_format "{{.log}}"', "msg", "x", "json"], '{app="a"} | json | line_format "{{.log}}" | json | msg="x"'),
     ("linesOf", ['sum by (a) (rate({b="c"} | path=~".*" | json | unwrap x [5m] offset 1d))', {"a": '"'}],
      {"query": '{b="c"} | json | a="\\""', "range": "5m", "offset": "1d"}),
     ("linesOf", ["1 + 1"], None),
     ("linesOf", ['approx_count_distinct(u, {a="b"} | r in ({c="d"}) [1d]) by ()'], {"query": '{a="b"} | r in ({c="d"})', "range": "1d", "offset": ""}),
     ("withoutSort", ['{a="b"} | sort="x" | sort t desc, p != "y"'], '{a="b"} | sort="x" != "y"'),
-    *[("isPlain", [text], True) for text in ("timeout", "10.0.0.1", "2026-12-25", "sum of all", '{"a": 1}', "rate limit (429)", "status>=500")],
-    *[("isPlain", [text], False) for text in ("{", '{a="b"} oops', "1 + 1", "sum by (a) (", "vector(1)", "abs(vector(1))", "approx_count_distinct(user, ", 'rte({a="b"}[1m])')],
-    ("isPlain", ['app=shop | r in ({app="db"} | logfmt)'], True),
-    ("isPlain", ['rte({a="b"} | r in ({c="d"}) [1m])'], False),
     ("fieldName", [["user", "first-name"]], "user_first_name"),
     ("quote", ["a\\b\n\u202e\""], '"a\\\\b\\n\\u202e\\""'),
+]
+
+EDITS = [
+    ('{app="a"}', "app", "b", "label", False, '{app="b"}'),
+    ('{app="a"}', "env", 'x"y', "label", True, '{app="a", env!="x\\"y"}'),
+    ('{app="a"}', "user", "u1", "metadata", False, '{app="a"} | user="u1"'),
+    ('{app="a"} |= "x"', "status", "500", "json", False, '{app="a"} |= "x" | json | status="500"'),
+    ('{app="a"} | json', "status", "500", "json", True, '{app="a"} | json | status!="500"'),
+    ('{app="a"} | json ip="req.ip"', "msg", "x", "json", False, '{app="a"} | json ip="req.ip" | json | msg="x"'),
+    ('{app="a"} | json | line_format "{{.log}}"', "msg", "x", "json", False, '{app="a"} | json | line_format "{{.log}}" | json | msg="x"'),
 ]
 
 PARTS = [
@@ -74,16 +73,19 @@ def queries(web):
         got = values(view, "logql/metric" if name == "linesOf" else "logql/query", name, args)
         if got != expected:
             wrong.append("%s(%s): %r instead of %r" % (name, args, got, expected))
+    for query, field, value, source, exclude, expected in EDITS:
+        edit = {"field": field, "values": [value], "sources": [source], "exclude": exclude}
+        if (got := values(view, "logql/plain", "edited", [query, [edit]])) != expected:
+            wrong.append("%s with %s: %s instead of %s" % (query, edit, got, expected))
     for query, labels in PARTS:
-        stages = values(view, "logql/query", "parse", [query])["stages"]
-        got = [stage["label"] for stage in stages]
-        if got != labels:
+        parts = values(view, "logql/plain", "translate", [query])["parts"]
+        stages = parts[-len(labels):]
+        if (got := [stage["label"] for stage in stages]) != labels:
             wrong.append("%s: %s instead of %s" % (query, got, labels))
         # Each part can be taken away, and the rest is still a query.
         for stage in stages:
-            rest = values(view, "logql/query", "without", [query, stage])
-            if len(values(view, "logql/query", "parse", [rest])["stages"]) != len(stages) - 1:
-                wrong.append("without %s: %s" % (stage["label"], rest))
+            if len(values(view, "logql/plain", "translate", [stage["without"]])["parts"]) >= len(parts):
+                wrong.append("without %s: %s" % (stage["label"], stage["without"]))
     assert not wrong, "\n".join(wrong)
 
 

@@ -358,7 +358,7 @@ def question_names(web):
         "service",
     ]
     click(page, "Include this flags")
-    shows(view, 'flags=="beta"')
+    shows(view, "flags=beta")
     counted(view, 1)
     for start, completed in [
         ("| st", "| stats "),
@@ -432,5 +432,5 @@ def question_reduce(web):
     view.page.get_by_role("button", name="Reduce").first.click()
     text = view.page.get_by_text("A drop would blind").inner_text()
     assert re.findall(r": (.*)\.", text) == ["rule Share, dashboard Shop (p95)", "rule Slow"], text
-    view.page.locator("dialog pre", has_text="action: sample").wait_for()
+    view.page.locator("dialog pre", has_text="action: sample").wait_for(state="attached")
     web.picture(view, "reduce-readers")

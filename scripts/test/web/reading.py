@@ -134,7 +134,7 @@ def walk_by_keys(web):
 @test
 def zoom(web):
     """dragging over the bars zooms, keys do too, and the browser's own back undoes it; bars and lines count the same"""
-    view = web.view(web.demo().url)
+    view = web.view(web.demo().url + "/#/search")
     page = view.page
     view.rows(10)
     view.settled()
@@ -324,7 +324,6 @@ def fields(web):
     page = view.page
     view.rows()
     view.settled()
-    page.locator("#fields summary", has_text=re.compile("^service$")).click()
     checkout = page.locator(".pair", has_text="checkout").first
     page.locator("#fields p", has_text="In the whole range").nth(1).wait_for()
     count = checkout.locator("b").inner_text()
@@ -455,7 +454,6 @@ def figures(web):
     """the server's own figures say what arrives, and its disk, retention and version"""
     view = web.view(web.demo().url)
     page = view.page
-    view.rows()
     page.click("#admin")
     page.get_by_text("since startup").first.wait_for()
     status = page.get_by_role("region", name="Server status").inner_text()

@@ -113,7 +113,7 @@ def own_state(web):
     search = ("Search", "#/search?q=ann@example.com&c=user&t=3h&org=a", "ann@example.com")
     steps = [
         search,
-        ("Alerts", "#/alerts?t=3h&org=a", "Alerts"),
+        ("Alerts", "#/alerts?t=24h&org=a", "Alerts"),
         ("Errors", "#/errors?t=24h&org=a", "Errors"),
         ("Send logs", "#/send?org=a", "Send logs"),
         ("Admin", "#/admin?org=a", "Admin"),

@@ -88,7 +88,6 @@ def counted_from_lines(web):
     server, _ = day(web)
     view = opened(web, "rare", zone="Asia/Kathmandu", allow=(400, 404))
     page = view.page
-    page.locator("#fields summary", has_text="service").click()
     expect(page.locator("#fields")).to_contain_text("1 distinct value in the whole range")
     assert view.texts("#found b") == ["300 lines"]
     assert not [request for request in view.requests if COUNTS.search(request.url)]

@@ -69,7 +69,9 @@ def scope_of_inbox(web):
     assert erasing_actions(view) == 2
     view.page.click("#tab-errors")
     view.page.locator(".inbox tbody tr").first.wait_for()
-    assert erasing_actions(view) == 0
+    view.page.click("#more")
+    view.page.get_by_role("button", name="Query help").wait_for()
+    assert view.page.get_by_role("button", name="matching logs").count() == 0
 
 
 @test
@@ -130,21 +132,11 @@ def scope_keeps_meaning(web):
     formatted = '{service_name="shop"} | line_format "x"'
     for search in "", "*", "not found", ID, "cart OR a AND b", '|= "cart"', formatted:
         view.visit(address(server, search, view="errors"))
-        view.page.click("#alert")
-        texts = [view.page.input_value("dialog textarea")]
-        view.page.keyboard.press("Escape")
-        view.page.click("#errors tbody a")
+        view.page.locator(".inbox tbody a").first.click()
         view.page.get_by_title("Show these lines").click()
         view.rows()
-        for text in [*texts, typed(view)]:
-            query = server.get("/sigyn/api/v1/translate", query=text)["query"]
-            assert len(server.lines(query)) == 1, (search, text)
-
-    view.visit(address(server, '{service_name="shop"}', view="errors"))
-    view.page.click("#alert")
-    view.page.get_by_label("Measure").select_option(label="the error rate")
-    view.page.get_by_text("Errors are is:error").wait_for()
-    assert view.page.input_value("dialog textarea") == '{service_name="shop"}'
+        query = server.get("/sigyn/api/v1/translate", query=typed(view))["query"]
+        assert len(server.lines(query)) == 1, (search, query)
 
 
 @test

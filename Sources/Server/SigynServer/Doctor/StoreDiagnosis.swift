@@ -101,7 +101,7 @@ struct StoreDiagnosis {
             if case let count = try Ruler.earlierMutes(in: state, at: WallClock.system.now()), count > 0 {
                 add(
                     .warning,
-                    "an upgrade has corrected error groups since \(count) of the mutes were set: the Errors tab lists those that match no error"
+                    "an upgrade has corrected error groups since \(count) of the mutes were set: the Errors page lists those that match no error"
                 )
             }
             for alert in try Ruler.firingSelfAlerts(in: state).prefix(5 * Self.findingsMax) {

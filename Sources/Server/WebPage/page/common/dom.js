@@ -36,6 +36,7 @@ export const notice = (text, action, label, isCalm = false) => {
     box.replaceChildren(...(text ? [el("span", {}, text)] : []), ...(action ? [el("button", {type: "button", class: "small", onclick: action}, label)] : []));
 };
 
+const laterSheets = ["dashboards/dashboard", "fields/patterns", "shell/menu", "stats/stats", "later"];
 let laterStyles;
 /**
  * Loads a module on demand, with the styles that the first view does not need.
@@ -44,7 +45,7 @@ let laterStyles;
  * @returns {Promise<T | undefined>} undefined when the server is gone
  */
 export async function later(load) {
-    laterStyles ??= new Promise((onload, onerror) => document.head.append(el("link", {rel: "stylesheet", href: "ui/later.css", onload, onerror})))
+    laterStyles ??= Promise.all(laterSheets.map((name) => new Promise((onload, onerror) => document.head.append(el("link", {rel: "stylesheet", href: `ui/${name}.css`, onload, onerror})))))
         .catch(() => { laterStyles = null; });
     const [module] = await Promise.all([load().catch(() => void notice("The server does not respond.")), laterStyles]);
     return module;

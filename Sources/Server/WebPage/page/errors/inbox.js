@@ -53,6 +53,8 @@ class Inbox {
     address = address();
     rowsWanted = pageSize;
     scrollTop = 0;
+    /** @type {string[]} the terms of rows that keep their order, though one has now been seen */
+    order = [];
     /** @type {import("./api.js").Listing} */
     #listing = { groups: [], total: 0, counts: {}, services: [], warnings: [] };
     #loads = 0;
@@ -107,6 +109,10 @@ class Inbox {
         if (turn < this.#shownLoad) return;
         this.#shownLoad = turn;
         this.#listing = listing;
+        const places = new Map(this.order.map((term, place) => [term, place]));
+        const isSameList = listing.groups.every(({ term }) => places.has(term));
+        if (isSameList)
+            listing.groups.sort((a, b) => Number(places.get(a.term)) - Number(places.get(b.term)));
         this.table.show(listing.groups);
         this.#problems.replaceChildren(...listing.warnings.map((text) => problem(text)));
         this.#notes.replaceChildren(...(listing.notes ?? []).map(note));
@@ -350,6 +356,8 @@ export async function showPage(context) {
     const inbox = new Inbox(context);
     const earlier = previous?.address === inbox.address ? previous : null;
     inbox.rowsWanted = earlier?.rowsWanted ?? pageSize;
+    const isReturn = earlier && !context.box.firstChild;
+    if (isReturn) inbox.order = earlier.table.groups.map(({ term }) => term);
     const loadingSwitch = notificationSwitch(context.session, context.signal);
     try {
         if (context.search.kind !== "lines") {

@@ -157,13 +157,19 @@ export function failureEvents({ services, origin, stepSeconds }, alerts) {
     });
 }
 
+/** @type {Map<string, import("../alerts/evidence.js").Cause | undefined>} of incidents that are over */
+const causes = new Map();
+
 /**
- * Adds the likely cause to an incident that has no new error among its members.
+ * Adds the likely cause to an incident.
  * @type {(event: Event, signal: AbortSignal) => Promise<void>}
  */
 export async function addCause(event, signal) {
-    /** @type {Incident} */
-    const { cause } = await get(`incidents/${event.id}`, signal);
+    /** @type {Pick<Incident, "cause">} */
+    const { cause } = causes.has(event.href)
+        ? { cause: causes.get(event.href) }
+        : await get(`incidents/${event.id}`, signal);
+    if (event.end) causes.set(event.href, cause);
     const error = cause?.errors.find(({ change }) => change);
     const { service, version } = cause?.deployment ?? {};
     const parts = [
@@ -196,7 +202,7 @@ function eventRow({ kind, time, end, title, detail, tone, href }) {
 }
 
 /**
- * The newest first. If there are too many, those that matter least are left out at first.
+ * Incidents first, and then the newest. If there are too many, those that matter least are left out at first.
  * @type {(events: Event[], count: number) => (HTMLElement | string)[]}
  */
 export function eventList(events, count) {
@@ -209,9 +215,12 @@ export function eventList(events, count) {
     /** @type {(a: Event, b: Event) => number} */
     const newestFirst = (a, b) => Number(b.time - a.time);
     const ranked = [...events].sort((a, b) => rank(a) - rank(b) || newestFirst(a, b));
-    const ordered = [ranked.slice(0, count), ranked.slice(count)].flatMap((part) =>
-        part.sort(newestFirst),
-    );
+    const [first, rest] = [ranked.slice(0, count), ranked.slice(count)];
+    const ordered = [
+        ...first.filter((event) => rank(event) < 0),
+        ...first.filter((event) => rank(event) >= 0).sort(newestFirst),
+        ...rest.sort(newestFirst),
+    ];
     const list = el("ul", { class: "events" });
     return [list, firstRows(list, ordered, eventRow, count)];
 }

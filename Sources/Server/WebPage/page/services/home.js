@@ -1,8 +1,9 @@
 // The home page: whether everything is OK, what has happened, and a row for each service.
 import { get } from "../alerts/api.js";
-import { byId, el } from "../common/dom.js";
+import { getJSON } from "../common/api.js";
+import { byId, card, el } from "../common/dom.js";
 import { pageLink } from "../common/links.js";
-import { linkTo } from "../common/state.js";
+import { linkTo, range } from "../common/state.js";
 import { plural } from "../common/text.js";
 import { loadGroups, showUnseen } from "../errors/api.js";
 import { problem, quoted } from "../errors/parts.js";
@@ -105,7 +106,7 @@ function cautions(rules, agents) {
 }
 
 /** @type {(services: Service[], range: import("./api.js").Range) => HTMLElement} */
-function servicesSection(services, range) {
+function servicesSection(services, shownRange) {
     const tables = el("div", {});
     const hasFilter = services.length >= filteredFrom;
     function draw() {
@@ -113,7 +114,7 @@ function servicesSection(services, range) {
         const shown = services.filter(({ name, environment, state }) =>
             words.every((word) => `${name} ${environment} ${state}`.toLowerCase().includes(word)),
         );
-        const content = shown.length ? serviceTables(shown, range) : "No service matches.";
+        const content = shown.length ? serviceTables(shown, shownRange) : "No service matches.";
         tables.replaceChildren(el("div", {}, content));
     }
     const filter = el("input", {
@@ -130,11 +131,17 @@ function servicesSection(services, range) {
     return section("Services", hasFilter && filter, tables);
 }
 
-/** @type {(context: import("../app.js").Context) => void} the first line opens the page */
-function awaitFirstLine({ state, signal, refresh }) {
-    emptyStore();
+/** @param {import("../app.js").Context} context the first line opens the page */
+async function awaitFirstLine({ signal, refresh }) {
+    const labels = await getJSON("labels?since=720h", signal);
+    if (!labels.data?.length) emptyStore();
+    else {
+        const text =
+            "No service has logged in this range or in the last week. Choose a longer range, or ";
+        card("No recent logs", el("p", {}, text, pageLink("send logs", "send"), "."));
+    }
     const timer = setInterval(async () => {
-        const health = await optional("services", loadHealth(state.shown, signal), []);
+        const health = await optional("services", loadHealth(range(), signal), []);
         if (health?.services.length) refresh();
     }, pollMilliseconds);
     signal.addEventListener("abort", () => clearInterval(timer));
@@ -176,9 +183,14 @@ export async function showPage(context) {
     const warnings = new Set([...health.warnings, ...problems]);
     const remarks = (changes?.warnings ?? []).filter((text) => !warnings.has(text));
     const isCertain = alerts.isComplete && !health.warnings.length;
-    const top = banner(health.services, open, unseen, isCertain);
     const isDay = state.from === null && state.typed === "24h";
     const nothing = el("p", {}, "No incident, deployment or new error.");
+    const [top, history] = [el("div", {}), el("div", {})];
+    function showEvents() {
+        top.replaceChildren(banner(health.services, open, unseen, isCertain));
+        history.replaceChildren(...(past.length ? eventList(past, eventsAtFirst) : [nothing]));
+    }
+    showEvents();
     const page = el(
         "div",
         { class: "services" },
@@ -188,16 +200,15 @@ export async function showPage(context) {
         section(
             isDay ? "Since yesterday" : "In this range",
             null,
-            past.length ? eventList(past, eventsAtFirst) : nothing,
+            history,
             remarks.map((text) => quoted("small", {}, text)),
         ),
         servicesSection(health.services, rangeOf(health)),
     );
     box.replaceChildren(page);
     byId("result").classList.remove("stale");
-    const explained = open.filter(({ id }) => id).slice(0, causesMax);
-    if (!explained.length) return;
+    const explained = [...open, ...past].filter(({ id }) => id).slice(0, causesMax);
     // The incident's page reports a failure to find the cause.
     await Promise.allSettled(explained.map((event) => addCause(event, signal)));
-    top.replaceWith(banner(health.services, open, unseen, isCertain));
+    if (explained.length && !history.querySelector("[data-busy]")) showEvents();
 }

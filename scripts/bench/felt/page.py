@@ -97,7 +97,7 @@ class Page:
             return service
 
         deployments = partial(self._services, "deployments", service=chosen)
-        return int(together([health, deployments, *self._alerts()])[0]["operationCount"])
+        return int(together([health, deployments, *self._alerts()])[0].get("operationCount", 0))
 
     def stats(self, text: str) -> int:
         """Returns the number of groups."""

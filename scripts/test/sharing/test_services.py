@@ -4,7 +4,7 @@ import json
 import time
 
 from client import DAY, HOUR, MINUTE, SIGYN
-from monitoring.service_logs import ORDERS, SEARCH, company
+from monitoring.service_logs import ORDERS, SEARCH, company, request
 from sharing.users import SharingTest, User
 
 HEALTH, DEPLOYMENTS = SIGYN + "services/health", SIGYN + "services/deployments"
@@ -68,6 +68,26 @@ class ServicesTest(SharingTest):
             self.assertIsNone(change["end"])
             since = self.now - int(change["start"])
             self.assertAlmostEqual(since, minutes * MINUTE, delta=5 * MINUTE)
+
+    def test_an_alert_about_all_environments_marks_only_the_failing_one(self):
+        client = self.filled(self.node())
+        counting = 'sum by (service_name) (count_over_time({service_name="api"}[1h]))'
+        client.set_group("shop", counting, labels={"severity": "page"}).checked("the rule")
+        self.until(client.alerts)
+        for environment, state in ("production", "failing"), ("staging", "ok"):
+            labels = f'{{service_name="api", env="{environment}"}}'
+            self.assertEqual(states(client, service=labels), [("api", environment, state)])
+            self.assertIn(("api", environment, state), states(client))
+
+    def test_two_spikes_are_no_lasting_slowness(self):
+        client, now = User(self.node(), tenant="a"), time.time_ns()
+        spikes = [now - hours * HOUR + step for hours in (1, 4) for step in range(40)]
+        lines = [(at, request("/pay", took="900ms")) for at in spikes]
+        lines += [(now - step * 15 * MINUTE, request("/pay")) for step in range(90)]
+        client.push([(at, {"service": "till"}, text) for at, text in lines]).checked("the push")
+        [service] = client.get(HEALTH, since="24h", service='{service_name="till"}')["services"]
+        slower = service["operations"][0]["slower"]
+        self.assertLess(int(slower["end"]) - int(slower["start"]), HOUR)
 
     def test_deployments_have_the_outcomes_around_them(self):
         client = self.filled(self.node())
@@ -153,7 +173,8 @@ class VolumeSettingsTest(SharingTest):
         self.assertNotIn("probes", json.dumps(own.get(SIGYN + "pending_destruction")))
         self.push(own)
         self.assertCountEqual(own.lines(), ["order", "order", "probe"])
-        self.assertIn("add ingest rule probes", json.dumps(User(node).audit()))
+        self.assertIn(RULES, [record.get("route") for record in User(node).audit()])
+        self.until(lambda: "ingest rule probes" in json.dumps(User(node).audit()))
 
     def test_changes_need_an_administrator_and_pass_the_validation_of_files(self):
         self.set_credentials(editor={"rights": ["read", "rules"]}, own={"rights": ["admin"]})

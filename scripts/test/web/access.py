@@ -106,7 +106,7 @@ def below_a_path(web):
     proxy = HTTPProxy(below_logs)
     try:
         view = web.view(proxy.url + "/logs/")
-        view.page.locator(".health-table").wait_for()
+        view.page.locator(".health-table").first.wait_for()
         view.page.click("#search")
         view.rows(10)
         view.settled()

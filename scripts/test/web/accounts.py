@@ -133,7 +133,9 @@ def first_day(web, link):
     bob.page.get_by_text("Ask an administrator for a token with the role Sender").wait_for()
     assert bob.page.get_by_role("button", name="Copy").is_disabled()
     bob.page.click("#admin")
-    bob.page.get_by_role("link", name="People").click()
+    bob.page.get_by_role("link", name="Usage").wait_for()
+    assert bob.page.get_by_role("link", name="People").count() == 0
+    bob.page.evaluate("location.hash = '#/admin/people'")
     bob.page.get_by_text("Only an administrator").wait_for()
     bob.visit(link, STATUSES)
     bob.page.get_by_text("This link no longer works").wait_for()

@@ -89,7 +89,7 @@ def alert_page_explains(web):
     page.get_by_text("Cannot silence it: no catalog").wait_for()
     page.get_by_role("link", name="Open in Search").click()
     view.rows()
-    assert set(typed(view).split()) == {"request", "status>=500", 'service=="shop"'}
+    assert set(typed(view).split()) == {"request", "status>=500", "service=shop"}
 
 
 @test

@@ -145,7 +145,7 @@ def inbox_rows(web):
     assert view.texts("tr:first-child .origin > *") == origin
     assert view.texts("td.count") == ["1", "1", "2"]
     assert view.texts("td.first") == ["2 h ago", "3 h ago", "400 d ago"]
-    assert view.texts(".filters b") == ["3", "2", "0", "0", "0", "3"]
+    assert view.texts(".filters b") == ["3", "3", "0", "0", "0", "3"]
     page.keyboard.press("Tab")
     page.keyboard.press("x")
     check_looks(web, view, "inbox")
@@ -256,7 +256,7 @@ def inbox_of_many(web):
     press(view, "Select all 60")
     page.get_by_text("60 selected").wait_for()
     press(view, "Resolve")
-    page.get_by_text("60 resolved in this range").wait_for()
+    page.get_by_text("60 resolved.").wait_for()
 
 
 @test

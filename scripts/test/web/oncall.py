@@ -104,6 +104,8 @@ def legend(view, texts):
 def field(view, name):
     """Opens a field of the sidebar, and returns it when it has the counts of the whole range."""
     box = view.page.locator("#fields details", has=view.page.locator(".name", has_text=re.compile(f"^{name}$")))
+    if box.get_attribute("open") is not None:
+        box.locator("summary").click()
     box.locator("summary").click()
     box.locator("p", has_text="whole range").wait_for()
     return box
@@ -219,7 +221,7 @@ def structured(web):
         page.keyboard.press("Escape")
     view.ask(PINO)
     # A request stands in for a message that every request has.
-    starts = {re.sub(r"/\d+", "/N", text.split(" req_ip")[0]) for text in view.texts("#lines .line")}
+    starts = {re.sub(r"/\d+ 200 in [\d.]+ m?s", "/N 200", text.split(" req_ip")[0]) for text in view.texts("#lines .line")}
     assert starts == {"/items/N 200  pid=7", "request errored  pid=7"} and set(view.texts("#lines .level")) == {"info", "error"}
     legend(view, ["error 300", "info 5,700"])
     page.locator("#lines .line").first.click()

@@ -33,11 +33,11 @@ EDITS = [
 
 PARTS = [
     ('{app="a", env=~"b|c"} |= "x" != "y" | json | status != 200 and a="b" | line_format "{{.a}}"',
-     ['contains "x"', 'without "y"', "json", 'status != 200 and a="b"', 'line_format "{{.a}}"']),
+     ['|= "x"', '!= "y"', "json", '( status!=200 , a="b" )', 'line_format "{{.a}}"']),
     ('{app="a"} | distinct a, b != "x" | id in ({job="db"} |= "y" | logfmt) | sort took desc',
-     ["distinct a, b", 'without "x"', 'id in ({job="db"} |= "y" | logfmt)', "sort took desc"]),
-    ('{app="a"} | json != "x"', ["json", 'without "x"']),
-    ('{app="a"} |= ip("10.0.0.0/8") or "b"', ['contains ip("10.0.0.0/8") or "b"']),
+     ["distinct a, b", '!= "x"', 'id in ({job="db"} |= "y" | logfmt)', "sort took desc"]),
+    ('{app="a"} | json != "x"', ["json", '!= "x"']),
+    ('{app="a"} |= ip("10.0.0.0/8") or "b"', ['|= ip("10.0.0.0/8") or "b"']),
 ]
 
 

@@ -1,5 +1,7 @@
 """Each page has an address of its own, and released addresses keep working."""
 
+import re
+
 from browser import address, push, shared, test
 
 DAY = "from=2026-08-20T10:00:00Z&to=2026-08-20T11:00:00.25Z"
@@ -122,11 +124,13 @@ def own_state(web):
     ]
     shows(view, *search[1:])
     for name, fragment, title in steps[1:]:
-        link = page.get_by_role("link", name=name, exact=True).first
+        link = page.get_by_role("link", name=re.compile(f"^{name}($|:)")).first
         assert link.get_attribute("href") == fragment
         link.click()
         shows(view, fragment, title)
-        assert view.texts("#pages [aria-current=true]") == [name.replace("Usage", "Admin")]
+        assert view.texts("#pages [aria-current=true]")[0].startswith(
+            name.replace("Usage", "Admin")
+        )
     for _, fragment, title in reversed(steps[:-1]):
         page.go_back()
         shows(view, fragment, title)

@@ -38,8 +38,8 @@ def first_row_of_lines(web):
 def first_row_of_tables(web):
     """new patterns, errors, stats and completions begin at their first row"""
     view = web.view(varied(web).url + "/#/search", height=500)
-    for box, search in ("patterns", ""), ("errors", ""), ("chart", "| stats count() by service"):
-        view.visit(address(varied(web), search, view=box))
+    for box, search in ("patterns", ""), ("page", ""), ("chart", "| stats count() by service"):
+        view.visit(address(varied(web), search, view=box.replace("page", "errors")))
         view.page.locator(f"#{box} tbody tr").first.wait_for()
         scroll(view, f"#{box}")
         view.ask(f"-gumer {search}")

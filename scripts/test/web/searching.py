@@ -41,10 +41,10 @@ def plain_stays_plain(web):
     filter_by(view, "pid")
     legend(view, ["error 300"])
     page.click("#legend button")
-    assert typed(view) == 'errored pid=="7" level=="error"'
+    assert typed(view) == "errored pid=7 level==error"
     page.reload()
     counted(view, 300)
-    assert chips(view) == ["errored", 'pid=="7"', 'level=="error"']
+    assert chips(view) == ["errored", "pid=7", "level==error"]
     page.click("#logql-open")
     logql = page.inner_text("#logql-text")
     page.click("#logql-edit")

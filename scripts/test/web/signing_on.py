@@ -163,7 +163,7 @@ def provider_outage(web):
         page.get_by_text("This sign-in was not started in this tab").wait_for()
         assert "forged" not in page.url and own.refreshes() == 0
         sign_in(view, "shop-team")
-        has_line(view, "line of shop")
+        page.locator(".health-table").wait_for()
 
         logq = [web.binaries / "logq", "--addr", own.server.url]
         environment = isolated_environment(own.directory)
@@ -192,4 +192,5 @@ def provider_outage(web):
         output = subprocess.run([*logq, "query", '{app=~".+"}'], env=environment, capture_output=True, text=True, check=False)
         assert output.stdout == "line of shop\n", output
         page.reload()
+        page.click("#search")
         has_line(view, "line of shop")

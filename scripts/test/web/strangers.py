@@ -67,8 +67,7 @@ def hostile_names(web):
     page = view.page
     view.rows()
     view.settled()
-    for name in ("service", "constructor"):
-        page.locator("#fields summary", has_text=name).first.click()
+    page.locator("#fields summary", has_text="constructor").first.click()
     page.locator("#fields .pair", has_text="onerror").first.wait_for()
     page.click("#tab-patterns")
     page.locator("#patterns code", has_text="onerror").first.wait_for()

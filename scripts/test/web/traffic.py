@@ -35,8 +35,7 @@ def one_level(web):
     view = opened(web, "", server(web))
     legend(view, ["error 2", "warn 1", "info 3", "unknown 1"])
     assert sorted(view.texts("#lines .level")) == ["error", "error", "info", "info", "info", "warn", "–"]
-    view.page.locator("#fields p", has_text="whole range").wait_for()
-    assert sorted(view.texts("#fields .pair > :first-child")) == ["error2", "info3", "unknown1", "warn1"]
+    assert sorted(field(view, "level").locator(".only").all_text_contents()) == ["error2", "info3", "unknown1", "warn1"]
     for text, count in [("status>=500 job=aws_alb", 1), ("level=unknown", 1), ("level=error", 2)]:
         view.ask(text)
         counted(view, count)

@@ -87,7 +87,7 @@ def reduce(web):
     assert '"north":' in rule and "action: drop" in rule and "/health" in rule, rule
     page.get_by_label("Action").select_option(label="Keep 10%")
     page.get_by_label("Keep together by field").fill("probe")
-    page.locator("dialog pre", has_text="by: probe").wait_for()
+    page.locator("dialog pre", has_text="by: probe").wait_for(state="attached")
     page.get_by_text("would have dropped 1,080 of 1,200 lines").wait_for()
 
 
@@ -121,6 +121,23 @@ def apply_and_retain(web):
     loaded(view)
     assert view.violations() == []
     web.picture(view, "usage-applied")
+
+
+@test
+def reduce_requests(web):
+    """usage: a rule that would falsify the failure rate needs consent"""
+    server = web.server("skewing")
+    push(server, [f"method=GET path=/orders/{index} status=200 msg=served" for index in range(200)])
+    view = web.view(server.url + "/#/usage")
+    loaded(view)
+    view.page.get_by_role("button", name="Reduce").click()
+    consent = view.page.get_by_label("200 of these lines are requests")
+    consent.wait_for()
+    view.page.get_by_role("button", name="Apply").click()
+    assert server.get("/sigyn/api/v1/volume_settings")["rules"] == []
+    consent.check()
+    view.page.get_by_role("button", name="Apply").click()
+    view.page.get_by_role("button", name="Switch off").wait_for()
 
 
 @test

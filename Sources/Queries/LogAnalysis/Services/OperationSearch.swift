@@ -140,9 +140,17 @@ struct OperationSearch {
                 sums[sums.count - 1] + point.count
                     * (measure.isLogarithmic ? log(point.value) : point.value))
         }
+        // Two spikes with ordinary steps between them are not one slow period.
+        let low = points.map(\.value).sorted().dropFirst(points.count / 4).first ?? 0
+        var raised = [0]
+        for point in points {
+            let isRaised = !measure.isLogarithmic || point.value >= 2 * low
+            raised.append(raised[raised.count - 1] + (isRaised ? 1 : 0))
+        }
         var best: (score: Double, range: Range<Int>, during: Double, usual: Double)?
         for start in points.indices where weights[start] >= countMin {
-            for end in start + 1...points.count {
+            for end in start + 1...points.count
+            where 2 * (raised[end] - raised[start]) > end - start {
                 let inside = weights[end] - weights[start]
                 let outside = weights[points.count] - inside
                 let during = (sums[end] - sums[start]) / inside
@@ -157,7 +165,9 @@ struct OperationSearch {
         guard measure.isWorse(during, usual, weights[range.upperBound] - weights[range.lowerBound])
         else { return nil }
         // The last step may be too short to show whether the period has ended.
-        let isOver = weights[points.count] - weights[range.upperBound] >= countMin
+        let isOver =
+            weights[points.count] - weights[range.upperBound] >= countMin
+            || (measure.isLogarithmic && points.count - range.upperBound > 2)
         return Worsening(
             start: grid.start(of: points[range.lowerBound].step),
             end: isOver ? grid.start(of: points[range.upperBound - 1].step + 1) : nil, usual: usual,

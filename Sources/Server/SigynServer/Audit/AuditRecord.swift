@@ -19,6 +19,8 @@ struct AuditRecord: Sendable {
         case silence
         case resolution
         case savedSearch = "saved_search"
+        /// Retention and applied ingest rules.
+        case volumeSettings = "volume_settings"
         case admin
         case credential
         case receiver
@@ -30,7 +32,7 @@ struct AuditRecord: Sendable {
         case dropped
 
         /// Such a request is recorded durably before it takes effect, and again with its outcome.
-        var isChange: Bool { [.delete, .rule, .silence, .resolution, .savedSearch].contains(self) || isManagement }
+        var isChange: Bool { [.delete, .rule, .silence, .resolution, .savedSearch, .volumeSettings].contains(self) || isManagement }
 
         /// Such a change is recorded on an open server too.
         var isManagement: Bool { self == .credential || self == .receiver }

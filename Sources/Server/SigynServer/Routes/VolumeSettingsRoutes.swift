@@ -23,7 +23,7 @@ enum VolumeSettingsRoutes {
         Route("/sigyn/api/v1/ingest_rules/applied/*", [.post, .delete], .admin) {
             try await changeRule($0)
         },
-    ]
+    ].auditingChanges(as: .volumeSettings)
 
     private static let selectorBytesMax = 2048
 

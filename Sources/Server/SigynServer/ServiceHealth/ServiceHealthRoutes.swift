@@ -36,7 +36,7 @@ enum ServiceHealthRoutes {
         var request: ServiceRequest
         let lines: CheckedQuery<LogQueryRequest>
         /// The services that share a name with the chosen ones, or all.
-        let known: [ServiceID]
+        let known: [ServiceID: ServicePresence]
         let activities: [ServiceKey: ServiceActivity]
         let form: FormValues
     }
@@ -45,12 +45,20 @@ enum ServiceHealthRoutes {
         var selection = try await select(call)
         selection.request.readsBytes =
             selection.request.isDetailed || selection.form["bytes"] == "true"
-        let (all, statistics) = try await call.queries().health(
-            selection.request, among: selection.lines, over: call.source(countsAsQueried: false),
-            in: call.work)
-        call.warnings.add(statistics.warnings)
-        let statuses = try await statuses(of: all, selection, call)
-        let namesakes = Dictionary(grouping: selection.known, by: \.service)
+        var all = try await health(selection.request, among: selection.lines, call)
+        let listed = selection.request.services
+        if selection.request.isDetailed && selection.known.count > 1 {
+            // An alert about the whole service may be due to another environment.
+            var others = ServiceRequest(
+                grid: selection.request.grid, now: selection.request.now,
+                services: selection.known.filter { listed[$0.key] == nil })
+            (others.isPlain, others.oldest) = (call.isPlain, selection.request.oldest)
+            all += try await health(others, among: selection.lines, call)
+        }
+        let statuses = try await statuses(of: all, selection, call).filter {
+            listed[$0.health.id] != nil
+        }
+        let namesakes = Dictionary(grouping: selection.known.keys, by: \.service)
         var object = JSONObject()
         object.describe(selection.request.grid)
         object.objects("services", statuses) { status, object in
@@ -58,10 +66,19 @@ enum ServiceHealthRoutes {
             object.describe(status, search: id.search(among: namesakes[id.service] ?? []))
         }
         if selection.request.isDetailed {
-            object.objects("namesakes", selection.known.sorted()) { $1.describe($0) }
+            object.objects("namesakes", selection.known.keys.sorted()) { $1.describe($0) }
         }
         object.strings("warnings", Set(call.warnings.take()).sorted())
         return .json(object.closed)
+    }
+
+    private static func health(
+        _ request: ServiceRequest, among lines: CheckedQuery<LogQueryRequest>, _ call: Call
+    ) async throws -> [ServiceHealth] {
+        let (all, statistics) = try await call.queries().health(
+            request, among: lines, over: call.source(countsAsQueried: false), in: call.work)
+        call.warnings.add(statistics.warnings)
+        return all
     }
 
     private static func deployments(_ call: Call) async throws -> Reply {
@@ -110,7 +127,7 @@ enum ServiceHealthRoutes {
                 ServicePresence()
         }
         if wanted != nil { services = services.filter { $0.key.service == name } }
-        let known = Array(services.keys)
+        let known = services
         if let wanted {
             let chosen = choose(wanted, among: services)
             services = services.filter { $0.key == chosen }

@@ -71,8 +71,8 @@ export async function loadHistory(from, to, signal, name) {
 export function withCurrent(episodes, alerts, from, to) {
     const key = (/** @type {Episode} */ {name, namespace, group, labels}) => JSON.stringify([name, namespace, group, ownLabels(labels)]);
     const open = new Set(episodes.filter(({end}) => end === null).map(key));
-    const current = alerts.filter(({state}) => state !== "pending").map(({labels, namespace = "", group = "", activeAt, incident}) =>
-        ({labels, name: labels.alertname, namespace, group, incident, start: instant(activeAt), end: null}));
+    const current = alerts.filter(({state}) => state !== "pending").map(({labels, annotations, namespace = "", group = "", activeAt, incident}) =>
+        ({labels, name: labels.alertname, namespace, group, incident, summary: annotations.summary, start: instant(activeAt), end: null}));
     const firing = new Set(current.map(key)), isPresent = to > nowNanoseconds() - 60n * second;
     const stored = episodes.flatMap((episode) => {
         if (episode.end !== null || !isPresent || firing.has(key(episode))) return [episode];

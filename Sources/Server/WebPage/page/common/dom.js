@@ -36,10 +36,11 @@ export const notice = (text, action, label, isCalm = false) => {
     box.replaceChildren(...(text ? [el("span", {}, text)] : []), ...(action ? [el("button", {type: "button", class: "small", onclick: action}, label)] : []));
 };
 
-const laterSheets = ["dashboards/dashboard", "fields/patterns", "shell/menu", "stats/stats", "later"];
+const laterSheets = ["dashboards/dashboard", "fields/patterns", "lines/trace", "shell/menu", "stats/stats", "later"];
 let laterStyles;
 /**
- * Loads a module on demand, with the styles that the first view does not need.
+ * Loads a module on demand, with the styles that the first view does not need. The module must not await at its top level:
+ * WebKit would let a second import use it too early.
  * @template T
  * @param {() => Promise<T>} load
  * @returns {Promise<T | undefined>} undefined when the server is gone

@@ -111,12 +111,12 @@ const awsSeries = [
     ],
 ];
 
-/** @type {(stored: string[]) => Panel[]} */
+/** @type {(stored: string[]) => Panel[]} a plain search reads no stored series */
 const awsPanels = (stored) =>
     awsSeries.flatMap(([service, prefix, by, charts]) =>
         charts.flatMap(([title, suffix, unit]) => {
             const name = `aws_${prefix}_${suffix}`;
-            const query = `__metric__=${name} | stats avg(value) by ${by}, time()`;
+            const query = `{__metric__="${name}"} | logfmt | stats avg(value) by ${by}, time()`;
             return stored.includes(name) ? { title: `${service}: ${title}`, query, unit } : [];
         }),
     );

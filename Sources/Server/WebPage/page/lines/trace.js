@@ -1,14 +1,11 @@
 // A stack trace, with the application's frames open and those of libraries folded.
 import { el } from "../common/dom.js";
-import { loadStyles } from "../common/styles.js";
 import { appendLine, plural } from "../common/text.js";
 
 /**
  * @typedef {{kind: string, text: string, path?: string, line?: number, function?: string,
  *     place?: string, source?: string}} Part an exception, a frame, or other text
  */
-
-await loadStyles("lines/trace.css");
 
 /** Of a longer run of the application's frames, as in a recursion, only the ends are open. */
 const openFramesMax = 12;

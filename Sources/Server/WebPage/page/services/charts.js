@@ -163,7 +163,7 @@ export function outcomeCharts(subject) {
         {
             title: "Latency (p95)",
             value: timeTaken(outcomes.p95),
-            note: [
+            note: outcomes.p50 != null && [
                 key("c0", `p50 ${timeTaken(outcomes.p50)}`),
                 key("c9", `p99 ${timeTaken(outcomes.p99)}`),
             ],

@@ -9,7 +9,7 @@ import { lasting, nowNanoseconds, second } from "../common/time.js";
 import { quoted } from "../errors/parts.js";
 import { serviceLink } from "./api.js";
 import { deploymentTitle, verdictOf } from "./deployments.js";
-import { firstRows, nameOf, optional, workOf } from "./parts.js";
+import { firstRows, isProduction, nameOf, optional, workOf } from "./parts.js";
 
 /**
  * @typedef {{kind: string, time: bigint, end?: bigint | null, title: string, href: string,
@@ -82,7 +82,12 @@ export async function loadAlerts({ from, to }, signal, problems) {
     );
     /** @type {import("../alerts/api.js").Rule[] | undefined} */
     const rules = overview?.restricted ? undefined : overview?.rules;
-    return { events, rules, isComplete: Boolean(listed && overview) };
+    return {
+        events,
+        rules,
+        isRestricted: Boolean(overview?.restricted),
+        isComplete: Boolean(listed && overview),
+    };
 }
 
 /** @type {(deployment: import("./api.js").Deployment, errors: Group[]) => Event} */
@@ -102,56 +107,82 @@ export function deploymentEvent(deployment, errors) {
 }
 
 /**
- * One event for each service, with its most frequent new error.
+ * One event for each service and environment, with its most frequent new error.
  * @type {(groups: Group[], range: import("./api.js").Range) => Event[]}
  */
 export function errorEvents(groups, { from }) {
-    const added = groups
-        .filter(
-            ({ state, count, firstSeen }) => state === "new" && count && BigInt(firstSeen) >= from,
-        )
-        .sort(
+    /** @type {Map<string, Group[]>} */
+    const byPlace = new Map();
+    for (const group of groups) {
+        if (group.state !== "new" || !group.count || BigInt(group.firstSeen) < from) continue;
+        const isInProduction = group.environments.some(isProduction);
+        const place =
+            group.service + (isInProduction ? "" : ` in ${group.environments.join(", ")}`);
+        byPlace.set(place, [...(byPlace.get(place) ?? []), group]);
+    }
+    return [...byPlace].map(([place, own]) => {
+        const [first, ...others] = own.sort(
             (a, b) =>
                 Number(Boolean(b.exception)) - Number(Boolean(a.exception)) || b.count - a.count,
         );
-    return [...new Set(added.map(({ service }) => service))].map((service) => {
-        const [first, ...others] = added.filter((group) => group.service === service);
         const more = others.length ? `, and ${plural(others.length, "other new error")}` : "";
         return {
             kind: "error",
             time: BigInt(first.firstSeen),
-            title: `${service}: ${shortened(first.template || first.headline || first.title, titleMax)}`,
+            title: `${place}: ${shortened(first.template || first.headline || first.title, titleMax)}`,
             detail: plural(first.count, "time") + more,
             href: linkTo("error", { term: first.term, ...rangeState() }),
-            services: [service],
+            services: [first.service],
         };
     });
 }
 
+/** @param {number[]} counts */
+const sum = (counts) => counts.reduce((total, count) => total + count, 0);
+
 /**
- * The worst step of each service whose requests failed without an alert.
+ * The steps around a service's worst one in which unusually many of its requests failed.
+ * @param {import("./api.js").Service} service
+ */
+function worstPeriod({ failureSteps = [], outcomeSteps = [] }) {
+    const rates = outcomeSteps.map((count, index) => (count ? failureSteps[index] / count : 0));
+    const usual = [...rates].sort((a, b) => a - b)[Math.floor(rates.length / 2)];
+    const isHigh = (/** @type {number} */ index) => rates[index] >= burst.rate + usual * 2;
+    const worst = failureSteps.indexOf(Math.max(...failureSteps));
+    let [first, end] = [worst, worst + 1];
+    while (isHigh(first - 1)) first--;
+    while (isHigh(end)) end++;
+    const [failures, outcomes] = [failureSteps, outcomeSteps].map((steps) =>
+        sum(steps.slice(first, end)),
+    );
+    return isHigh(worst) && failures >= burst.failures ? { first, end, failures, outcomes } : null;
+}
+
+/**
+ * The worst period of each service whose requests failed without an alert.
  * @type {(health: import("./api.js").Health, alerts: Event[]) => Event[]}
  */
 export function failureEvents({ services, origin, stepSeconds }, alerts) {
     const step = BigInt(stepSeconds) * second;
     return services.flatMap((service) => {
-        const { failureSteps = [], outcomeSteps = [], failures, outcomes } = service;
-        const count = Math.max(0, ...failureSteps);
-        const index = failureSteps.indexOf(count);
-        const rate = count / outcomeSteps[index];
-        const usual = (failures - count) / (outcomes - outcomeSteps[index] || 1);
-        if (count < burst.failures || rate < burst.rate + usual * 2) return [];
-        const time = BigInt(origin) + BigInt(index) * step;
-        const isReported = alerts.some(
-            (alert) => alert.time < time + step && (alert.end ?? time) >= time,
+        const period = worstPeriod(service);
+        if (!period || service.state === "failing") return [];
+        const [from, to] = [period.first, period.end].map(
+            (index) => BigInt(origin) + BigInt(index) * step,
         );
-        if (isReported || service.state === "failing") return [];
+        const isReported = alerts.some(
+            ({ id, time, end, services }) =>
+                (id || services.includes(service.service)) && time < to && (end ?? to) >= from,
+        );
+        if (isReported) return [];
+        const place = isProduction(service.environment) ? "" : ` in ${service.environment}`;
+        const total = plural(period.outcomes, workOf(service));
         return {
             kind: "failures",
-            time,
-            title: `${nameOf(service)}: ${number(count)} of ${plural(outcomeSteps[index], workOf(service))} failed`,
-            detail: `within ${lasting(step)}, without an alert`,
-            href: serviceLink(service, { from: time - step, to: time + 2n * step }),
+            time: from,
+            title: `${nameOf(service)}${place}: ${number(period.failures)} of ${total} failed`,
+            detail: `within ${lasting(to - from)}, without an alert`,
+            href: serviceLink(service, { from: from - step, to: to + step }),
             services: [service.service],
         };
     });

@@ -17,8 +17,8 @@ import {
     failureEvents,
     loadAlerts,
 } from "./events.js";
-import { isTroubled, nameOf, optional, section, styles } from "./parts.js";
-import { isProduction, serviceTables } from "./table.js";
+import { distinct, isProduction, isTroubled, nameOf, optional, section, styles } from "./parts.js";
+import { serviceTables } from "./table.js";
 
 /**
  * @typedef {import("./api.js").Service} Service
@@ -28,6 +28,7 @@ import { isProduction, serviceTables } from "./table.js";
 const eventsAtFirst = 5;
 const errorsMax = 200;
 const causesMax = 2;
+const examinedMax = 3;
 /** Fewer services need no filter. */
 const filteredFrom = 12;
 const pollMilliseconds = 2000;
@@ -147,6 +148,26 @@ async function awaitFirstLine({ signal, refresh }) {
     signal.addEventListener("abort", () => clearInterval(timer));
 }
 
+/**
+ * Only a look at one service finds the versions that it has changed without a start line.
+ * @param {Service[]} services the worst first
+ * @param {import("./api.js").Deployment[]} listed
+ * @param {import("./api.js").Range} shown
+ * @param {AbortSignal} signal
+ */
+async function withVersionChanges(services, listed, shown, signal) {
+    const started = new Set(listed.map(keyOf));
+    const examined = services
+        .filter((service) => service.version && (service.failures || started.has(keyOf(service))))
+        .slice(0, examinedMax);
+    const found = await Promise.all(
+        examined.map(({ labels }) => loadDeployments(shown, signal, labels)),
+    );
+    const replaced = new Set(examined.map(keyOf));
+    const others = listed.filter((deployment) => !replaced.has(keyOf(deployment)));
+    return [...others, ...found.flatMap(({ deployments }) => deployments)];
+}
+
 /** @param {import("../app.js").Context} context */
 export async function showPage(context) {
     const { box, state, signal } = context;
@@ -167,26 +188,25 @@ export async function showPage(context) {
     if (!health.services.length && !health.warnings.length && !alerts.events.length) {
         return awaitFirstLine(context);
     }
-    const deployments = changes?.deployments ?? [];
+    let deployments = changes?.deployments ?? [];
     const versions = new Map([...deployments].reverse().map((each) => [keyOf(each), each.version]));
     for (const service of health.services) service.version ||= versions.get(keyOf(service)) ?? "";
     const groups = errors?.groups ?? [];
     const unseen = (errors?.counts.new ?? 0) + (errors?.counts.returned ?? 0);
     if (errors) showUnseen(unseen);
     const open = alerts.events.filter(({ end }) => end === null);
-    const past = [
-        ...alerts.events.filter(({ end }) => end !== null),
-        ...deployments.map((deployment) => deploymentEvent(deployment, groups)),
-        ...failureEvents(health, alerts.events),
-        ...errorEvents(groups, { from, to }),
-    ];
-    const warnings = new Set([...health.warnings, ...problems]);
-    const remarks = (changes?.warnings ?? []).filter((text) => !warnings.has(text));
+    const ended = alerts.events.filter(({ end }) => end !== null);
+    const others = [...failureEvents(health, alerts.events), ...errorEvents(groups, { from, to })];
+    const warnings = distinct([...health.warnings, ...problems]);
+    const remarks = distinct([...warnings, ...(changes?.warnings ?? [])]).slice(warnings.length);
+    if (alerts.isRestricted) remarks.push("Alerts about streams that you may not read are hidden.");
     const isCertain = alerts.isComplete && !health.warnings.length;
     const isDay = state.from === null && state.typed === "24h";
     const nothing = el("p", {}, "No incident, deployment or new error.");
     const [top, history] = [el("div", {}), el("div", {})];
     function showEvents() {
+        const deployed = deployments.map((deployment) => deploymentEvent(deployment, groups));
+        const past = [...ended, ...deployed, ...others];
         top.replaceChildren(banner(health.services, open, unseen, isCertain));
         history.replaceChildren(...(past.length ? eventList(past, eventsAtFirst) : [nothing]));
     }
@@ -195,7 +215,7 @@ export async function showPage(context) {
         "div",
         { class: "services" },
         top,
-        [...warnings].map((text) => problem(text)),
+        warnings.map((text) => problem(text)),
         cautions(alerts.rules, reported?.agents ?? []),
         section(
             isDay ? "Since yesterday" : "In this range",
@@ -207,8 +227,16 @@ export async function showPage(context) {
     );
     box.replaceChildren(page);
     byId("result").classList.remove("stale");
-    const explained = [...open, ...past].filter(({ id }) => id).slice(0, causesMax);
-    // The incident's page reports a failure to find the cause.
-    await Promise.allSettled(explained.map((event) => addCause(event, signal)));
-    if (explained.length && !history.querySelector("[data-busy]")) showEvents();
+    const explained = [...open, ...ended].filter(({ id }) => id).slice(0, causesMax);
+    const before = JSON.stringify([deployments, explained.map(({ detail }) => detail)]);
+    // The pages of the incident and of the service report a failure to find these.
+    await Promise.allSettled([
+        ...explained.map((event) => addCause(event, signal)),
+        withVersionChanges(health.services, deployments, { from, to }, signal).then((all) => {
+            deployments = all;
+        }),
+    ]);
+    const isChanged =
+        JSON.stringify([deployments, explained.map(({ detail }) => detail)]) !== before;
+    if (isChanged && !history.querySelector("[data-busy]")) showEvents();
 }

@@ -18,6 +18,7 @@ import {
 } from "./operations.js";
 import {
     deliveryNotes,
+    distinct,
     kindNames,
     nameOf,
     optional,
@@ -208,12 +209,12 @@ export async function showPage(context) {
                   section("Volume", null, el("div", { class: "charts" }, volumeChart(subject))),
           ];
     if (signal.aborted) return;
-    const warnings = new Set([...health.warnings, ...(changes?.warnings ?? []), ...problems]);
+    const warnings = distinct([...health.warnings, ...(changes?.warnings ?? []), ...problems]);
     const page = el(
         "div",
         { class: "services" },
         heading(subject),
-        [...warnings].map((text) => problem(text)),
+        warnings.map((text) => problem(text)),
         el("div", { class: "charts" }, outcomeCharts(subject)),
         details,
     );

@@ -31,6 +31,10 @@ const stateNames = {
 /** @type {Record<string, string>} */
 export const kindNames = { load_balancer: "load balancer", distribution: "CloudFront" };
 
+/** @param {string} environment any name is taken for production, unless it says otherwise */
+export const isProduction = (environment) =>
+    !/stag|dev|test|qa|uat|preview|review|sandbox|local|(pre|non)[-_]?prod/i.test(environment);
+
 /** @param {Service} service */
 export const isTroubled = ({ state }) => state !== "ok" && state !== "quiet";
 
@@ -178,3 +182,8 @@ export function firstRows(list, items, row, count) {
     const button = el("button", { type: "button", class: "quiet more", onclick }, text);
     return items.length > count ? button : "";
 }
+
+/** @param {string[]} texts requests that were sent together state the same with other times */
+export const distinct = (texts) => [
+    ...new Map(texts.map((text) => [text.replace(/\d/g, ""), text])).values(),
+];

@@ -9,6 +9,7 @@ import {
     counted,
     deliveryNotes,
     firstRows,
+    isProduction,
     kindNames,
     nameOf,
     outcomeCells,
@@ -23,10 +24,6 @@ import {
 
 const rowsAtFirst = 100;
 const heads = ["Service", "Traffic", "Failure rate", "p95", "Version", "New errors", "Last line"];
-
-/** @param {string} environment any name is taken for production, unless it says otherwise */
-export const isProduction = (environment) =>
-    !/stag|dev|test|qa|uat|preview|review|sandbox|local|(pre|non)[-_]?prod/i.test(environment);
 
 /** @type {(service: Service, range: Range) => HTMLElement[]} */
 function metricCells(service, range) {
@@ -80,10 +77,7 @@ function row(service, range) {
 /** @type {(services: Service[], range: Range) => unknown[]} the services come worst first */
 export function serviceTables(services, range) {
     const environments = [...new Set(services.map(({ environment }) => environment))].sort(
-        (a, b) =>
-            Number(isProduction(b)) - Number(isProduction(a)) ||
-            Number(!a) - Number(!b) ||
-            a.localeCompare(b),
+        (a, b) => Number(isProduction(b)) - Number(isProduction(a)) || Number(!a) - Number(!b),
     );
     return environments.map((name) => {
         const own = services.filter(({ environment }) => environment === name);

@@ -24,6 +24,13 @@ const ruleName = (service, pattern) =>
 /** @type {(tenant: string, rule: string) => string} */
 const overrides = (tenant, rule) => `overrides:\n  ${JSON.stringify(tenant)}:\n    ingest_rules:\n${rule.trimEnd().replace(/^/gm, "      ")}\n`;
 
+/** @type {(tenant: string, selector: string, signal: AbortSignal) => Promise<number>} the lines that count in a failure rate */
+async function countOutcomes(tenant, selector, signal) {
+    const form = {query: `${selector} | outcomes | operation_kind!="probe" | stats count()`, since: "24h"};
+    const {rows} = await (await send("sigyn/api/v1/stats", {form, signal, more: {...incidental, "X-Scope-OrgID": tenant}})).json();
+    return rows[0]?.values[0] ?? 0;
+}
+
 /** @param {Preview} preview */
 function effect({selected, saved, levels, examples, warnings = []}) {
     const counts = Object.entries(levels).sort((a, b) => b[1] - a[1]);
@@ -46,6 +53,8 @@ export function openRulePreview({tenant, service, selector, ruleSelector, patter
     const result = el("div", {class: "backtest", "aria-live": "polite"}), yaml = el("pre", {});
     const copyButton = el("button", {type: "button", onclick: () => copy(yaml.textContent, "Rule copied")}, "Copy rule");
     const apply = el("button", {class: "strong"}, "Apply"), problem = el("p", {class: "wrong", role: "alert"});
+    const skew = el("input", {type: "checkbox", required: true}), skewText = el("span", {});
+    const skewBox = el("label", {class: "wrong skew"}, skew, skewText);
     let request = new AbortController(), timer = 0;
     const affected = new Check();
     const chosenSelector = () => (levels.value === "keep" ? ruleSelector : selector);
@@ -69,7 +78,9 @@ export function openRulePreview({tenant, service, selector, ruleSelector, patter
         try {
             /** @type {Preview} */
             const response = await (await send("sigyn/api/v1/ingest_rules/preview", {form, signal, more: {...incidental, "X-Scope-OrgID": tenant}})).json();
-            result.replaceChildren(...effect(response));
+            const outcomes = await countOutcomes(tenant, form.selector, signal);
+            skewText.textContent = ` ${number(outcomes)} of these lines are requests or jobs. Without them, the failure rate of ${service} will be wrong, and its alerts may page or stay silent. I accept that.`;
+            result.replaceChildren(...effect(response), outcomes && mayApply ? skewBox : "");
             yaml.textContent = overrides(tenant, response.rule);
             copyButton.disabled = apply.disabled = false;
         } catch (error) {
@@ -94,7 +105,7 @@ export function openRulePreview({tenant, service, selector, ruleSelector, patter
         try {
             await change(tenant, "ingest_rules", {form: definition()});
             box.close();
-            toast("The rule applies to new lines");
+            toast("The rule applies to new lines within seconds");
         } catch (error) {
             problem.textContent = /** @type {Error} */ (error).message;
         }
@@ -106,7 +117,7 @@ export function openRulePreview({tenant, service, selector, ruleSelector, patter
         clearTimeout(timer);
     }
 
-    const form = el("form", {class: "alert-form", onsubmit, oninput: () => schedule(typingMilliseconds)},
+    const form = el("form", {class: "alert-form", onsubmit, oninput: (/** @type {Event} */ {target}) => target === skew || schedule(typingMilliseconds)},
         el("div", {class: "inputs"}, el("label", {}, "Action", rate), el("label", {}, "Keep together by field", field), el("label", {}, "Warnings and errors", levels)),
         affected.box, result,
         el("details", {open: !mayApply}, el("summary", {}, "As a rule for the overrides file"), yaml, copyButton),

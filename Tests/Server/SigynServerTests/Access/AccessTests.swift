@@ -111,7 +111,8 @@ import Testing
                     let changed = [
                         "/rules/", "/recommended", "/alerts/rule", "/silences", "v1/receivers", "/searches", "/dashboards", "/errors/",
                     ]
-                    let isChange = method != .get && changed.contains { path.contains($0) } && !path.hasSuffix("/blindness")
+                    let isOfReaders = path.hasSuffix("/blindness") || path.hasSuffix("/errors/seen")
+                    let isChange = method != .get && changed.contains { path.contains($0) } && !isOfReaders
                     let needed = isChange ? .rules : requirement
                     #expect(refused == !may.contains(needed), "\(method) \(path) as \(token)")
                 }

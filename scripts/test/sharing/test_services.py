@@ -104,9 +104,10 @@ class ServicesTest(SharingTest):
         for name, text in texts.items():
             lines = [(self.now - at, {"service": name}, text) for at in range(1500)]
             client.push(lines).checked("the push")
+        client.push([(self.now - 3 * HOUR, {"service": "node"}, "Server started on port 80")])
         found = client.get(DEPLOYMENTS, since="24h")
         self.assertEqual(
-            [each["name"] for each in found["deployments"]], ["chatty", "api", "catalog"]
+            [each["name"] for each in found["deployments"]], ["chatty", "api", "catalog", "node"]
         )
         self.assertIn("chatty has logged many starts", found["warnings"][0])
 

@@ -31,23 +31,11 @@ public struct Deployment: Sendable {
 /// Finds the deployments of a ``ServiceRequest``: in start lines, and for a detailed request also
 /// in the versions that ordinary lines state.
 struct DeploymentFinder {
-    private static let startLinesMax = 1000
     private static let comparedMax = 5
     private static let comparedTime = 15 * ServiceGrid.minute
     /// Starts that are closer to each other are one deployment.
     private static let rolloutTime = 2 * ServiceGrid.minute
     private static let versionsMax = 50
-    /// Each phrase is literal, so that the indexes prune the blocks without one.
-    private static let startPhrases = [
-        "listening on", "listening at", "server started", "server running", "server is running",
-        "startup complete", "application started", "booted rails", "booting sidekiq",
-        "ready to accept", "ready to handle", "start worker processes", "running on http",
-        #"started \w+ in \d"#, #"starting \S+ (v|version )?\d+\.\d"#, #"ready version="#,
-    ]
-
-    /// Requests and libpq's advice have such phrases too, and an outage logs them by the thousand.
-    private static let otherPhrases = ["HTTP/", "Is the server running"]
-    private static let pagesMax = 3
 
     let request: ServiceRequest
     let context: QueryContext
@@ -88,43 +76,8 @@ struct DeploymentFinder {
         return Deployment.Period(time: time, outcomes: series[Labels()] ?? OutcomeSeries(steps: 0))
     }
 
-    private func startLines() async throws(QueryError) -> [TailLine] {
-        func filter(_ phrases: [String], _ operation: LineFilter.Operation) -> Stage {
-            let pattern = "(?i)" + phrases.joined(separator: "|")
-            return .lineFilter(
-                LineFilter(operation: operation, alternatives: [.text(Array(pattern.utf8))]))
-        }
-        let stages = [filter(Self.startPhrases, .matches), filter(Self.otherPhrases, .notMatches)]
-        var services = request.services.keys.filter { $0.kind == .service }
-        var time = request.grid.time
-        var lines: [TailLine] = []
-        for _ in 0..<Self.pagesMax where !services.isEmpty {
-            let matchers =
-                services.count == 1
-                ? services[0].matchers : [Matcher(services: services.map(\.service))]
-            let query = LogQuery(matchers: matchers, stages: stages)
-            var page: [TailLine] = []
-            try await context.forEachResult(
-                of: [LogQueryRequest(query: query, time: time, limit: Self.startLinesMax)]
-            ) { page = $1 }
-            lines += page
-            guard page.count == Self.startLinesMax else { return lines }
-            time.end = page.map(\.entry.time).min() ?? time.start
-            // A service that repeats such a line must not hide the deployments of the others.
-            let counts = Dictionary(grouping: page) { $0.labels[ErrorLabel.service] ?? "" }
-            for (name, own) in counts where own.count > Self.startLinesMax / 4 {
-                services.removeAll { $0.service == name }
-                context.warn("\(name) has logged many starts, so its earlier ones are not listed")
-            }
-        }
-        if !services.isEmpty {
-            context.warn("there were many starts, so the earlier deployments are not listed")
-        }
-        return lines
-    }
-
     private func starts() async throws(QueryError) -> [Deployment] {
-        let lines = try await startLines()
+        let lines = try await StartLineSearch(request: request, context: context).run()
         var found: [ServiceID: [(deployment: Deployment, lastStart: Timestamp)]] = [:]
         for line in lines.sorted(by: { $0.entry.time < $1.entry.time }) {
             let (id, summary) = (ServiceID(ofStream: line.labels), line.summary)

@@ -108,12 +108,13 @@ class ErrorGroupsTest(SharingTest):
     def test_new_depends_on_the_environment_and_not_on_the_range(self):
         self.start()
         self.push([COLD], 2 * DAY, env="staging")
-        self.push([COLD], 3 * HOUR, deployment_environment="production")
+        self.assertEqual(self.change("POST", "seen", *self.listed("term", since="168h")), 204)
         for name in "staging", "production":
-            self.push([COLD], MINUTE, env=name)
+            self.push([COLD], env=name)
+        end = time.time_ns() + MINUTE
         for since in "1h", "168h":
-            self.assertEqual(self.listed("newIn", since=since, state="new"), [["production"]])
-            self.assertEqual(self.listed("state", since=since, query="env=staging"), ["known"])
+            self.assertEqual(self.listed("newIn", since=since, end=end, state="new"), [["production"]])
+            self.assertEqual(self.listed("state", since=since, end=end, query="env=staging"), ["known"])
 
     def test_arguments_in_quoted_code_are_not_facts(self):
         self.start()
@@ -121,6 +122,7 @@ class ErrorGroupsTest(SharingTest):
         self.push([crash("cart").replace("price(item)", call)])
         (term,) = self.listed("term")
         affected = self.client.get(ERRORS + "/group", group=term)["affected"]
+        del affected["messages"]
         values = [value["value"] for tally in affected.values() for value in tally["values"]]
         self.assertEqual(values, ["/cart/:id"])
 
@@ -219,7 +221,7 @@ class ErrorGroupsTest(SharingTest):
         term, sibling = self.listed("term", end=time.time_ns() - 89 * DAY, since="96h")
         page = self.client.get(ERRORS + "/group", group=term)
         members = ("count", "firstVersion", "lastVersion", "state")
-        self.assertEqual([page["group"][name] for name in members], [3, "1", "2", "known"])
+        self.assertEqual([page["group"][name] for name in members], [3, "1", "2", "new"])
         self.assertEqual([variant["term"] for variant in page["variants"]], [sibling])
         affected = {
             kind: {value["value"]: value["count"] for value in tally["values"]}
@@ -231,6 +233,7 @@ class ErrorGroupsTest(SharingTest):
             "hosts": {"a": 1, "b": 2},
             "users": {"7": 2},
             "versions": {"1": 1, "2": 2},
+            "messages": {"KeyError: 'blue'": 3},
             "environments": {},
         }
         self.assertEqual(affected, expected)

@@ -130,7 +130,7 @@ class ErrorTrackingTest(SharingTest):
         self.push("shop", ["ERROR the cache is cold"], MINUTE)
         self.logq("rules", "load", self.rules)
         ((term, state),) = self.listed("term", "state")
-        self.assertEqual(state, "known")
+        self.assertEqual(state, "new")
         self.logq("errors", "--resolve", term)
         self.push("shop", ["ERROR the cache is cold"], 2 * MINUTE)
         self.assertEqual((self.listed("state"), self.new_errors()), ([("resolved",)], []))
@@ -146,7 +146,7 @@ class ErrorTrackingTest(SharingTest):
         self.client = User(self.node())
         self.assertEqual(self.listed("state"), [("returned",), ("new",)])
         self.client.send("DELETE", SIGYN + "errors/resolution", group=term).checked("reopening")
-        self.assertEqual(self.listed("state"), [("new",), ("known",)])
+        self.assertEqual(self.listed("state"), [("new",), ("new",)])
 
     def test_new_errors_do_not_displace_a_return(self):
         self.start()
@@ -220,9 +220,9 @@ class ErrorTrackingTest(SharingTest):
         self.push("worker", ["ERROR no lock version=1"], MINUTE, service_version="7")
         expected = [
             ("worker", "new", 1, str(self.now - MINUTE), "7"),
-            ("api", "known", 2, str(self.now - 90 * DAY), "2.0"),
+            ("api", "new", 2, str(self.now - 90 * DAY), "2.0"),
         ]
-        self.assertEqual(
+        self.assertCountEqual(
             self.listed("service", "state", "count", "firstSeen", "firstVersion"), expected
         )
 

@@ -77,6 +77,8 @@ class LocalFilesTest(ProcessTest):
                     row["timestamp"] = row["timestamp"][:19]
                 # Locally, the programs of syslog lines are services.
                 row["term"] = row.get("term", "").partition("@")[0]
+                # Only a server knows whether somebody has seen an error.
+                row.pop("state", None)
             return sorted(map(json.dumps, found))
 
         hour = ["--from", "2026-08-20T10:05:00Z", "--to", "2026-08-20T10:20:00Z"]

@@ -9,11 +9,14 @@ struct StartLineSearch {
     private static let pagesMax = 3
     /// Each is literal and has a rare word, so that the indexes prune the blocks without one.
     private static let rarePhrases = [
-        "listening on", "listening at", "startup complete", "booted rails", "booting sidekiq",
+        "listening on", "listening at", "startup complete", "booting sidekiq",
+        "application in production environment",
         "ready to accept", "ready to handle", "start worker processes", "ready version=",
     ]
     /// Some services log such a word with each request, as Rails does.
-    private static let commonWords = ["started", "starting", "running"]
+    private static let commonWords = [
+        "started", "starting", "server running", "server is running", "running on http",
+    ]
     private static let commonPhrases = [
         "server started", "server running", "server is running", "application started",
         "running on http", #"started \w+ in \d"#, #"starting \S+ (v|version )?\d+\.\d"#,

@@ -113,8 +113,12 @@ class ErrorGroupsTest(SharingTest):
             self.push([COLD], env=name)
         end = time.time_ns() + MINUTE
         for since in "1h", "168h":
-            self.assertEqual(self.listed("newIn", since=since, end=end, state="new"), [["production"]])
-            self.assertEqual(self.listed("state", since=since, end=end, query="env=staging"), ["known"])
+            self.assertEqual(
+                self.listed("newIn", since=since, end=end, state="new"), [["production"]]
+            )
+            self.assertEqual(
+                self.listed("state", since=since, end=end, query="env=staging"), ["known"]
+            )
 
     def test_arguments_in_quoted_code_are_not_facts(self):
         self.start()

@@ -5,7 +5,7 @@ import { problem, quoted } from "../errors/parts.js";
 import { showAlert } from "./alert.js";
 import { alertLink, get, instant, ownLabels } from "./api.js";
 import { section } from "./evidence.js";
-import { timeText } from "./status.js";
+import { roughly, timeText } from "./status.js";
 
 /**
  * @typedef {{state: "firing" | "resolved" | "event", labels: import("./api.js").Labels,
@@ -74,5 +74,8 @@ export async function showPage(context) {
         labels: ownLabels(labels),
         at: Number(instant(activeAt) / second),
     };
-    await showAlert({ ...context, state: first }, { section: box, cause: incident.cause });
+    const [start, end] = [incident.startsAt, incident.endsAt ?? incident.startsAt].map(instant);
+    const times =
+        incident.endsAt && `lasted ${timeText(start)} – ${timeText(end)} (${roughly(end - start)})`;
+    await showAlert({ ...context, state: first }, { section: box, cause: incident.cause, times });
 }

@@ -92,8 +92,9 @@ function remarks(subject) {
 /**
  * @param {Subject} subject
  * @param {bigint} [lastLine] of an alert about too few lines
+ * @param {string} [times] those of its incident once that is over, which the notifications and the home page state
  */
-export function status(subject, lastLine) {
+export function status(subject, lastLine, times) {
     const { name, labels, alert, episode } = subject;
     const { service_name: service, ...others } = labels;
     const state = stateOf(subject);
@@ -102,7 +103,7 @@ export function status(subject, lastLine) {
         : [episode?.summary && `When it fired: ${episode.summary}`];
     const facts = [
         el("span", { class: `pill ${state}` }, state),
-        el("span", {}, timeline(subject, lastLine)),
+        el("span", {}, (!subject.alert && times) || timeline(subject, lastLine)),
         labelTerms(others).map((text) => quoted("span", { class: "label" }, text)),
     ];
     return [

@@ -172,7 +172,9 @@ export function failureEvents({ services, origin, stepSeconds }, alerts) {
         );
         const isReported = alerts.some(
             ({ id, time, end, services }) =>
-                (id || [service.service, ""].includes(services[0])) && time < to && (end ?? to) >= from,
+                (id || [service.service, ""].includes(services[0])) &&
+                time < to &&
+                (end ?? to) >= from,
         );
         if (isReported) return [];
         const place = isProduction(service.environment) ? "" : ` in ${service.environment}`;

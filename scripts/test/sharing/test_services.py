@@ -99,17 +99,20 @@ class ServicesTest(SharingTest):
         self.assertEqual([catalog["version"], catalog["after"]["failures"]], ["8", 0])
 
     def test_lines_that_resemble_starts_hide_no_deployment(self):
-        client = self.filled(self.node())
+        node = self.node()
+        client = self.filled(node)
         texts = {"chatty": "listening on the queue", "db": "Is the server running on that host?"}
         for name, text in texts.items():
             lines = [(self.now - at, {"service": name}, text) for at in range(1500)]
             client.push(lines).checked("the push")
-        client.push([(self.now - 3 * HOUR, {"service": "node"}, "Server started on port 80")])
+        rails = [(self.now - at, {"service": "node"}, 'Started GET "/"') for at in range(1500)]
+        client.push([*rails, (self.now - 3 * HOUR, {"service": "node"}, "Server started on :80")])
         found = client.get(DEPLOYMENTS, since="24h")
         self.assertEqual(
             [each["name"] for each in found["deployments"]], ["chatty", "api", "catalog", "node"]
         )
-        self.assertIn("chatty has logged many starts", found["warnings"][0])
+        client.flush()
+        self.assertEqual(client.get(DEPLOYMENTS, since="24h"), found)
 
     def test_readers_and_tenants_see_only_their_services(self):
         self.set_credentials(tester={"selectors": ['{env="staging"}']})

@@ -1,8 +1,7 @@
-import LineReading
-import LineStages
 import LogEngine
 import LogModel
 import LogQL
+import LogScan
 
 /// A new version of a service, or a start of one that states no version.
 public struct Deployment: Sendable {
@@ -33,8 +32,7 @@ public struct Deployment: Sendable {
 struct DeploymentFinder {
     private static let comparedMax = 5
     private static let comparedTime = 15 * ServiceGrid.minute
-    /// Starts that are closer to each other are one deployment.
-    private static let rolloutTime = 2 * ServiceGrid.minute
+    private static let deploymentBytes = 512
     private static let versionsMax = 50
 
     let request: ServiceRequest
@@ -46,7 +44,7 @@ struct DeploymentFinder {
         if request.isDetailed, let (id, presence) = request.services.first {
             let versions = try await statedVersions(of: id, lastLine: presence.lastLine)
             all.removeAll { start in
-                versions.contains { abs($0.time - start.time) <= Self.rolloutTime }
+                versions.contains { abs($0.time - start.time) <= StartHistory.rolloutTime }
             }
             all = (all + versions).sorted { $0.time > $1.time }
         }
@@ -77,40 +75,37 @@ struct DeploymentFinder {
     }
 
     private func starts() async throws(QueryError) -> [Deployment] {
-        let lines = try await StartLineSearch(request: request, context: context).run()
-        var found: [ServiceID: [(deployment: Deployment, lastStart: Timestamp)]] = [:]
-        for line in lines.sorted(by: { $0.entry.time < $1.entry.time }) {
-            let (id, summary) = (ServiceID(ofStream: line.labels), line.summary)
-            guard request.services[id] != nil, summary.exception == nil else { continue }
-            let version =
-                line.applicationVersion ?? ApplicationVersion.mentioned(in: summary.headline) ?? ""
-            var own = found[id] ?? []
-            if own.last.map({ line.entry.time - $0.lastStart > Self.rolloutTime }) ?? true {
-                var deployment = Deployment(service: id, time: line.entry.time)
-                deployment.headline = summary.headline
-                deployment.previousVersion = own.last?.deployment.version ?? ""
-                own.append((deployment, line.entry.time))
+        let services = request.services.keys.filter { $0.kind == .service }
+        if services.isEmpty { return [] }
+        let matchers =
+            services.count == 1
+            ? services[0].matchers : [Matcher(services: services.map(\.service))]
+        var found: [ServiceID: StartHistory] = [:]
+        try await context.forEachStartList(matching: matchers, in: request.grid.time) {
+            (list, streams) throws(QueryError) in
+            let wordings = list.texts.map(StartHistory.wording)
+            var byService: [ServiceID: [StartList.Start]] = [:]
+            for (stream, starts) in Dictionary(grouping: list.starts, by: \.stream).sorted(by: {
+                streams[$0.key] < streams[$1.key]
+            }) {
+                byService[ServiceID(ofStream: streams[stream]), default: []] += starts
             }
-            let last = own.count - 1
-            own[last].lastStart = line.entry.time
-            if Self.wording(summary.headline) == Self.wording(own[last].deployment.headline) {
-                own[last].deployment.starts += 1
+            for (id, starts) in byService where request.services[id] != nil {
+                var history = found.removeValue(forKey: id) ?? StartHistory(of: id)
+                let before = history.deployments.count
+                for start in starts.sorted(by: { $0.time < $1.time }) {
+                    history.add(
+                        at: start.time, headline: list.texts[start.headline],
+                        wording: wordings[start.headline], version: list.texts[start.version])
+                }
+                try context.reserve(Self.deploymentBytes * (history.deployments.count - before))
+                found[id] = history
             }
-            if own[last].deployment.version.isEmpty && !version.isEmpty {
-                own[last].deployment.version = version
-                own[last].deployment.isRollback =
-                    version != own[last].deployment.previousVersion
-                    && own.dropLast().contains { $0.deployment.version == version }
-            }
-            found[id] = own
         }
-        return found.values.joined().map(\.deployment).sorted {
+        return found.values.flatMap(\.deployments).sorted {
             ($1.time, $0.service) < ($0.time, $1.service)
         }
     }
-
-    /// The same in each process that logs a line.
-    private static func wording(_ headline: String) -> String { headline.filter(\.isLetter) }
 
     /// A version begins with its first lines, and again when it outlasts the one that replaced it.
     private func statedVersions(of id: ServiceID, lastLine: Timestamp) async throws(QueryError)

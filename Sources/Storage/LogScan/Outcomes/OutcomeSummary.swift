@@ -1,7 +1,7 @@
 import LogModel
 
 /// The requests and jobs of a segment: their counts and durations for each stream, name, outcome
-/// and minute (docs/format/outcome-summary.md).
+/// and minute. It also has the starts of services (docs/format/outcome-summary.md).
 public struct OutcomeSummary: Sendable, Equatable {
     /// What the cells of one series have in common, besides their name.
     public struct Key: Sendable, Equatable {
@@ -58,12 +58,14 @@ public struct OutcomeSummary: Sendable, Equatable {
     public var cells: [Cell] = []
     /// The encoded histograms.
     public var bins: [UInt8] = []
+    public var startList = StartList()
 
     public init() {}
 
     public var memoryBytes: Int {
         let seriesBytes = series.count * MemoryLayout<Series>.stride + names.memoryBytes
         return seriesBytes + cells.count * MemoryLayout<Cell>.stride + bins.count
+            + startList.memoryBytes
     }
 
     /// - Parameter choose: returns the new number of a stream, and a time that the slots have to
@@ -74,6 +76,7 @@ public struct OutcomeSummary: Sendable, Equatable {
         var selected = self
         selected.series = []
         selected.names = ByteTexts()
+        selected.startList = startList.selecting(choose)
         for (number, var kept) in series.enumerated() {
             guard let (stream, time) = choose(kept.key.stream) else { continue }
             kept.key.stream = stream

@@ -18,6 +18,7 @@ public struct OutcomeSummaryBuilder: Sendable {
     private static let nameBytesMax = 1024
     private static let openRowsMax = 1 << 16
 
+    public var starts = StartListBuilder()
     /// By series, as are `names` and `lastOpenRows`.
     private var keys: [Key] = []
     private var names = ByteTexts()
@@ -38,7 +39,7 @@ public struct OutcomeSummaryBuilder: Sendable {
 
     public var memoryBytes: Int {
         let cellBytes = cells.count * (MemoryLayout<OutcomeSummary.Cell>.stride + 8)
-        return 64 * keys.count + names.memoryBytes + cellBytes + bins.count
+        return 64 * keys.count + names.memoryBytes + cellBytes + bins.count + starts.memoryBytes
     }
 
     public mutating func add(
@@ -58,6 +59,7 @@ public struct OutcomeSummaryBuilder: Sendable {
     }
 
     public mutating func add(_ other: OutcomeSummary) {
+        starts.add(other.startList)
         let shift = UInt32(bins.count)
         bins += other.bins
         for (place, series) in other.series.enumerated() {
@@ -176,6 +178,8 @@ public struct OutcomeSummaryBuilder: Sendable {
             }
             names.withBytes(series) { writer.endSeries(keys[series], name: $0) }
         }
-        return writer.summary
+        var summary = writer.summary
+        summary.startList = starts.finish()
+        return summary
     }
 }

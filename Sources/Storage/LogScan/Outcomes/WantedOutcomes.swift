@@ -6,6 +6,8 @@ public struct WantedOutcomes: Sendable {
     public var accepts: @Sendable (_ stream: Labels, TimeRange) -> Bool
     public var readsNames: Bool
     public var readsDurations = false
+    /// Whether it reads the starts instead of the requests and jobs.
+    public var readsStarts = false
     /// Returns the last time that the query cannot tell from a given one.
     public var stepEnd: @Sendable (Timestamp) -> Timestamp = { _ in .max }
 
@@ -23,6 +25,11 @@ public struct WantedOutcomes: Sendable {
     public func divide(
         _ summary: OutcomeSummary, streams: [(stream: Int, time: TimeRange)?]
     ) -> (served: OutcomeSummary, unserved: [Int: [TimeRange]]) {
+        if readsStarts {
+            var served = OutcomeSummary()
+            served.startList = summary.startList.selecting { streams[$0] }
+            return (served, [:])
+        }
         var overflowing: [Int: Set<MinuteSlot>] = [:]
         for series in summary.series where readsNames && series.key.isOverflow {
             let slots = summary.cells[series.cells].lazy.map(\.slot)

@@ -7,9 +7,9 @@ import LogScan
 public enum OutcomeSummaryObject {
     /// Earlier releases delete what they do not know below this prefix when they erase lines.
     static let prefix = ErrorIndexObject.prefix + "outcomes."
-    /// Raised by a release that changes what `OutcomeReader` returns for any entry. All summaries
-    /// are then built again.
-    public static let edition = 1
+    /// Raised by a release that changes what `OutcomeReader` returns for any entry, or the start
+    /// that a line yields. All summaries are then built again.
+    public static let edition = 2
     /// Higher levels find chance repetitions in the histograms, which cost more than they save.
     static let compressionLevel: Int32 = 1
 
@@ -63,6 +63,7 @@ public enum OutcomeSummaryObject {
         ] {
             out.append(counted: column)
         }
+        summary.startList.encode(of: record, &out)
     }
 
     public static func decode(
@@ -75,6 +76,7 @@ public enum OutcomeSummaryObject {
         let bytes = try Columns(
             slots: column(), rows: column(), untimed: column(), lowestBuckets: column(),
             bins: column())
+        summary.startList = try StartList(&reader, of: record, memory: memory)
         let count = summary.series.last?.cells.upperBound ?? 0
         guard reader.atEnd, count <= bytes.slots.count else {
             throw FormatError(.invalid("the columns of the outcome summary"), at: reader.offset)
@@ -145,6 +147,41 @@ public enum OutcomeSummaryObject {
                         slot: MinuteSlot(number: Int32(slot)), rows: UInt32(rows),
                         durations: durations))
             }
+        }
+    }
+}
+
+extension StartList {
+    fileprivate func encode(of record: SegmentRecord, _ out: inout [UInt8]) {
+        out.append(varint: texts.count)
+        for text in texts { out.append(string: text) }
+        out.append(varint: starts.count)
+        for start in starts {
+            for number in [start.stream, start.headline, start.version] {
+                out.append(varint: number)
+            }
+            out.append(varint: UInt64(bitPattern: start.time &- record.firstTime))
+        }
+    }
+
+    fileprivate init(
+        _ reader: inout ByteReader, of record: SegmentRecord, memory: Reservation
+    ) throws {
+        self.init()
+        // An empty text takes a byte here, and a start four.
+        try memory.reserve(MemoryLayout<String>.stride * reader.left)
+        for _ in 0..<(try reader.elementCount()) { texts.append(try reader.string()) }
+        for _ in 0..<(try reader.elementCount()) {
+            let stream = try reader.wholeNumber()
+            let headline = try reader.wholeNumber()
+            let version = try reader.wholeNumber()
+            let time = record.firstTime &+ Int64(bitPattern: try reader.varint())
+            guard stream < record.streams, max(headline, version) < texts.count,
+                record.firstTime <= time, time <= record.lastTime
+            else {
+                throw FormatError(.invalid("a start of the outcome summary"), at: reader.offset)
+            }
+            starts.append(Start(stream: stream, time: time, headline: headline, version: version))
         }
     }
 }

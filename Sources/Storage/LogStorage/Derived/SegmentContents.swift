@@ -58,7 +58,7 @@ extension OutcomeSummary: SegmentContents {
     }
 
     var contents: DerivedObject.Contents { .outcomeSummary(self) }
-    var streams: Set<Int> { Set(series.map(\.key.stream)) }
+    var streams: Set<Int> { Set(series.map(\.key.stream) + startList.starts.map(\.stream)) }
 }
 
 extension OutcomeSummaryBuilder: SegmentContentsBuilder {}

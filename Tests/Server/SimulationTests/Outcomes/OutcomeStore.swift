@@ -112,6 +112,28 @@ struct OutcomeStore {
         }
         return result
     }
+
+    /// Counts the start lines of the whole minutes in a time.
+    func starts(
+        in time: TimeRange, over snapshot: (any LogSnapshot)? = nil, isPlain: Bool = false
+    ) async throws -> Result {
+        let minutes = ServiceGrid(time, stepsMax: 1).time
+        let (values, statistics) = try await engine.run(
+            over: snapshot ?? self.snapshot, plain: isPlain
+        ) { (context) async throws(QueryError) in
+            var values: [String: Double] = [:]
+            try await context.forEachStartList(
+                matching: [Matcher("s", .matches, ".+")], in: minutes
+            ) { list, streams in
+                for start in list.starts {
+                    let texts = [start.headline, start.version].map { list.texts[$0] }
+                    values["\(streams[start.stream]) \(start.time) \(texts)", default: 0] += 1
+                }
+            }
+            return values
+        }
+        return Result(values: values, blocksRead: statistics.blocksRead)
+    }
 }
 
 extension OutcomeStore.Result {

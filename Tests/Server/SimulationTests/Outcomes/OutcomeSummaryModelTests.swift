@@ -32,6 +32,9 @@ import Testing
 
         mutating func line() -> String {
             if random.oneIn(5) { return pick("cache warmed", "", "job failed", "status 500") }
+            if random.oneIn(6) {
+                return pick("cart v1.\(number(3)).0 listening on :80", "Server started")
+            }
             let spread = (1 + number(9)) << number(22)
             let microseconds: Int? = pick(nil, 0, 3000, spread, spread + number(999))
             return Store.request(
@@ -154,6 +157,9 @@ import Testing
                         metric.text, in: time, step: step, over: view, isPlain: true),
                     stats: try await store.stats(stats.text, in: time, over: view, isPlain: true)
                 )
+                let starts = try await store.starts(in: time, over: view)
+                let plainStarts = try await store.starts(in: time, over: view, isPlain: true)
+                #expect(starts.differences(from: plainStarts) == [], "seed \(seed): in \(time)")
                 for _ in 0..<(store.parts == nil ? 1 : 3) {
                     let series = try await store.metric(
                         metric.text, in: time, step: step, over: view)

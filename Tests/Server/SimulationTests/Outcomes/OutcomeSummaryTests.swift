@@ -89,6 +89,25 @@ import Testing
         #expect(try await check(Self.table, in: Self.week, store) == 0)
     }
 
+    @Test func `starts are found without reading a block, also after a merge`() async throws {
+        let store = try Store()
+        for part in 0..<Int64(3) {
+            let start = day + part * hour
+            let chatter = (0..<300).map { (start + Int64($0), "listening on the queue") }
+            try await store.node.push(
+                chatter + [(start + Store.minute, "Starting shop v1.\(part)")])
+            try await store.node.flush()
+        }
+        let flushed = try await store.starts(in: Self.week)
+        store.node.turn(hour)
+        #expect(try store.node.merge())
+        let merged = try await store.starts(in: Self.week)
+        #expect(flushed.values.count == 3 * (StartListBuilder.startsPerMinuteMax + 1))
+        #expect(flushed.values.keys.count { $0.hasSuffix(#""v1.2"]"#) } == 1)
+        #expect(merged.values == flushed.values)
+        #expect([flushed.blocksRead, merged.blocksRead] == [0, 0])
+    }
+
     @Test func `too many names cost only the lines of their minutes`() async throws {
         let store = try Store(blockRows: 500)
         let scanned = (0..<OutcomeSummaryBuilder.seriesPerStreamMax + 100).map {

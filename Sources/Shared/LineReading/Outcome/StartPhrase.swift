@@ -1,0 +1,94 @@
+import LogModel
+
+/// The words with which a process reports its start, such as `Listening on port 3000`.
+///
+/// A change to them must raise `OutcomeSummaryObject.edition`, since start lines are stored.
+public enum StartPhrase {
+    private static let searchedBytesMax = 1024
+
+    /// Ignores the case of letters.
+    public static func occurs(in entry: UnsafeRawBufferPointer) -> Bool {
+        let line = UnsafeRawBufferPointer(rebasing: entry.prefix(searchedBytesMax))
+        var at = 0
+        // Each phrase has one of four pairs of letters, which most other words lack.
+        while at < line.count {
+            let first = ByteLanes(padding: line, at: at).lowercased
+            let second = ByteLanes(padding: line, at: at &+ 1).lowercased
+            var pairs = first.equal(to: "r") & second.equal(to: "t")
+            pairs |= first.equal(to: "n") & second.equal(to: "g")
+            pairs |= first.equal(to: "d") & (second.equal(to: "y") | second.equal(to: "u"))
+            while pairs != 0 {
+                if hasPhrase(line, around: at &+ ByteLanes.first(pairs)) {
+                    // Requests and libpq's advice have such phrases too.
+                    return entry.end(of: "HTTP/") == nil && entry.end(of: "Is the server") == nil
+                }
+                pairs &= pairs &- 1
+            }
+            at &+= ByteLanes.count
+        }
+        return false
+    }
+
+    @inline(never)
+    private static func hasPhrase(_ line: UnsafeRawBufferPointer, around pair: Int) -> Bool {
+        /// The offset is that of the pair within the text.
+        func has(_ text: StaticString, _ offset: Int) -> Bool {
+            pair >= offset && line[(pair - offset)...].beginsInAnyCase(text)
+        }
+        switch Unicode.Scalar(line[pair] | 0x20) {
+        case "r":
+            guard has("start", 3) else { return false }
+            if has("started ", 3) && isNameAndDuration(line[(pair + 5)...]) { return true }
+            if has("starting ", 3) && isNameAndVersion(line[(pair + 6)...]) { return true }
+            return has("startup complete", 3) || has("start worker processes", 3)
+                || has("server started", 10) || has("application started", 15)
+        case "n":
+            return has("listening on", 7) || has("listening at", 7) || has("booting sidekiq", 5)
+                || has("running on http", 5) || has("server running", 12)
+                || has("server is running", 15)
+        default:
+            return has("ready to accept", 3) || has("ready to handle", 3)
+                || has("ready version=", 3) || has("application in production environment", 18)
+        }
+    }
+
+    /// `ShopApplication in 2.4 seconds`
+    private static func isNameAndDuration(_ text: LineText) -> Bool {
+        let rest = text.drop(while: Bytes.isNameByte)
+        return rest.count < text.count && rest.beginsInAnyCase(" in ")
+            && rest.dropFirst(4).first.map(Bytes.isDigit) == true
+    }
+
+    /// `shop 1.4`, `shop v1.4` or `shop version 1.4`
+    private static func isNameAndVersion(_ text: LineText) -> Bool {
+        var version = text.drop { !Bytes.isSpace($0) }.dropFirst()
+        if version.beginsInAnyCase("version ") { version = version.dropFirst(8) }
+        if version.beginsInAnyCase("v") { version = version.dropFirst() }
+        let rest = version.drop(while: Bytes.isDigit)
+        return rest.count < version.count && rest.begins(".")
+            && rest.dropFirst().first.map(Bytes.isDigit) == true
+    }
+}
+
+extension ByteLanes {
+    /// Right for letters only.
+    @inline(__always)
+    fileprivate var lowercased: ByteLanes { ByteLanes(bytes: bytes | Self.ones &* 0x20) }
+
+    @inline(__always)
+    private init(bytes: UInt64) { self.bytes = bytes }
+}
+
+extension LineText {
+    fileprivate func beginsInAnyCase(_ lowercase: StaticString) -> Bool {
+        let length = lowercase.utf8CodeUnitCount
+        guard count >= length else { return false }
+        for offset in 0..<length {
+            let byte = base[startIndex + offset]
+            if (byte.isUppercase ? byte | 0x20 : byte) != lowercase.utf8Start[offset] {
+                return false
+            }
+        }
+        return true
+    }
+}

@@ -1,6 +1,7 @@
 """The fixture `web`, which every function with `@test` in this directory takes."""
 
 import contextlib
+import os
 import time
 from pathlib import Path
 
@@ -20,8 +21,11 @@ WEB = pytest.StashKey()
 
 def pytest_itemcollected(item):
     item.add_marker("web")
-    item.add_marker(pytest.mark.xdist_group("web"))
-    if item.path.stem in CORE_MODULES:
+    is_core = item.path.stem in CORE_MODULES
+    # One worker would need longer for all modules than the others for the remaining tests.
+    is_first_half = is_core or item.path.stem < "f"
+    item.add_marker(pytest.mark.xdist_group("web" if is_first_half else "web-rest"))
+    if is_core:
         item.add_marker("core")
 
 
@@ -42,7 +46,7 @@ def started_web(pytestconfig):
         web = Web(
             playwright,
             BINARIES,
-            work_directory("web-test"),
+            work_directory("web-test" + os.environ.get("PYTEST_XDIST_WORKER", "")),
             page and Path(page).resolve(),
             pytestconfig.getoption("--pictures"),
         )

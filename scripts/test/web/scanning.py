@@ -64,20 +64,24 @@ def benchmark_requests(web):
     unrelated = re.compile(
         r"(\.(js|css|svg)|/(session|count|silences|rejections|alerts|agents|notifications))$"
     )
+
+    def sent():
+        return [
+            (request.url[len(server.url) + 1 :], sorted(parse_qsl(request.post_data or "", True)))
+            for request in view.requests
+            if not unrelated.search(request.url)
+        ]
+
     for method, text, url in actions:
         model = Page(urlsplit(server.url).port, end, 24 * HOUR)
         model.clock = lambda: 0
         result = getattr(model, method)(text)
         view.requests.clear()
         view.page.goto(url)
-        view.until(lambda: view.requests, "a request")
+        # The sidebar's counts follow after the page has settled.
+        view.until(lambda model=model: len(sent()) >= len(model.sent), "all requests")
         view.settled()
-        sent = [
-            (request.url[len(server.url) + 1 :], sorted(parse_qsl(request.post_data or "", True)))
-            for request in view.requests
-            if not unrelated.search(request.url)
-        ]
-        assert sorted(sent) == sorted((path, sorted(form.items())) for path, form in model.sent)
+        assert sorted(sent()) == sorted((path, sorted(form.items())) for path, form in model.sent)
         if method == "search":
             assert view.texts("#found b") == [f"{result:,} lines"]
 

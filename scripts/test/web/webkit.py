@@ -101,7 +101,7 @@ def walk_in_webkit(web):
         browser.act("#live")
         browser.wait("document.querySelector('#found b').textContent === 'Live'")
         headline = browser.run("document.getElementById('query').value").split('"')[1]
-        push(server, [f'{{"level":"error","msg":"{headline}","status":599}}'], {"service": "checkout"})
+        push(server, [f'{{"level":"error","msg":"{headline}","status":599}}'], {"env": "demo", "service": "checkout"})
         browser.wait("document.querySelector('#lines > .row:last-child')?.textContent.includes('status=599')")
         browser.act("#services")
         browser.wait("document.querySelector('.health-table a')")

@@ -182,8 +182,8 @@ def scratch_copy(round: Round, chance: Random) -> None:
         del copy.settings["storage.store"]
         if copy.try_start():
             raise Failure("the copy has taken the original's prefix")
-    if _contents(schedule.path) != before:
-        raise DataFailure("the copy has changed the original's backups")
+    if changed := {str(file) for file, _ in _contents(schedule.path).items() ^ before.items()}:
+        raise DataFailure(f"the copy has changed the original's backups: {sorted(changed)}")
     round.work(chance, 2)
     round.nodes[0].command("backup", str(schedule.path), status=0)
     schedule.end()

@@ -19,7 +19,7 @@ import { durationText, labelText, measureText, ruleText, valueText } from "./wor
  * @typedef {import("./subject.js").Subject} Subject
  * @typedef {import("./api.js").Rule} Rule
  * @typedef {import("../app.js").Context} Context
- * @typedef {{section: HTMLElement, cause?: import("./evidence.js").Cause, times?: string}} Incident
+ * @typedef {{section: HTMLElement, cause?: import("./evidence.js").Cause, times: () => string}} Incident
  *     what an incident adds to the page of its first member
  */
 
@@ -208,7 +208,7 @@ class AlertPage {
     /** @param {bigint | undefined} lastLine */
     #showStatus(lastLine) {
         this.#lastLine = lastLine;
-        this.#status.replaceChildren(...status(this.subject, lastLine, this.incident?.times));
+        this.#status.replaceChildren(...status(this.subject, lastLine, this.incident?.times()));
     }
 
     /** It stays while the user reads, until the page is about another firing. */

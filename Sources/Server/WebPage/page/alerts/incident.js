@@ -1,6 +1,6 @@
 // An incident's page: that of its first member, with all members and their common cause.
 import { el } from "../common/dom.js";
-import { second } from "../common/time.js";
+import { nowNanoseconds, second } from "../common/time.js";
 import { problem, quoted } from "../errors/parts.js";
 import { showAlert } from "./alert.js";
 import { alertLink, get, instant, ownLabels } from "./api.js";
@@ -51,16 +51,26 @@ function membersSection({ state, startsAt, endsAt, memberCount, members, warning
     );
 }
 
+/** @param {Incident} incident */
+function timesOf({ startsAt, endsAt }) {
+    const start = instant(startsAt);
+    if (!endsAt) return `since ${timeText(start)} (${roughly(nowNanoseconds() - start)})`;
+    const end = instant(endsAt);
+    return `lasted ${timeText(start)} – ${timeText(end)} (${roughly(end - start)})`;
+}
+
 /** @param {import("../app.js").Context} context */
 export async function showPage(context) {
     const { state, signal } = context;
     const path = `incidents/${state.id}`;
     /** @type {Incident} */
     const incident = await get(path, signal);
+    let latest = incident;
     const box = el("div", { class: "incident" }, membersSection(incident));
     async function refresh() {
         try {
-            box.replaceChildren(membersSection(await get(`${path}?cause=false`, signal)));
+            latest = await get(`${path}?cause=false`, signal);
+            box.replaceChildren(membersSection(latest));
         } catch (error) {
             const text = `Cannot load the incident: ${/** @type {Error} */ (error).message}`;
             box.replaceChildren(problem(text, refresh));
@@ -74,8 +84,6 @@ export async function showPage(context) {
         labels: ownLabels(labels),
         at: Number(instant(activeAt) / second),
     };
-    const [start, end] = [incident.startsAt, incident.endsAt ?? incident.startsAt].map(instant);
-    const times =
-        incident.endsAt && `lasted ${timeText(start)} – ${timeText(end)} (${roughly(end - start)})`;
+    const times = () => timesOf(latest);
     await showAlert({ ...context, state: first }, { section: box, cause: incident.cause, times });
 }

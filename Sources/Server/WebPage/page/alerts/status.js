@@ -92,7 +92,7 @@ function remarks(subject) {
 /**
  * @param {Subject} subject
  * @param {bigint} [lastLine] of an alert about too few lines
- * @param {string} [times] those of its incident once that is over, which the notifications and the home page state
+ * @param {string} [times] those of its incident, which the notifications and the home page state
  */
 export function status(subject, lastLine, times) {
     const { name, labels, alert, episode } = subject;
@@ -103,7 +103,7 @@ export function status(subject, lastLine, times) {
         : [episode?.summary && `When it fired: ${episode.summary}`];
     const facts = [
         el("span", { class: `pill ${state}` }, state),
-        el("span", {}, (!subject.alert && times) || timeline(subject, lastLine)),
+        el("span", {}, times ?? timeline(subject, lastLine)),
         labelTerms(others).map((text) => quoted("span", { class: "label" }, text)),
     ];
     return [

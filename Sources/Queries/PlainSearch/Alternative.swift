@@ -74,7 +74,7 @@ struct Alternative: Sendable {
         if typed == nil { conditions += atom.values.flatMap { Self.foreignMeanings(key, names[0], $0, isQuoted: atom.isQuoted) } }
         // All labels of a name have the unit of the first.
         conditions = conditions.compactMap { $0.assuming(ValueUnit(inName: names[0])) } + conditions
-        if names == [PlainSearch.serviceName] && !key.hasPrefix("@") {
+        if names.count == 1 && PlainSearch.selectingLabels.contains(names[0]) && !key.hasPrefix("@") {
             for index in conditions.indices { conditions[index].readsFields = false }
         }
         if typed == .notEqual || typed == .notMatches { isNegated.toggle() }

@@ -3,6 +3,8 @@ import LogQL
 
 extension PlainSearch {
     static let serviceName = "service_name"
+    /// The labels whose conditions select streams: a service's name, and that of a stored series.
+    static let selectingLabels = [serviceName, "__metric__"]
     /// A line's message without its variable parts, which `stats` calls `pattern`.
     static let patternField = "line_pattern"
     static let patternStages =
@@ -297,7 +299,7 @@ private struct Draft {
         if hasOutcomeLabels && conditions.contains(where: \.concernsOutcomes) {
             return addOutcomeFilter(anyOf: conditions)
         }
-        if let matcher = Self.serviceMatcher(conditions) { return matchers.append(matcher) }
+        if let matcher = Self.streamMatcher(conditions) { return matchers.append(matcher) }
         if conditions.count == 1 && conditions[0].isStage {
             return storedFilters.append("| " + conditions[0].text)
         }
@@ -307,17 +309,19 @@ private struct Draft {
         fieldFilters.append(stage)
     }
 
-    /// Nil unless the conditions only select services.
-    private static func serviceMatcher(_ conditions: [Condition]) -> Matcher? {
+    /// Nil unless the conditions only select streams, by one label.
+    private static func streamMatcher(_ conditions: [Condition]) -> Matcher? {
         let matchers = conditions.compactMap { condition -> Matcher? in
             guard case .value(let matcher) = condition.test,
-                matcher.name == PlainSearch.serviceName, !condition.readsFields
+                PlainSearch.selectingLabels.contains(matcher.name), !condition.readsFields
             else {
                 return nil
             }
             return matcher
         }
-        guard matchers.count == conditions.count, let first = matchers.first else { return nil }
+        guard matchers.count == conditions.count, let first = matchers.first,
+            matchers.allSatisfy({ $0.name == first.name })
+        else { return nil }
         if matchers.count == 1 {
             return conditions[0].isNegated
                 ? Matcher(

@@ -36,7 +36,8 @@ def series(web):
     assert view.texts(".panel h3") == [HOSTILE, "aws_rds_cpu_utilization_average"]
     page.get_by_role("button", name="aws_rds_cpu_utilization_average").click()
     page.locator("#chart svg").wait_for()
-    assert "__metric__" in page.input_value("#query")
+    search = '__metric__=="aws_rds_cpu_utilization_average" | stats avg(value) by db_instance_identifier, region, time()'
+    assert page.input_value("#query") == search
 
     view = web.view(server.url + "/#/dashboards/aws?t=7d")
     view.page.locator(".panel svg").wait_for()

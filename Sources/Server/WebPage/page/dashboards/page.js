@@ -48,9 +48,10 @@ function list(own, shipped) {
 export async function showPage({ box, state, signal, isRefresh, go, show, progress }) {
     const range = shownRange();
     const isShipped = /^[a-z]{1,20}$/.test(state.dashboard);
+    const choice = { name: variable("name"), points: variable("points") };
     const [{ dashboards, warnings }, shipped] = await Promise.all([
         isShipped ? { dashboards: [], warnings: [] } : listBoards(signal),
-        isShipped || !state.dashboard ? shippedBoards(range, variable("name"), signal) : [],
+        isShipped || !state.dashboard ? shippedBoards({ ...range, signal }, choice) : [],
     ]);
     const board = [...dashboards, ...shipped].find(({ id }) => id === state.dashboard);
     if (state.dashboard && !board) {

@@ -3,11 +3,15 @@ import { postJSON } from "../common/api.js";
 import { el } from "../common/dom.js";
 import { manualLink } from "../common/links.js";
 import { address } from "../common/state.js";
+import { phrase, termName } from "../logql/plain.js";
 import { quote } from "../logql/query.js";
 
 /**
  * @typedef {import("./stored.js").Board} Board
  * @typedef {import("./stored.js").Panel} Panel
+ * @typedef {{from: bigint, to: bigint, signal: AbortSignal}} Range
+ * @typedef {{name: string, points: string}} Choice a part of the names that Metrics shows, and
+ *     what a point shows of its step
  * @typedef {[title: string, rest: string, more?: Partial<Panel>]} Entry
  */
 
@@ -111,26 +115,31 @@ const awsSeries = [
     ],
 ];
 
-/** @type {(stored: string[]) => Panel[]} a plain search reads no stored series */
-const awsPanels = (stored) =>
+/** @type {(name: string, measure: string, labels: string[]) => string} */
+const seriesSearch = (name, measure, labels) =>
+    `__metric__==${phrase(name)} | stats ${measure}(value) by ${[...labels, "time()"].join(", ")}`;
+
+/** @type {(stored: string[], measure: string) => Panel[]} */
+const awsPanels = (stored, measure) =>
     awsSeries.flatMap(([service, prefix, by, charts]) =>
         charts.flatMap(([title, suffix, unit]) => {
             const name = `aws_${prefix}_${suffix}`;
-            const query = `{__metric__="${name}"} | logfmt | stats avg(value) by ${by}, time()`;
+            const query = seriesSearch(name, measure, [by]);
             return stored.includes(name) ? { title: `${service}: ${title}`, query, unit } : [];
         }),
     );
 
-/** @type {(name: string) => Panel} only LogQL can tell series apart by labels that it does not name */
-const seriesPanel = (name) => ({
-    title: name,
-    query:
-        "sum without (__metric__) " +
-        `(avg_over_time({__metric__=${quote(name)}} | logfmt | unwrap value [$__auto]))`,
-});
+/** @type {(name: string, measure: string, range: Range) => Promise<Panel>} */
+async function seriesPanel(name, measure, { from, to, signal }) {
+    const form = { query: `{__metric__=${quote(name)}}`, start: from, end: to };
+    /** @type {string[]} */
+    const labels = (await postJSON("labels", form, signal)).data ?? [];
+    const own = labels.filter((label) => label !== "__metric__").map(termName);
+    return { title: name, query: seriesSearch(name, measure, own) };
+}
 
-/** @type {(stored: string[], part: string) => Pick<Board, "panels" | "note">} */
-function seriesCharts(stored, part) {
+/** @type {(stored: string[], choice: Choice, range: Range) => Promise<Pick<Board, "panels" | "note">>} */
+async function seriesCharts(stored, { name: part, points }, range) {
     const matching = stored.filter((name) => name.toLowerCase().includes(part.toLowerCase()));
     const shown = matching.slice(0, chartsMax);
     const links = stored
@@ -141,16 +150,18 @@ function seriesCharts(stored, part) {
         manualLink("Record a series", "how-to/record-series"),
     ];
     const note = stored.length ? links.length > 0 && ["Other series:", links] : advice;
-    return { panels: shown.map(seriesPanel), note };
+    const panels = await Promise.all(shown.map((name) => seriesPanel(name, points, range)));
+    return { panels, note };
 }
 
 /**
- * @param {{from: bigint, to: bigint}} range
- * @param {string} seriesName a part of the names that Metrics shows
- * @param {AbortSignal} signal
+ * @param {Range} range
+ * @param {Choice} choice
  * @returns {Promise<(Board & {hasData: boolean})[]>}
  */
-export async function shippedBoards({ from, to }, seriesName, signal) {
+export async function shippedBoards(range, choice) {
+    const { from, to, signal } = range;
+    const points = ["max", "min"].includes(choice.points) ? choice.points : "avg";
     /** @type {string[][]} */
     const [jobs, series] = await Promise.all(
         ["job", "__metric__"].map(async (name) => {
@@ -158,7 +169,7 @@ export async function shippedBoards({ from, to }, seriesName, signal) {
             return (await postJSON(`label/${name}/values`, form, signal)).data ?? [];
         }),
     );
-    const aws = awsPanels(series);
+    const aws = awsPanels(series, points);
     const awsAdvice = [
         "logship can poll these metrics from CloudWatch. ",
         manualLink("Set it up", "how-to/record-series:cloudwatch"),
@@ -182,7 +193,7 @@ export async function shippedBoards({ from, to }, seriesName, signal) {
             id: "metrics",
             name: "Metrics",
             description: "The series that recording rules have stored",
-            ...seriesCharts(series, seriesName),
+            ...(await seriesCharts(series, { ...choice, points }, range)),
             hasData: series.length > 0,
         },
         {

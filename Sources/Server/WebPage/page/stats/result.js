@@ -194,6 +194,8 @@ function chart(stats, { from, to, zone, width, isPanel, go, show }, columns) {
         width,
         hasBars,
         isStacked: hasBars,
+        // Stored series may have fewer samples than there are steps.
+        connects: stats.logql.includes("__metric__"),
         grid: { start: grid.start + shift, end: grid.end + shift, step },
         height: isPanel ? 180 : 280,
         format: formats[unit] ?? short,

@@ -36,7 +36,7 @@ extension SegmentReader {
             }
         }
         var metadata = BlockMetadata(scope: NameScope(streamLabels: request.streamLabels, metadataNames: present), columns: columns)
-        metadata.sets = sets
+        if let (sets, codes) = sets { metadata.rowsOfSets = { BlockMetadata.rows(passing: $0, sets: sets, codes: codes) } }
         metadata.search = { [times = batch.timestamps] in try self.rowsOfMetadata(number, holding: $0, of: $1, times: times, scratch) }
         return metadata
     }

@@ -174,7 +174,7 @@ struct StoreScan: LogScan {
             if slices.isEmpty { return }
             units.append(open)
             parts.append(.head(source: source, slices: slices))
-            // Heads apply no filters on labels.
+            // A head's unit has streams of all classes.
             streamClasses.append(0)
             made += 1
             open = ScanUnit(first: .max, last: .min, rows: 0, bytes: 0, arrival: plan.ranks[source] << 32 | made)
@@ -348,6 +348,7 @@ struct StoreScan: LogScan {
         errors?.select(in: &batch)
         if let most = hints.rowsMax { batch.keepFirst(most, request.order) }
         statistics.pruned.byLines += LineSearch.apply(ignoresPredicate ? [] : request.conditions, to: &batch)
+        statistics.pruned.byFields += try prune(&batch, of: copied, in: head)
         let metadataBytes = try head.fillMetadata(of: &batch, from: hints.readsMetadata ? copied : [], names: hints.metadataNames)
         statistics.headLines += batch.count
         let lineBytes = batch.lines.count + (errors?.omittedBytes ?? 0)

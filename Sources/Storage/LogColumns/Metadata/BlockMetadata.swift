@@ -6,8 +6,8 @@ public struct BlockMetadata {
     public let scope: NameScope
     /// Nil: the block has no metadata that the scan uses, or does not store it in columns.
     public let columns: MetadataColumns?
-    /// The distinct sets of a block without such columns, and of each row the number of its set.
-    public var sets: (sets: [[Label]], codes: [UInt32])?
+    /// Without such columns, returns the rows that may pass a test of their metadata; nil if all may.
+    public var rowsOfSets: (any LabelPredicate) throws -> RowBits? = { _ in nil }
     /// Returns those of the rows that may have a metadata value with the factors.
     public var search: (LineFactors, RowBits) throws -> RowBits = { _, rows in rows }
 
@@ -26,15 +26,16 @@ public struct BlockMetadata {
         if case .metadataValue(let factors) = test { return Matches(atMost: try search(factors, rows)) }
         guard let label = test.label else { return Matches(atMost: rows) }
         switch scope.binding(of: label.origin) {
-        case .metadata: return Matches(atMost: try columns?.rows(passing: label) ?? rowsOfSets(passing: label) ?? rows)
+        case .metadata: return Matches(atMost: try columns?.rows(passing: label) ?? rowsOfSets(label) ?? rows)
         case .absent: return Matches(rows, label.verdict(ofLabel: nil))
         case .stream, .line, .unknown: return Matches(atMost: rows)
         }
     }
 
-    /// Tests each set once; nil if all may pass.
-    private func rowsOfSets(passing label: any LabelPredicate) -> RowBits? {
-        guard let (sets, codes) = sets else { return nil }
+    /// Tests each distinct set of a block once; nil if all may pass.
+    ///
+    /// - Parameter codes: of each row the number of its set.
+    public static func rows(passing label: any LabelPredicate, sets: [[Label]], codes: [UInt32]) -> RowBits? {
         let passes = sets.map { set in
             guard var value = set.last(where: { $0.name == label.origin.name })?.value else { return label.mayPassWithoutMetadata }
             return value.withUTF8 { label.verdict(ofLabel: UnsafeRawBufferPointer($0)) } != .fails

@@ -50,7 +50,8 @@ public enum MetadataSearch {
         return false
     }
 
-    private static func pairs(_ set: UnsafeRawBufferPointer, hold factors: LineFactors) throws(FormatError) -> Bool {
+    /// The same for one encoded set.
+    public static func pairs(_ set: UnsafeRawBufferPointer, hold factors: LineFactors) throws(FormatError) -> Bool {
         var reader = ByteReader(set)
         while !reader.atEnd {
             let name = try reader.bytes(count: reader.varintCount())

@@ -100,6 +100,7 @@ struct PassTests {
             for passes in [Self.all, alone, Set(PlanPass.allCases.filter { _ in !random.oneIn(4) })] {
                 #expect(try await Self.outcome(query, passes, stored) == plain, "\(query), without \(Self.all.subtracting(passes))")
             }
+            #expect(try await Self.outcome(query, Self.all, head) == plain, "\(query), unflushed")
         }
         try store.close()
     }

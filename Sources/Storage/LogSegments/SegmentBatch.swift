@@ -16,6 +16,8 @@ public final class SegmentBatch {
     private var next: UInt64
     private let end: UInt64
     private let threads: Int
+    /// Whether its objects enter the disk cache.
+    public var isCached = false
     private var records: [SegmentRecord] = []
     /// The one that small segments go to.
     private var open: SharedObject?
@@ -47,7 +49,7 @@ public final class SegmentBatch {
         let isSmall = bytes < Self.smallBytes
         if !isSmall { try close() }
         let part = PartWriter()
-        let object = isSmall ? part : try store.write(SegmentRecord.objectName(next))
+        let object = isSmall ? part : try store.write(SegmentRecord.objectName(next), isCached: isCached)
         let writer = try SegmentWriter(object, tenant: tenant, options: options, version: version, zstd: zstd, threads: threads)
         do {
             try fill(writer)
@@ -66,7 +68,7 @@ public final class SegmentBatch {
     }
 
     private func append(_ bytes: [UInt8], _ record: SegmentRecord) throws {
-        let object = try open ?? SharedObject(writer: store.write(record.objectName))
+        let object = try open ?? SharedObject(writer: store.write(record.objectName, isCached: isCached))
         open = object
         try object.writer.append(bytes)
         var record = record

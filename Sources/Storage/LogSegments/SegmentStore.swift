@@ -8,11 +8,16 @@ import Synchronization
 ///
 /// Every segment object is read back when it is finished, so that no commit can replace intact data with an object that was stored wrongly.
 public final class SegmentStore: ObjectStore {
+    /// Bounds the memory of `copies`. What does not fit is cached when it is read.
+    private static let copyBytesMax = 32 << 20
+
     private let store: any ObjectStore
     private let local: DiskPlan?
     private let abandoned = Mutex(Set<UInt64>())
     /// By object, what this process has written and neither committed nor retired.
     private let uncommitted = Mutex<[UInt64: ObjectChecksum]>([:])
+    /// The bytes of some of them, which enter the disk cache once the catalog has given them an identity.
+    private let copies = Mutex<[UInt64: [UInt8]]>([:])
 
     /// - Parameter local: the plan of the disk that holds the objects, if any.
     public init(_ store: any ObjectStore, local: DiskPlan? = nil) { (self.store, self.local) = (store, local) }
@@ -24,11 +29,16 @@ public final class SegmentStore: ObjectStore {
         do throws(DiskError) { return try local.freeBytes() } catch { throw StorageError(.unavailable, "\(error)") }
     }
 
-    public func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter {
+    public func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { try write(name, isCached: false) }
+
+    /// - Parameter isCached: the object enters the disk cache, if there is one, when it is committed.
+    func write(_ name: String, isCached: Bool) throws(ObjectStoreError) -> any ObjectWriter {
         let writer = try store.write(name)
         guard let id = SegmentRecord.id(ofObject: name) else { return writer }
-        return Writer(writer, id: id, store: self)
+        let room = Self.copyBytesMax - copies.withLock { $0.values.reduce(0) { $0 + $1.count } }
+        return Writer(writer, id: id, store: self, copyBytesMax: isCached && store is CachedStore ? room : 0)
     }
+
     public func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader { try store.open(name) }
     public func open(_ name: String, size: Int) throws(ObjectStoreError) -> any ObjectReader { try store.open(name, size: size) }
     public func contains(_ name: String) throws(ObjectStoreError) -> Bool { try store.contains(name) }
@@ -49,7 +59,10 @@ public final class SegmentStore: ObjectStore {
     }
 
     /// Reports objects that this process has written and will never commit.
-    public func abandon(_ objects: [UInt64]) { abandoned.withLock { $0.formUnion(objects) } }
+    public func abandon(_ objects: [UInt64]) {
+        abandoned.withLock { $0.formUnion(objects) }
+        for object in objects { copies.withLock { $0[object] = nil } }
+    }
 
     public var abandonedObjects: Set<UInt64> { abandoned.withLock { $0 } }
 
@@ -61,6 +74,10 @@ public final class SegmentStore: ObjectStore {
         uncommitted.withLock { checksums in
             for object in objects { checksums[object] = nil }
         }
+        for object in objects {
+            guard let copy = copies.withLock({ $0.removeValue(forKey: object) }) else { continue }
+            (store as? CachedStore)?.keep(copy, of: SegmentRecord.objectName(object))
+        }
     }
 
     /// Abandons the object if finishing or verifying it fails: it may have been stored anyway.
@@ -69,12 +86,19 @@ public final class SegmentStore: ObjectStore {
         private let id: UInt64
         private let store: SegmentStore
         private var written = ObjectChecksum(size: 0, crc: 0)
+        /// Empty once the object is too large.
+        private var copy: [UInt8] = []
+        private let copyBytesMax: Int
 
-        init(_ writer: any ObjectWriter, id: UInt64, store: SegmentStore) { (self.writer, self.id, self.store) = (writer, id, store) }
+        init(_ writer: any ObjectWriter, id: UInt64, store: SegmentStore, copyBytesMax: Int) {
+            (self.writer, self.id, self.store) = (writer, id, store)
+            self.copyBytesMax = copyBytesMax
+        }
 
         func append(_ bytes: [UInt8]) throws(ObjectStoreError) {
             try writer.append(bytes)
             written.add(bytes)
+            if written.size <= copyBytesMax { copy += bytes } else { copy = [] }
         }
 
         func abandon() { writer.abandon() }
@@ -84,6 +108,7 @@ public final class SegmentStore: ObjectStore {
             do throws(ObjectStoreError) {
                 try writer.finish()
                 try store.verify(SegmentRecord.objectName(id), matches: written)
+                if !copy.isEmpty { store.copies.withLock { [id, copy] in $0[id] = copy } }
             } catch {
                 if error.isConflict { store.forget([id]) } else { store.abandon([id]) }
                 throw error

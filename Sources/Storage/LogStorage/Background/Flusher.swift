@@ -89,6 +89,8 @@ struct Flusher: Sendable {
         let ids: Range<UInt64>
         do { ids = try catalog.ids.take(parts.count) } catch { throw StorageError(.unavailable, "\(error)") }
         let batch = SegmentBatch(catalog.objects, ids: ids, threads: options.flushThreads)
+        // Most queries read the newest lines.
+        batch.isCached = true
         do {
             return try budgets.run(.flush, memoryBytes: head.memoryBytes, rawBytes: head.bytes) {
                 for part in parts {

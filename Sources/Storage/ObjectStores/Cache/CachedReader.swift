@@ -118,6 +118,12 @@ final class CachedReader: ObjectReader {
         return bytes
     }
 
+    /// Adds the object to the cache, if it may be cached.
+    func keep(whole bytes: [UInt8]) {
+        guard let identity = identity() else { return }
+        keep(bytes, as: keys(of: bytes.indices, identity, size: bytes.count), size: bytes.count)
+    }
+
     /// Passes the bytes of a range to `append`, in order. Requests are widened to multiples of `alignment`.
     private func read(
         _ range: Range<Int>, _ identity: UInt64, alignment: Int, append: (ArraySlice<UInt8>) -> Void

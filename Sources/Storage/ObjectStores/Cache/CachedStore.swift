@@ -10,6 +10,9 @@ public struct CachedStore: DeletableStore {
 
     public func write(_ name: String) throws(ObjectStoreError) -> any ObjectWriter { try store.write(name) }
 
+    /// Adds an object that this process has written to the cache.
+    public func keep(_ bytes: [UInt8], of name: String) { CachedReader(store, name, cache).keep(whole: bytes) }
+
     /// Opens without asking the store: that is done when a page is missing.
     public func open(_ name: String) throws(ObjectStoreError) -> any ObjectReader { CachedReader(store, name, cache) }
 

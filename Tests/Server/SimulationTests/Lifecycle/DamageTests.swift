@@ -25,6 +25,7 @@ import Testing
         for number in 0..<5 { names.append(try await simulation.flush("line \(number)", at: Int64(number))) }
         for number in 0..<2 { try await simulation.flush("other \(number)", at: Int64(number), tenant: "u") }
         let intact = try damage.apply(to: names[2], in: stored)
+        if place == .cachedBucket { try cached.open(names[2]).invalidate() }
 
         while try simulation.merge() {}
         #expect(simulation.store.metrics.merges == 3 && simulation.store.metrics.damagedObjects == 1)

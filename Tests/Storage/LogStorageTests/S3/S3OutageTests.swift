@@ -101,6 +101,7 @@ import Testing
         let name = try #require(try remote.objects.list("segments/").min())
         let intact = try remote.objects.open(name).readAll()
         try remote.objects.replace(name, with: Array(intact.prefix(Int(Double(intact.count) * kept))))
+        try store.objects.open(name, size: intact.count).invalidate()
         let error = #expect(throws: StorageError.self) { try rows(store) }
         #expect(error?.kind == .corrupt && error?.message.contains("sigyn catalog drop \(name)") == true, "\(String(describing: error))")
         while try store.merger.mergeSome() {}

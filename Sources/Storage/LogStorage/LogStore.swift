@@ -270,7 +270,7 @@ public final class LogStore: Sendable {
 
     public var metrics: StorageMetrics {
         let (queued, reads) = (committer.queuedBytes, catalog.segmentObjects.scheduler?.counts ?? (running: 0, waiting: 0))
-        let damagedSegments = damage.damagedSegments.count
+        let damagedSegments = damage.damagedSegments().count
         let errorIndexBacklog = background.derived.pendingSegments
         return state.withLock { state in
             var metrics = state.metrics

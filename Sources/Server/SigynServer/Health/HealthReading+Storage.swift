@@ -83,7 +83,7 @@ extension HealthReading {
         let named = firing.compactMap { $0.annotation(Self.segmentsAnnotation) }
         store.damage.recall(named.flatMap { $0.split(separator: " ") }.compactMap { UInt64($0) })
         guard count > 0 else { return store.damage.isSettled ? .passing : .unknown }
-        let damaged = store.damage.damagedSegments.sorted().prefix(Self.segmentsNamedMax)
+        let damaged = store.damage.damagedSegments(namedMax: Self.segmentsNamedMax).named
         let ids = damaged.map(String.init).joined(separator: " ")
         let summary =
             "Stored data is corrupt or missing (\(plural(count, "object"))), "

@@ -86,15 +86,15 @@ final class DerivedWriter: Sendable {
         guard !batch.isEmpty, try catalog.objects.freeBytes() >= options.diskReserveBytes else {
             return false
         }
-        defer { backlog.withLock { $0.pending.removeLast(batch.count) } }
+        var failed: [DerivedObject] = []
+        defer { backlog.withLock { $0.finish(batch.count, failed: failed) } }
         let errors = try budgets.run(.merge, rawBytes: batch.reduce(0) { $0 + $1.rawBytes }) {
             OwnThread.map(batch, threads: countMax) { object -> (any Error)? in
                 do { try self.build(object) } catch { return error }
                 return nil
             }
         }
-        let failed = zip(batch, errors).filter { $1 != nil }.map(\.0)
-        backlog.withLock { $0.pending.insert(contentsOf: failed, at: 0) }
+        failed = zip(batch, errors).filter { $1 != nil }.map(\.0)
         if let error = errors.compactMap(\.self).first { throw error }
         return true
     }
@@ -119,26 +119,44 @@ final class DerivedWriter: Sendable {
 
     /// Returns false if nothing may be written now.
     private func updateBacklog() throws -> Bool {
-        let (index, cluster, isReady) = catalog.state.withLock {
-            ($0.segments.index, $0.cluster, $0.fault == nil && $0.segments.isReconciled)
+        let (index, missing, cluster, isReady) = catalog.state.withLock {
+            (
+                $0.segments.index, $0.segments.missing, $0.cluster,
+                $0.fault == nil && $0.segments.isReconciled
+            )
         }
         let failures = catalog.cache.derived.takeFailures()
         guard isReady, cluster.format >= .lifecycle else { return false }
+        let now = catalog.clock.monotonic()
+        let quiet = now.saturatingAdd(options.maintenanceInterval)
         if backlog.withLock({ $0.work }) != cluster.work {
             let prefixes = DerivedObject.prefixes(isLocal: catalog.objects.isLocal)
-            let names = Set(try prefixes.flatMap { try catalog.objects.list($0) })
-            backlog.withLock { $0 = DerivedBacklog(work: cluster.work, stored: names) }
+            let names = try prefixes.flatMap { try catalog.objects.list($0) }
+            let new = DerivedBacklog(work: cluster.work, names: names, of: index, quietAt: quiet)
+            backlog.withLock { $0 = new }
         }
+        func isDue(_ object: DerivedObject) -> Bool {
+            isWanted(object) && cluster.work.isOurs("errors/\(object.records[0].id)")
+        }
+        // Nothing can be built from a segment that the store lacks.
+        func isStored(_ record: SegmentRecord) -> Bool { !missing.contains(id: record.id) }
         let days = catalog.state.withLock { exchange(&$0.segments.schedule.unsummarized, with: []) }
-        let now = catalog.clock.monotonic()
         let settled = catalog.clock.now().saturatingSubtract(options.daySettleTime)
-        let due = backlog.withLock { backlog in
-            let quiet = now.saturatingAdd(options.maintenanceInterval)
-            return backlog.follow(index, failures: failures, finished: days, quietAt: quiet)
-                + backlog.takeErrorSummaries(quietBy: now, endedBy: settled)
+        var next: [DerivedObject]? = backlog.withLock {
+            $0.follow(index, failures: failures, finished: days, quietAt: quiet)
         }
-        let ours = due.filter { isWanted($0) && cluster.work.isOurs("errors/\($0.records[0].id)") }
-        backlog.withLock { $0.add(ours) }
+        while let objects = next {
+            let due = objects.filter { isDue($0) && $0.records.allSatisfy(isStored) }
+            next = backlog.withLock { backlog in
+                backlog.add(due)
+                return backlog.sweep(where: isStored)
+                    ?? backlog.takeErrorSummary(quietBy: now, endedBy: settled)
+            }
+        }
+        backlog.withLock { $0.retryIfIdle() }
         return true
     }
+
+    /// The objects that are waiting in memory.
+    var pendingObjects: Int { backlog.withLock { $0.pending.count } }
 }

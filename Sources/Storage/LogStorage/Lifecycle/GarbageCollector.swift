@@ -227,8 +227,9 @@ final class GarbageCollector: Sendable {
         let names = try DerivedObject.prefixes(isLocal: catalog.objects.isLocal).flatMap { try segments.list($0) }
         if names.isEmpty { return }
         try following.follow()
-        let current = Set(DerivedObject.all(in: catalog.state.withLock { $0.segments.index }).map(\.name))
-        let stale = names.filter { DerivedObject.finishedName($0).map(current.contains) == false }
+        var unknown = Set(names.lazy.compactMap(DerivedObject.finishedName))
+        DerivedObject.forEachName(in: catalog.state.withLock { $0.segments.index }) { unknown.remove($0) }
+        let stale = names.filter { DerivedObject.finishedName($0).map(unknown.contains) == true }
         if stale.isEmpty { return }
         _ = try OwnThread.map(stale, threads: requestsMax) { [segments] in try segments.delete($0) }
         try segments.syncDeletions(in: ErrorIndexObject.prefix)

@@ -25,11 +25,13 @@ public struct ErrorSummary: Sendable {
     public var streams: [Labels] = []
     public var texts: [String] = []
     public var entries: [(kind: Kind, first: Timestamp, last: Timestamp)] = []
+    /// By entry, the index into `texts` of its last occurrence's title; empty if they are unknown.
+    public var titles: [Int] = []
 
     public init() {}
 
     public var memoryBytes: Int {
-        streams.reduce(64 * texts.count + 48 * entries.count) { $0 + $1.memoryBytes }
+        streams.reduce(64 * texts.count + 56 * entries.count) { $0 + $1.memoryBytes }
     }
 
     public static func firstDay(of day: Int64, length: Int64) -> Int64 {

@@ -37,7 +37,11 @@ extension StoreSnapshot {
             matching.matches($0) ? view.horizon.start(of: $0) : .max
         }
         var visible = summary
-        visible.entries.removeAll { $0.last < starts[$0.kind.stream] }
+        let kept = summary.entries.indices.filter {
+            summary.entries[$0].last >= starts[summary.entries[$0].kind.stream]
+        }
+        visible.entries = kept.map { summary.entries[$0] }
+        if !summary.titles.isEmpty { visible.titles = kept.map { summary.titles[$0] } }
         return visible.entries.allSatisfy { $0.first >= starts[$0.kind.stream] } ? visible : nil
     }
 }

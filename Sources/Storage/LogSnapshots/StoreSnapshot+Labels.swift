@@ -79,7 +79,7 @@ extension StoreSnapshot {
         let wanted = view.stored.objects.scheduler == nil ? [] : days.compactMap { DerivedObject(labelSummaryOf: $0) }
         var summarized = Set<DerivedObject.Kind>()
         try view.cache.derived.forEach(of: wanted, in: view.stored.objects) { (number, contents) throws(StorageError) in
-            guard case .labelSummary(let table) = contents else { return }
+            guard case .labelSummary(let table, _) = contents else { return }
             try visit(table)
             summarized.insert(wanted[number].kind)
         }

@@ -116,7 +116,8 @@ class Node(Measured):
     def __init__(self, program: Path, work: Path, is_released: bool = False) -> None:
         aws = FakeAWS(LOOPBACK)
         config: dict[str, dict[str, object]] = {
-            "storage": {"store": "s3://bucket/logs"},
+            # Past days arrive within minutes here, and would lack their summaries for ten more.
+            "storage": {"store": "s3://bucket/logs", "day_settle_time": "5s"},
             "s3": {"endpoint": aws.endpoint},
             "memory": {"max": "1150MiB"},
             "query": {"threads": 2},

@@ -1,5 +1,6 @@
 import LogModel
 import LogQL
+import LogScan
 
 /// One page of the groups of errors among the lines of a query.
 public struct ErrorListing: Sendable {
@@ -85,16 +86,7 @@ public struct ErrorListing: Sendable {
         var earlier = tally
         try await tally.count(lines.query, in: lines.time)
         if includesEarlier && lines.query.stages.isEmpty {
-            // Whole days stay the same while the range moves, so their counts stay cached.
-            let day = UTCDay.number(lines.time.start)
-            let days = TimeRange(start: UTCDay.start(day - earlierDays), end: UTCDay.start(day))
-            let readable = TimeRange(start: triage.scope.oldest, end: .max)
-            for (name, time) in [
-                ("earlier days", days),
-                ("earlier hours", TimeRange(start: days.end, end: lines.time.start)),
-            ] where !time.intersection(readable).isEmpty {
-                try await earlier.count(lines.query, in: time.intersection(readable), as: name)
-            }
+            try await addErrors(before: lines, to: &earlier, oldest: triage.scope.oldest)
             tally.fold(with: Array(earlier.rows.keys))
             earlier.fold(with: Array(tally.rows.keys))
             let others = earlier.rows.values.filter { tally.rows[$0.key] == nil }
@@ -113,5 +105,25 @@ public struct ErrorListing: Sendable {
         tally.fold(with: Array(earlier.rows.keys))
         if rows.allSatisfy({ tally.rows[$0.key] != nil }) { return rows }
         return try await triage.assessed(Array(tally.rows.values), at: lines.time.end)
+    }
+
+    /// Adds the groups of the days before a range. Their counts are arbitrary, and so are the times
+    /// of those that also occur in the range.
+    private static func addErrors(
+        before lines: LogQueryRequest, to tally: inout ErrorTally, oldest: Timestamp
+    ) async throws(QueryError) {
+        let day = UTCDay.number(lines.time.start)
+        let start = max(oldest, UTCDay.start(day - earlierDays))
+        let midnight = max(start, UTCDay.start(day))
+        let end = UTCDay.end(day) <= lines.time.end ? UTCDay.end(day) : midnight
+        let summarized = try tally.addSummaries(
+            matching: lines.query.matchers, in: TimeRange(start: start, end: end))
+        // Whole days stay the same while the range moves, so their counts stay cached.
+        for time in TimeRange(start: start, end: midnight).gaps(between: summarized) {
+            try await tally.count(lines.query, in: time, as: "before \(time.end)")
+        }
+        for time in TimeRange(start: midnight, end: lines.time.start).gaps(between: summarized) {
+            try await tally.count(lines.query, in: time, as: "earlier hours")
+        }
     }
 }

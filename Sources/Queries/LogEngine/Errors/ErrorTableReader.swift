@@ -30,30 +30,18 @@ struct ErrorTableReader {
     func forEachSummarized(
         within times: [TimeRange], _ body: (TimeRange, ErrorTable) -> Void
     ) throws(QueryError) {
-        guard context.passes.contains(.countFromIndex), !times.isEmpty else { return }
-        let plan = try PipelinePlan(
-            LogQuery(matchers: matchers), for: .rows(readsLine: false), passes: context.passes)
-        let matching = plan.request(.all).matching
-        do throws(StorageError) {
-            try context.snapshot.forEachErrorSummary(matching: matching, within: times) {
-                body($0, table(of: $1))
-            }
-        } catch { throw context.failure(error) }
+        try context.forEachErrorSummary(matching: matchers, within: times) {
+            body($0, table(of: $1))
+        }
     }
 
     private func table(of summary: ErrorSummary) -> ErrorTable {
-        let streams = summary.streams.map { labels in
-            ErrorKey(
-                service: labels[ErrorLabel.service] ?? "", fingerprint: "",
-                environment: ErrorLabel.environment(of: labels)?.value ?? "")
-        }
+        let streams = summary.streamKeys
         var table = ErrorTable()
         for (kind, first, last) in summary.entries {
             var key = streams[kind.stream]
             key.fingerprint = summary.texts[kind.fingerprint]
-            if !areWhole {
-                key.variant = withUnsafeBytes(of: kind.variant.bigEndian) { Hex.text(Array($0)) }
-            }
+            if !areWhole { key.variant = kind.variantDigits }
             let span = ErrorSpan([first, last], version: summary.texts[kind.version])
             add(span, of: key, to: &table, groupsMax: groupsMax)
         }

@@ -64,6 +64,24 @@ struct ErrorTally {
         }
     }
 
+    /// Adds the groups of the stored summaries within a time, each with the count 1. Returns the
+    /// periods that those cover.
+    mutating func addSummaries(
+        matching matchers: [Matcher], in time: TimeRange
+    ) throws(QueryError) -> [TimeRange] {
+        var periods: [TimeRange] = []
+        var failure: QueryError?
+        try context.forEachErrorSummary(matching: matchers, within: [time]) { period, summary in
+            guard failure == nil, summary.titles.count == summary.entries.count else { return }
+            periods.append(period)
+            do throws(QueryError) {
+                for row in ErrorRow.rows(of: summary) { try add(row) }
+            } catch { failure = error }
+        }
+        if let failure { throw failure }
+        return periods
+    }
+
     mutating func add(_ row: ErrorRow) throws(QueryError) {
         if let known = rows.index(forKey: row.key) { return rows.values[known].add(row) }
         try context.reserve(ErrorRow.bytes)

@@ -17,7 +17,7 @@ extension QueryData {
         var meter = Meter()
         do {
             for tenant in tenants {
-                try tenant.forEachUsage(in: days, needsLabels: true) { (part) throws(BudgetError) in
+                try tenant.forEachActivity(in: days) { (part) throws(BudgetError) in
                     let id = ServiceID(ofStream: part.labels)
                     try meter.reserve(all[id] == nil ? Self.serviceBytes : Self.periodBytes)
                     all[id, default: ServicePresence()].add(

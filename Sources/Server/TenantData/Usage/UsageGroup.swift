@@ -53,6 +53,13 @@ extension QueryData.Tenant {
         }
     }
 
+    /// The same without bytes, from the label summaries where there are any.
+    func forEachActivity(in time: TimeRange, _ body: (StreamUsage) throws(BudgetError) -> Void) throws {
+        // A period may join deleted lines with others.
+        guard !tombstones.contains(where: \.query.stages.isEmpty) else { return try forEachUsage(in: time, needsLabels: true, body) }
+        try restriction.hiding(in: stored).forEachActivity(in: time, body)
+    }
+
     fileprivate func usage(by label: String?, in time: TimeRange, queried: LastQueried) throws -> [UsageGroup] {
         let firstDay = UTCDay.number(time.start)
         let noDays = [Int](repeating: 0, count: Int(UTCDay.number(time.end - 1) - firstDay) + 1)

@@ -25,11 +25,7 @@ public struct WantedOutcomes: Sendable {
     public func divide(
         _ summary: OutcomeSummary, streams: [(stream: Int, time: TimeRange)?]
     ) -> (served: OutcomeSummary, unserved: [Int: [TimeRange]]) {
-        if readsStarts {
-            var served = OutcomeSummary()
-            served.startList = summary.startList.selecting { streams[$0] }
-            return (served, [:])
-        }
+        if readsStarts { return Self.divide(summary.startList, streams: streams) }
         var overflowing: [Int: Set<MinuteSlot>] = [:]
         for series in summary.series where readsNames && series.key.isOverflow {
             let slots = summary.cells[series.cells].lazy.map(\.slot)
@@ -61,5 +57,23 @@ public struct WantedOutcomes: Sendable {
             }
         }
         return (writer.summary, unserved.mapValues { $0.sorted().map(\.time) })
+    }
+
+    /// A list has only the first starts of each minute, so it cannot serve the later part of one.
+    private static func divide(
+        _ list: StartList, streams: [(stream: Int, time: TimeRange)?]
+    ) -> (served: OutcomeSummary, unserved: [Int: [TimeRange]]) {
+        var streams = streams
+        var unserved: [Int: [TimeRange]] = [:]
+        for start in list.starts {
+            guard let time = streams[start.stream]?.time, start.time < time.start else { continue }
+            let end = (start.time / MinuteSlot.minute + 1).saturatingMultiply(by: MinuteSlot.minute)
+            guard time.start < end else { continue }
+            unserved[start.stream] = [TimeRange(start: time.start, end: end)]
+            streams[start.stream]?.time.start = end
+        }
+        var served = OutcomeSummary()
+        served.startList = list.selecting { streams[$0] }
+        return (served, unserved)
     }
 }

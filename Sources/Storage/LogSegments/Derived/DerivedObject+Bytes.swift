@@ -23,8 +23,9 @@ extension DerivedObject {
         case .outcomeSummary(let summary):
             OutcomeSummaryObject.encode(summary, of: records[0], &body)
         case .errorSummary(let summary): summary.encode(&body)
-        case .labelSummary(let table):
+        case .labelSummary(let table, let periods):
             StreamTableCodec.encode(table, version: SegmentFormat.fieldsVersion, &body)
+            periods?.encode(&body)
         }
         var raw: [UInt8] = []
         raw.append(counted: summaryIdentity)
@@ -53,9 +54,11 @@ extension DerivedObject {
                     try OutcomeSummaryObject.decode(&reader, of: records[0], memory: memory))
             }
             if case .errorSummary = kind { return .errorSummary(try ErrorSummary(&reader)) }
+            let table = try StreamTableCodec.decode(
+                &reader, version: SegmentFormat.fieldsVersion, memory: memory)
+            if reader.atEnd { return .labelSummary(table, nil) }
             return .labelSummary(
-                try StreamTableCodec.decode(
-                    &reader, version: SegmentFormat.fieldsVersion, memory: memory))
+                table, try StreamPeriods(&reader, streams: table.count, memory: memory))
         }
     }
 
@@ -98,6 +101,7 @@ extension ErrorSummary {
             out.append(int64: first)
             out.append(int64: last)
         }
+        for title in titles { out.append(varint: title) }
     }
 
     fileprivate init(_ reader: inout ByteReader) throws(FormatError) {
@@ -113,6 +117,13 @@ extension ErrorSummary {
             guard kind.stream < streams.count, max(kind.fingerprint, kind.version) < texts.count
             else { throw FormatError(.invalid("an entry of the error summary"), at: reader.offset) }
             entries.append((kind, try reader.int64(), try reader.int64()))
+        }
+        for _ in entries where !reader.atEnd || !titles.isEmpty {
+            let title = try reader.wholeNumber()
+            guard title < texts.count else {
+                throw FormatError(.invalid("a title of the error summary"), at: reader.offset)
+            }
+            titles.append(title)
         }
     }
 }

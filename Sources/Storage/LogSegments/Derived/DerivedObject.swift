@@ -22,7 +22,8 @@ public struct DerivedObject: Sendable {
     public enum Contents: Sendable {
         case errorIndex(ErrorIndex)
         case outcomeSummary(OutcomeSummary)
-        case labelSummary(StreamTable)
+        /// Earlier releases wrote no periods.
+        case labelSummary(StreamTable, StreamPeriods?)
         case errorSummary(ErrorSummary)
         /// The segments have to be read, for example because they have too many errors.
         case omitted
@@ -31,7 +32,8 @@ public struct DerivedObject: Sendable {
             switch self {
             case .errorIndex(let index): index.memoryBytes
             case .outcomeSummary(let summary): summary.memoryBytes
-            case .labelSummary(let table): table.memoryBytes
+            case .labelSummary(let table, let periods):
+                table.memoryBytes + (periods?.memoryBytes ?? 0)
             case .errorSummary(let summary): summary.memoryBytes
             case .omitted: 0
             }
@@ -138,16 +140,21 @@ public struct DerivedObject: Sendable {
         return all(of: record)
     }
 
-    /// Returns all objects that these segments may have.
-    public static func all(in index: SegmentIndex) -> [DerivedObject] {
-        var objects = index.flatMap { all(of: $0) }
+    /// Visits the names of all objects that these segments may have, without holding them.
+    public static func forEachName(in index: SegmentIndex, _ body: (String) -> Void) {
+        for record in index {
+            for object in all(of: record) { body(object.name) }
+        }
         for days in index.tenants.values {
-            objects += days.compactMap { DerivedObject(labelSummaryOf: $0) }
+            for object in days.lazy.compactMap(DerivedObject.init(labelSummaryOf:)) {
+                body(object.name)
+            }
             for length in ErrorSummary.lengths {
-                objects += errorSummaries(of: days, length: length) { _ in true }
+                for object in errorSummaries(of: days, length: length, where: { _ in true }) {
+                    body(object.name)
+                }
             }
         }
-        return objects
     }
 
     /// Returns the summaries of the periods in which one of a tenant's segments begins.

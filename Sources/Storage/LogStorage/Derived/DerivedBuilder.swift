@@ -26,7 +26,7 @@ struct DerivedBuilder {
         case .outcomeSummary:
             return try build(options.summarizeOutcomes, of: object.records[0])?.contents ?? .omitted
         case .labelSummary:
-            return try streams(of: object.records).map { .labelSummary($0) } ?? .omitted
+            return try labelSummary(of: object.records)
         case .errorSummary(_, let length):
             return try errors(in: object.period, days: length).map { .errorSummary($0) } ?? .omitted
         }
@@ -45,36 +45,48 @@ struct DerivedBuilder {
         do { return try read?(view) } catch { throw StorageError(wrapping: error) }
     }
 
-    /// Returns nil if there are too many.
-    private func streams(of records: [SegmentRecord]) throws(StorageError) -> StreamTable? {
+    /// Omits the streams if there are too many.
+    private func labelSummary(of records: [SegmentRecord]) throws(StorageError)
+        -> DerivedObject.Contents
+    {
         var labels = NumberedTexts()
-        var times: [(first: Timestamp, last: Timestamp)] = []
+        var periods: [[StreamPeriods.Period]] = []
         let memory = Budget.reservation()
         try cache.forEachReader(of: records.map(segments.live)) {
-            (_, reader, _) throws(StorageError) in
+            (place, reader, _) throws(StorageError) in
             try StorageError.underBudget(Budget.check)
-            let table = reader.directory.streams
+            let (table, record) = (reader.directory.streams, records[place])
             for stream in 0..<table.count where memory.bytes <= options.mergeMemoryMax {
                 let encoded = table.labels(stream).encoded
                 let (number, isNew) = encoded.withUnsafeBytes { labels.number(of: $0) }
                 if isNew {
-                    times.append((.max, .min))
-                    memory.charge(4 * encoded.count + 200)
+                    periods.append([])
+                    memory.charge(4 * encoded.count + 250)
                 }
-                times[number].first = min(times[number].first, table.firsts[stream])
-                times[number].last = max(times[number].last, table.lasts[stream])
+                let period = StreamPeriods.Period(
+                    first: max(table.firsts[stream], record.firstTime),
+                    last: min(table.lasts[stream], record.lastTime), rows: Int(table.rows[stream]))
+                if let joined = periods[number].last?.joined(with: period) {
+                    periods[number][periods[number].count - 1] = joined
+                } else {
+                    periods[number].append(period)
+                    memory.charge(2 * MemoryLayout<StreamPeriods.Period>.stride)
+                }
             }
         }
-        if memory.bytes > options.mergeMemoryMax { return nil }
+        if memory.bytes > options.mergeMemoryMax { return .omitted }
         let sets = (0..<labels.count).map {
             labels.texts.withBytes($0) { Labels(encodedUnchecked: $0) }
         }
+        let order = Labels.order(of: sets)
         var builder = StreamTableBuilder()
-        for number in Labels.order(of: sets) {
+        for number in order {
+            let first = periods[number].lazy.map(\.first).min() ?? .max
+            let last = periods[number].lazy.map(\.last).max() ?? .min
             builder.begin(sets[number])
-            builder.add(rows: 1, rawBytes: 0, first: times[number].first, last: times[number].last)
+            builder.add(rows: 1, rawBytes: 0, first: first, last: last)
         }
-        return builder.finish()
+        return .labelSummary(builder.finish(), StreamPeriods(streams: order.map { periods[$0] }))
     }
 
     /// Uses the summaries of single days where they exist.

@@ -16,6 +16,7 @@ struct ErrorSummaryBuilder {
     /// By the hash of a stream, its last time in any segment and in those with tags.
     private var ends: [Int: (any: Timestamp, tagged: Timestamp)] = [:]
     private var memoryBytes = 0
+    private var hasTitles = true
 
     var hasFailed: Bool { memoryBytes + 48 * ends.count > Self.memoryBytesMax }
 
@@ -25,11 +26,12 @@ struct ErrorSummaryBuilder {
         if hasFailed { return }
         let streams = part.streams.map { number(of: $0) }
         let texts = part.texts.map { number(of: $0) }
-        for (kind, first, last) in part.entries {
+        if part.titles.count < part.entries.count { hasTitles = false }
+        for (place, (kind, first, last)) in part.entries.enumerated() {
             let own = ErrorSummary.Kind(
                 stream: streams[kind.stream], fingerprint: texts[kind.fingerprint],
                 version: texts[kind.version], variant: kind.variant)
-            add(own, first: first, last: last)
+            add(own, title: hasTitles ? texts[part.titles[place]] : 0, first: first, last: last)
         }
     }
 
@@ -46,6 +48,7 @@ struct ErrorSummaryBuilder {
             ends[hash] = (max(end.any, last), hasTags ? max(end.tagged, last) : end.tagged)
         }
         let fingerprints = index.groups.map { number(of: $0.fingerprint) }
+        let titles = index.groups.map { number(of: $0.title) }
         let versions = index.texts.map { number(of: $0) }
         var stream = (local: -1, number: 0)
         for entry in index.selecting({ ($0, time) }).entries {
@@ -56,19 +59,27 @@ struct ErrorSummaryBuilder {
             let kind = ErrorSummary.Kind(
                 stream: stream.number, fingerprint: fingerprints[entry.kind.group],
                 version: versions[entry.kind.version], variant: entry.kind.variant)
-            add(kind, first: first, last: last)
+            add(kind, title: titles[entry.kind.group], first: first, last: last)
         }
     }
 
-    func finish() -> ErrorSummary? { hasFailed ? nil : summary }
+    func finish() -> ErrorSummary? {
+        var finished = summary
+        if !hasTitles { finished.titles = [] }
+        return hasFailed ? nil : finished
+    }
 
-    private mutating func add(_ kind: ErrorSummary.Kind, first: Timestamp, last: Timestamp) {
+    private mutating func add(
+        _ kind: ErrorSummary.Kind, title: Int, first: Timestamp, last: Timestamp
+    ) {
         guard let place = places[kind] else {
             places[kind] = summary.entries.count
             summary.entries.append((kind, first, last))
-            memoryBytes += 128
+            summary.titles.append(title)
+            memoryBytes += 136
             return
         }
+        if last > summary.entries[place].last { summary.titles[place] = title }
         summary.entries[place].first = min(summary.entries[place].first, first)
         summary.entries[place].last = max(summary.entries[place].last, last)
     }

@@ -8,7 +8,7 @@ import LogSegments
 /// One tenant's segments and unflushed entries at one moment, pinned for a snapshot to read.
 public struct TenantView: Sendable {
     public let tenant: String
-    public let stored: TenantSegments
+    public var stored: TenantSegments
     /// Unflushed entries that are encoded as segments in memory; they arrived after all stored ones.
     public var indexed: [LiveSegment] = []
     /// Oldest first; their chunks are shared with the store.

@@ -73,6 +73,20 @@ import Testing
         return spans.mapValues { onlyLast ? "\($0.last)" : "\($0)" }
     }
 
+    private func inbox(
+        in snapshot: any LogSnapshot, time: TimeRange, isPlain: Bool
+    ) async throws -> Set<String> {
+        var scope = ErrorScope(now: 0)
+        scope.isPlain = isPlain
+        let lines = LogQueryRequest(query: LogQuery(matchers: []), time: time, limit: 1)
+        let engine = QueryEngine(pool: Self.pool, parallelism: 1)
+        let (rows, _) = try await engine.triage(scope, over: snapshot) {
+            (triage) async throws(QueryError) in
+            try await ErrorListing.rows(of: lines, includesEarlier: true, triage)
+        }
+        return Set(rows.map { "\($0.key) \($0.title) \($0.count) \($0.inRange) \($0.state)" })
+    }
+
     @Test(arguments: SeededRandom.seeds(4))
     func `summaries and cached periods give the history of a plain scan`(seed: UInt64) async throws
     {
@@ -112,6 +126,12 @@ import Testing
                 let found = try await history(
                     of: keys, in: snapshot, time: time, onlyLast: onlyLast, parts: parts)
                 #expect(found == expected, "seed \(seed), round \(round)")
+
+                let start = 35 * day + number(5 * day)
+                let range = TimeRange(start: start, end: start + number(2 * day))
+                let listed = try await inbox(in: snapshot, time: range, isPlain: false)
+                let plain = try await inbox(in: snapshot, time: range, isPlain: true)
+                #expect(listed == plain, "seed \(seed), round \(round)")
             }
         }
         var lengths: Set<Int64> = []

@@ -220,3 +220,23 @@ def incident_page(web):
     view.page.get_by_role("link", name="Open incident").click()
     members.last.click()
     expect(view.page).to_have_url(re.compile("#/alerts/"))
+
+
+@test
+def namesakes(web):
+    """the page of a resolved alert shows its own rule among two of one name"""
+    server = web.server("namesakes")
+    quiet = {"alert": "Outage", "search": "absent", "by": "service", "above": 0}
+    rules = [quiet, quiet | {"search": "refused", "window": "5s"}]
+    group = {"name": "g", "interval": "1s", "incidents": True, "rules": rules}
+    server.send("POST", "/loki/api/v1/rules/n", group).checked("the group")
+
+    def has_fired():
+        push(server, ["connection refused"], {"app": "shop"})
+        return server.alerts()
+
+    until(has_fired, "the alert fires")
+    history = {"query": '{__alert__="Outage"} |= "resolved"', "since": "1h"}
+    until(lambda: server.get("/loki/api/v1/query_range", **history)["data"]["result"], "its end")
+    view = web.view(f"{server.url}/#/alerts/Outage?l.service_name=shop")
+    expect(region(view.page, "Rule")).to_contain_text("refused")

@@ -64,6 +64,7 @@ public struct AlertOverview {
             object.string("interval", DurationText.prometheus(interval))
             object.string("maxLateness", DurationText.prometheus(run.group.maxLateness))
             object.string("revision", run.group.revision(of: rule))
+            object.string("definition", evaluated.run.compiled.definitionHash)
             object.string("type", rule.kind.rawValue)
             object.string("name", rule.name)
             object.string("expr", rule.bareExpression)

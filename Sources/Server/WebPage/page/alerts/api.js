@@ -22,7 +22,8 @@ import { quote } from "../logql/query.js";
  *     name: string, expr: string, meaning: Meaning, for: string, keepFiringFor: string,
  *     maxLateness: string, groupLabels: Labels, labels: Labels, annotations: Labels, state: string,
  *     lastError: string, undecided?: {since: string, reason: string}, readOnly?: string,
- *     partial?: boolean}} Rule `readOnly` is the reason; a partial rule may have hidden alerts
+ *     partial?: boolean, definition: string}} Rule `readOnly` is the reason; a partial rule may
+ *     have hidden alerts; `definition` is its hash in the history of alerts
  */
 
 export const styles = loadStyles("alerts/alerts.css");
@@ -76,20 +77,26 @@ export function alertLink(name, labels = {}, start = 0n) {
 
 /**
  * A name may repeat, such as for two severities.
- * @param {Pick<Alert, "labels" | "namespace" | "group" | "revision">} alert
+ * @param {Pick<Alert, "labels" | "namespace" | "group" | "revision"> &
+ *     {definition?: string}} alert
  * @param {Rule[]} rules
  * @returns {Rule | undefined}
  */
-export function ruleOf({ labels, namespace, group, revision }, rules) {
+export function ruleOf({ labels, namespace, group, revision, definition }, rules) {
     const named = rules.filter((rule) => rule.type === "alert" && rule.name === labels.alertname);
     const placed = named.filter((rule) => rule.namespace === namespace && rule.group === group);
     const found = placed.length ? placed : named;
     return (
         found.find((rule) => rule.revision === revision) ??
+        found.find((rule) => rule.definition === definition) ??
         found.find((rule) => rule.labels.severity === labels.severity) ??
         found[0]
     );
 }
+
+/** @param {import("./incident.js").Incident} incident returns the member that stands for it now */
+export const leadOf = ({ members }) =>
+    members.find(({ state }) => state === "firing") ?? members[0];
 
 /** @param {Alert} alert returns the period of its lines, if they arrived late */
 export function periodOf({ annotations }) {

@@ -10,7 +10,7 @@ import {lasting, nowNanoseconds, second, spoken} from "../common/time.js";
 /**
  * @typedef {{labels: import("./api.js").Labels, start: bigint | string, end: bigint | string | null, name?: string, namespace?: string,
  *     group?: string, max?: number | null, unit?: string, isEndUnknown?: boolean, activeAt?: bigint,
- *     summary?: string, incident?: string, problem?: {start: bigint, end: bigint}}} Episode without an end, it was still firing
+ *     summary?: string, incident?: string, definition?: string, problem?: {start: bigint, end: bigint}}} Episode without an end, it was still firing
  */
 
 const changesMax = 2000, marksNamed = 5;
@@ -41,10 +41,10 @@ export async function loadHistory(from, to, signal, name) {
     const open = new Map();
     // A crash or a failover can store a resolution twice.
     const resolutions = new Set();
-    for (const {state, labels, time, namespace, group, summary, incident, active_at: activeAt, onset, cleared_at: clearedAt} of changes) {
+    for (const {state, labels, time, namespace, group, summary, incident, rule: definition, active_at: activeAt, onset, cleared_at: clearedAt} of changes) {
         const key = JSON.stringify([labels, namespace, group]), known = open.get(key);
         const began = Date.parse(activeAt) ? instant(activeAt) : time;
-        const episode = {labels, name: labels.__alert__, namespace, group, summary, incident, activeAt: began, start: time, end: null};
+        const episode = {labels, name: labels.__alert__, namespace, group, summary, incident, definition, activeAt: began, start: time, end: null};
         const isEnd = state === "resolved" || state === "expired";
         // The problem itself, as its notifications state it.
         const problem = {start: Date.parse(onset) ? instant(onset) : known?.activeAt ?? began, end: Date.parse(clearedAt) ? instant(clearedAt) : time};

@@ -1,9 +1,9 @@
-// An incident's page: that of its first member, with all members and their common cause.
+// An incident's page: that of its leading member, with all members and their common cause.
 import { el } from "../common/dom.js";
 import { nowNanoseconds, second } from "../common/time.js";
 import { problem, quoted } from "../errors/parts.js";
 import { showAlert } from "./alert.js";
-import { alertLink, get, instant, ownLabels } from "./api.js";
+import { alertLink, get, instant, leadOf, ownLabels } from "./api.js";
 import { section } from "./evidence.js";
 import { roughly, timeText } from "./status.js";
 
@@ -54,7 +54,8 @@ function membersSection({ state, startsAt, endsAt, memberCount, members, warning
 /** @param {Incident} incident */
 function timesOf({ startsAt, endsAt }) {
     const start = instant(startsAt);
-    if (!endsAt) return `since ${timeText(start)} (${roughly(nowNanoseconds() - start)})`;
+    if (!endsAt)
+        return `in an incident since ${timeText(start)} (${roughly(nowNanoseconds() - start)})`;
     const end = instant(endsAt);
     return `lasted ${timeText(start)} – ${timeText(end)} (${roughly(end - start)})`;
 }
@@ -78,7 +79,7 @@ export async function showPage(context) {
     }
     const timer = setInterval(() => document.hidden || refresh(), refreshMilliseconds);
     signal.addEventListener("abort", () => clearInterval(timer));
-    const [{ labels, activeAt }] = incident.members;
+    const { labels, activeAt } = leadOf(incident);
     const first = {
         term: labels.alertname,
         labels: ownLabels(labels),

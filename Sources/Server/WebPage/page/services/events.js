@@ -1,5 +1,5 @@
 // What has happened to services: incidents, other alerts, deployments and new errors.
-import { alertLink, get, instant } from "../alerts/api.js";
+import { alertLink, get, instant, leadOf } from "../alerts/api.js";
 import { loadHistory, withCurrent } from "../alerts/history.js";
 import { roughly, timeText } from "../alerts/status.js";
 import { el } from "../common/dom.js";
@@ -21,12 +21,18 @@ import { firstRows, isProduction, nameOf, optional, workOf } from "./parts.js";
 
 const servicesNamed = 3;
 const titleMax = 140;
+/** An alert that has begun later than this after its incident states its own start. */
+const leadDelayMax = 120n * second;
 /** A step with fewer failures is no event. */
 const burst = { failures: 10, rate: 0.05 };
 
 /** @type {(incident: Incident) => Event} */
-function incidentEvent({ id, startsAt, endsAt, state, services, members }) {
-    const [lead] = members;
+function incidentEvent(incident) {
+    const { id, startsAt, endsAt, state, services, members } = incident;
+    const lead = leadOf(incident);
+    const began = instant(lead.startsAt);
+    const statement = lead.statement ?? lead.labels.alertname;
+    const since = began - instant(startsAt) > leadDelayMax ? ` since ${timeText(began)}` : "";
     const error = members.find(({ labels }) => labels.error_title)?.labels.error_title;
     const subject = [lead.labels.service_name, lead.labels.operation].filter(Boolean).join(" ");
     const others = services.filter((name) => name !== lead.labels.service_name);
@@ -38,7 +44,7 @@ function incidentEvent({ id, startsAt, endsAt, state, services, members }) {
         id,
         time: instant(startsAt),
         end: state === "firing" ? null : instant(endsAt ?? startsAt),
-        title: [subject, lead.statement ?? lead.labels.alertname].filter(Boolean).join(": "),
+        title: [subject, statement + since].filter(Boolean).join(": "),
         detail: [error, affected && `Also affects ${affected}`].filter(Boolean).join(" · "),
         href: linkTo("incident", { id }),
         services,
@@ -115,7 +121,7 @@ export function errorEvents(groups, { from }) {
     const byPlace = new Map();
     for (const group of groups) {
         if (group.state !== "new" || !group.count || BigInt(group.firstSeen) < from) continue;
-        const isInProduction = group.environments.some(isProduction);
+        const isInProduction = !group.environments.length || group.environments.some(isProduction);
         const place =
             group.service + (isInProduction ? "" : ` in ${group.environments.join(", ")}`);
         byPlace.set(place, [...(byPlace.get(place) ?? []), group]);

@@ -101,18 +101,25 @@ class ServicesTest(SharingTest):
     def test_lines_that_resemble_starts_hide_no_deployment(self):
         node = self.node()
         client = self.filled(node)
-        texts = {"chatty": "listening on the queue", "db": "Is the server running on that host?"}
+        texts = {"chatty": "listening on queue 1", "db": "Is the server running on that host?"}
         for name, text in texts.items():
             lines = [(self.now - at, {"service": name}, text) for at in range(1500)]
             client.push(lines).checked("the push")
         rails = [(self.now - at, {"service": "node"}, 'Started GET "/"') for at in range(1500)]
-        client.push([*rails, (self.now - 3 * HOUR, {"service": "node"}, "Server started on :80")])
+        client.push(
+            [*rails, (self.now - 3 * HOUR, {"service": "node"}, "Starting gunicorn 21.2.0")]
+        )
         found = client.get(DEPLOYMENTS, since="24h")
         self.assertEqual(
             [each["name"] for each in found["deployments"]], ["chatty", "api", "catalog", "node"]
         )
+        self.assertEqual(found["deployments"][-1].get("version", ""), "")
         client.flush()
-        self.assertEqual(client.get(DEPLOYMENTS, since="24h"), found)
+        flushed = client.get(DEPLOYMENTS, since="24h")
+        # A summary rounds the durations around a deployment.
+        for each in found["deployments"] + flushed["deployments"]:
+            each.update(before=None, after=None)
+        self.assertEqual(flushed, found)
 
     def test_readers_and_tenants_see_only_their_services(self):
         self.set_credentials(tester={"selectors": ['{env="staging"}']})

@@ -11,6 +11,10 @@ public enum ApplicationVersion {
     /// A field with more values at a time is the version of a client or a document.
     public static let runningMax = 3
 
+    /// They announce their own version when they start an application.
+    private static let servers: Set = [
+        "gunicorn", "uvicorn", "hypercorn", "granian", "daphne", "puma", "unicorn", "celery",
+    ]
     private static let keys = labels.map(Vocabulary.init)
 
     /// Calls `body` with the version that the line states, also in Docker's wrapper.
@@ -40,6 +44,7 @@ public enum ApplicationVersion {
             let isNamed = ["version", "release"].contains(words[index - 1].lowercased())
             let isTag = word.first == "v" && word.dropFirst().first?.isNumber == true
             let followsName = index > 1 && words[index - 2].lowercased().hasPrefix("start")
+            if followsName && servers.contains(words[index - 1].lowercased()) { continue }
             guard isNamed || isTag || followsName && word.split(separator: ".").count == 3 else {
                 continue
             }

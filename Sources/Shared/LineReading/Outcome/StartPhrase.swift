@@ -40,10 +40,15 @@ public enum StartPhrase {
             guard has("start", 3) else { return false }
             if has("started ", 3) && isNameAndDuration(line[(pair + 5)...]) { return true }
             if has("starting ", 3) && isNameAndVersion(line[(pair + 6)...]) { return true }
+            if has("starting server", 3) || has("starting http server", 3) { return true }
             return has("startup complete", 3) || has("start worker processes", 3)
                 || has("server started", 10) || has("application started", 15)
         case "n":
-            return has("listening on", 7) || has("listening at", 7) || has("booting sidekiq", 5)
+            if has("listening on", 7) || has("listening at", 7) || has("listening and serving", 7) {
+                // An address follows.
+                return line[pair...].contains { Bytes.isDigit($0) || $0 == UInt8(ascii: "/") }
+            }
+            return has("booting sidekiq", 5)
                 || has("running on http", 5) || has("server running", 12)
                 || has("server is running", 15)
         default:

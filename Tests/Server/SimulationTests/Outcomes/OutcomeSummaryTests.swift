@@ -93,7 +93,7 @@ import Testing
         let store = try Store()
         for part in 0..<Int64(3) {
             let start = day + part * hour
-            let chatter = (0..<300).map { (start + Int64($0), "listening on the queue") }
+            let chatter = (0..<300).map { (start + Int64($0), "listening on queue 1") }
             try await store.node.push(
                 chatter + [(start + Store.minute, "Starting shop v1.\(part)")])
             try await store.node.flush()

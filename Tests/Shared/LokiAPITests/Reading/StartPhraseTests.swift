@@ -5,7 +5,8 @@ import Testing
 
 @Suite struct StartPhraseTests {
     private static let phrases = [
-        "listening on", "listening at", "startup complete", "booting sidekiq",
+        "listening on :8", "listening at /", "starting server", "startup complete",
+        "booting sidekiq",
         "application in production environment", "ready to accept", "ready to handle",
         "start worker processes", "ready version=", "server started", "server running",
         "server is running", "application started", "running on http",
@@ -21,6 +22,8 @@ import Testing
         (#"Started GET "/" for 10.0.0.1"#, false), ("starting job 17", false),
         ("started  in 3", false), ("starting ", false), ("", false),
         (#""GET /?q=listening on HTTP/1.1" 200"#, false),
+        ("[GIN-debug] Listening and serving HTTP on :8080", true),
+        ("user 5 is listening on spotify", false),
         ("Is the server running on that host?", false),
     ])
     func `a start is told from other lines with its words`(line: String, isStart: Bool) {

@@ -54,6 +54,9 @@ jobs:
       - name: Logging recipes
         if: github.event_name != 'pull_request' && !cancelled()
         run: make test-recipes
+      - name: The weeks
+        if: github.event_name != 'pull_request' && !cancelled()
+        run: make weeks
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -1,6 +1,7 @@
 """What an alert's message and page name as its cause, and what they must not."""
 
 import json
+import shutil
 import time
 from typing import Any
 
@@ -328,6 +329,7 @@ class CauseTest(SharingTest):
     def restart_without_cache(self) -> None:
         self.user.flush()
         self.server.stop()
+        shutil.rmtree(self.server.data / "cache")
         self.server.start()
         self.begin("a")
 

@@ -154,9 +154,10 @@ def _verify(round: Round, copy: Member) -> None:
 
 
 def _contents(path: Path) -> dict[Path, bytes]:
-    """Leaves out the lease, which the original extends."""
+    """Leaves out the lease, which the original extends, and what any reader of SQLite writes."""
     files = [*path.glob("states/**/*"), *path.glob("segments/*")]
-    return {file: file.read_bytes() for file in files if file.is_file()}
+    kept = [file for file in files if file.suffix not in (".sqlite-wal", ".sqlite-shm")]
+    return {file: file.read_bytes() for file in kept if file.is_file()}
 
 
 def scratch_copy(round: Round, chance: Random) -> None:

@@ -29,9 +29,19 @@ class WebKit(Client):
         find = f"[...document.querySelectorAll({selector!r})].find((one) => one.textContent.includes({text!r}))"
         if action != "click" or not text:
             find = f"document.querySelector({selector!r})"
-        self.wait(find)
-        element = self.run(find)
-        self.call(f"/element/{next(iter(element.values()))}/{action}", {"text": text} if action == "value" else {})
+
+        def has_acted():
+            if not (element := self.run(find)):
+                return False
+            path = f"/element/{next(iter(element.values()))}/{action}"
+            response = self.send("POST", path, {"text": text} if action == "value" else {})
+            # The page may have drawn the element again since it was found.
+            if "stale element reference" in response.text:
+                return False
+            response.checked(path)
+            return True
+
+        until(has_acted, find)
 
     def settled(self):
         self.wait("document.getElementById('progress').hidden && !document.querySelector('#result.stale, #plot.loading')")

@@ -32,9 +32,12 @@ __attribute__((always_inline)) static inline void mark(const uint8_t *text, size
             continue;
         }
         PUT(0, (b == '"') | (b == '\\') | (b == 0));
-        PUT(1, (b == '"') | (b == '=') | (b == 0) | (b - '0' < 10));
-        PUT(2, (b <= ' ') | (b == '"') | (b == ',') | (b - '(' < 2) | (b - ';' < 4) | (small == '{') | (small == '}') | (b == '|'));
+        PUT(1, (b == '"') | (b == '=') | (b == 0) | (b - '0' < 10) | (b == '\n') | (b == 0x1B));
+        bytes32 word_end = (bytes32)((b <= ' ') | (b == '"') | (b == ',') | (b - '(' < 2) | (b - ';' < 4) | (small == '{') |
+                                     (small == '}') | (b == '|'));
+        PUT(2, word_end);
         PUT(3, b <= ' ');
+        PUT(4, word_end | (bytes32)((b - '&' < 2) | (b == '?') | (b == '`') | (b == '\\') | (b >= 0x7F)));
     }
 }
 

@@ -10,8 +10,10 @@ public enum FormatLevel: Int, Comparable, Sendable {
     case segmentSummaries = 3
     /// ``CatalogRecord`` and ``NodeAbilities``, in place of the ``LegacyForms``, and segment version 7.
     case records = 4
+    /// Segment version 8.
+    case shapes = 5
 
-    public static let current = FormatLevel.records
+    public static let current = FormatLevel.shapes
 
     /// The newest segment version that may be written.
     public var segmentVersion: UInt32 {
@@ -20,6 +22,7 @@ public enum FormatLevel: Int, Comparable, Sendable {
         case .lifecycle: 5
         case .segmentSummaries: 6
         case .records: 7
+        case .shapes: 8
         }
     }
 

@@ -8,7 +8,7 @@ import Synchronization
 /// docs/format/catalog.md lists the tables.
 public final class SQLiteCatalog: Catalog {
     /// Raised when a table changes; a file of a newer version is refused.
-    static let schemaVersion = 7
+    static let schemaVersion = 8
     /// Files of this version can be read as they are.
     private static let readableVersion = 3
 
@@ -76,14 +76,14 @@ public final class SQLiteCatalog: Catalog {
 
     /// Runs as one transaction. A checksum that was wrong stays wrong.
     private static func migrate(_ connection: Connection, from version: Int, newID: Int64) throws(CatalogError) {
-        // Version 6 changed no table.
-        let migrations = [rulesTables + placesTable, lifecycleTables, "", recordsTable]
+        // Versions 6 and 8 changed no table.
+        let migrations = [rulesTables + placesTable, lifecycleTables, "", recordsTable, ""]
         let creation = "\(tables) INSERT INTO positions VALUES ('flushed_log', 0), ('next_segment', 1), ('id', \(newID));"
         try connection.execute("BEGIN IMMEDIATE")
         try connection.execute(version == 0 ? creation : migrations.dropFirst(version - readableVersion).joined())
         if version < 5 { try connection.execute(SQLiteChecksum.initialize) }
         try SQLiteChecksum.maintain(connection)
-        if version > 0 { try migrateToRecords(connection) }
+        if (1..<7).contains(version) { try migrateToRecords(connection) }
         try connection.execute("PRAGMA user_version=\(schemaVersion); COMMIT")
     }
 
@@ -92,7 +92,8 @@ public final class SQLiteCatalog: Catalog {
         case ..<5: .initial
         case 5: .lifecycle
         case 6: .segmentSummaries
-        default: .records
+        case 7: .records
+        default: .shapes
         }
     }
 

@@ -10,6 +10,8 @@ public struct BlockIndex: Sendable {
         var columns: [Int]
     }
 
+    /// Of the segment.
+    var version: UInt32
     public var frames: [ColumnFrames.Range] = []
     public var templates: [Template] = []
     /// For each row its place in `templates`.
@@ -20,6 +22,12 @@ public struct BlockIndex: Sendable {
     public var keys = 0..<0
     /// By frame; empty before version 6.
     public var checksums: [UInt32] = []
+
+    /// An estimate for a decoded index.
+    func memoryBytes(encodedBytes: Int) -> Int {
+        let slots = version < SegmentFormat.shapesVersion ? 0 : templates.reduce(0) { $0 + 6 + $1.columns.count }
+        return 512 + 8 * (encodedBytes + slots)
+    }
 
     public var dependsOnTimes: Bool { columns.contains(where: \.dependsOnTimes) }
 
@@ -45,6 +53,7 @@ public struct BlockIndex: Sendable {
         out.append(varint: templates.count)
         for template in templates {
             out.append(varint: template.number)
+            if version >= SegmentFormat.shapesVersion { continue }
             for column in template.columns { out.append(varint: column) }
         }
         codes.encode(&out)
@@ -67,7 +76,7 @@ public struct BlockIndex: Sendable {
     ///   - known: templates of the segment.
     ///   - version: of the segment.
     public static func decode(
-        _ reader: inout ByteReader, rows: Int, known: [LineTemplate], filterBytes: Int, version: UInt32
+        _ reader: inout ByteReader, rows: Int, known table: TemplateTable, filterBytes: Int, version: UInt32
     ) throws(FormatError) -> BlockIndex {
         var frames: [ColumnFrames.Range] = []
         let frameCount = try reader.elementCount()
@@ -76,19 +85,8 @@ public struct BlockIndex: Sendable {
             let raw = try reader.varintCount()
             frames.append(ColumnFrames.Range(storedBytes: try reader.varintCount(), rawBytes: raw))
         }
-        var templates: [Template] = []
-        let templateCount = try reader.elementCount()
-        templates.reserveCapacity(templateCount)
-        for _ in 0..<templateCount {
-            let at = reader.offset
-            let number = try reader.varintCount()
-            guard number < known.count else { throw FormatError(.invalid("template \(number) of \(known.count)"), at: at) }
-            var columns: [Int] = []
-            columns.reserveCapacity(min(known[number].slots, reader.left))
-            for _ in 0..<known[number].slots { columns.append(try reader.varintCount()) }
-            templates.append(Template(number: number, columns: columns))
-        }
-        var index = BlockIndex(frames: frames, templates: templates, codes: try PackedIntegers.decode(&reader, count: rows))
+        let templates = try decodeTemplates(&reader, table, areNamed: version >= SegmentFormat.shapesVersion)
+        var index = BlockIndex(version: version, frames: frames, templates: templates, codes: try PackedIntegers.decode(&reader, count: rows))
         let columnCount = try reader.elementCount()
         index.columns.reserveCapacity(columnCount)
         for _ in 0..<columnCount {
@@ -111,6 +109,41 @@ public struct BlockIndex: Sendable {
             throw FormatError(.invalid("a filter of \(index.grams.count) bytes"), at: reader.offset)
         }
         return index
+    }
+
+    /// - Parameter areNamed: each name of a slot has a column, in the order in which the names occur.
+    private static func decodeTemplates(_ reader: inout ByteReader, _ table: TemplateTable, areNamed: Bool) throws(FormatError) -> [Template] {
+        let known = table.templates
+        let count = try reader.elementCount()
+        var templates: [Template] = []
+        templates.reserveCapacity(count)
+        var columnOfName = [Int32](repeating: -1, count: table.nameCount)
+        var columnCount: Int32 = 0
+        // A template that is listed again would cost its slots for one byte.
+        var isListed = RowBits(none: areNamed ? known.count : 0)
+        for _ in 0..<count {
+            let at = reader.offset
+            let number = try reader.varintCount()
+            guard number < known.count, !areNamed || !isListed[number] else {
+                throw FormatError(.invalid("template \(number) of \(known.count)"), at: at)
+            }
+            var columns: [Int] = []
+            if areNamed {
+                isListed.insert(number)
+                columns = table.names(of: number).map { name in
+                    if columnOfName[Int(name)] < 0 {
+                        columnOfName[Int(name)] = columnCount
+                        columnCount &+= 1
+                    }
+                    return Int(columnOfName[Int(name)])
+                }
+            } else {
+                columns.reserveCapacity(min(known[number].slots, reader.left))
+                for _ in 0..<known[number].slots { columns.append(try reader.varintCount()) }
+            }
+            templates.append(Template(number: number, columns: columns))
+        }
+        return templates
     }
 
     private static func range(_ reader: inout ByteReader, below limit: Int) throws(FormatError) -> Range<Int> {

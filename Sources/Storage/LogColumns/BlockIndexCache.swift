@@ -12,8 +12,6 @@ public final class BlockIndexCache: Sendable {
         var isOfMetadata: Bool { !slot.isMultiple(of: 2) }
     }
 
-    private static let bytesPerEncodedByte = 8
-    private static let entryBytes = 512
     /// Enough for the lines and metadata of the blocks that workers are reading at one time.
     private static let transientCountMax = 32
     private static let transientCountMin = 4
@@ -63,25 +61,23 @@ public final class BlockIndexCache: Sendable {
         -> BlockIndex
     {
         if let known = indexes.withLock({ $0.value(key) }) { return known }
-        let bytes = Self.entryBytes + Self.bytesPerEncodedByte * encodedBytes
-        if let scratch, scratch.cache == nil, bytes <= transientBytesMax / Self.transientCountMin {
-            return try transientIndex(key, bytes: bytes, reader: ObjectIdentifier(scratch), decode: decode)
-        }
+        if let scratch, scratch.cache == nil, let known = transient.withLock({ $0.last { $0.key == key } }) { return known.index }
         let index = try decode()
+        let bytes = index.memoryBytes(encodedBytes: encodedBytes)
+        if let scratch, scratch.cache == nil, bytes <= transientBytesMax / Self.transientCountMin {
+            keepBriefly(Transient(key, index, bytes: bytes, reader: ObjectIdentifier(scratch)))
+            return index
+        }
         // Freed outside of the lock.
         let evicted = indexes.withLock { $0.keep(index, for: key, bytes: bytes) }
         withExtendedLifetime(evicted) {}
         return index
     }
 
-    private func transientIndex(_ key: Key, bytes: Int, reader: ObjectIdentifier, decode: () throws(FormatError) -> BlockIndex)
-        throws(FormatError) -> BlockIndex
-    {
-        if let known = transient.withLock({ $0.last { $0.key == key } }) { return known.index }
-        let entry = Transient(key, try decode(), bytes: bytes, reader: reader)
+    private func keepBriefly(_ entry: Transient) {
         let evicted = transient.withLock { entries in
             // A reader frees its own index, whose memory is still in its core's cache.
-            let own = entries.firstIndex { $0.reader == reader && $0.key.isOfMetadata == key.isOfMetadata }
+            let own = entries.firstIndex { $0.reader == entry.reader && $0.key.isOfMetadata == entry.key.isOfMetadata }
             var evicted = own.map { [entries.remove(at: $0)] } ?? []
             entries.append(entry)
             while entries.count > Self.transientCountMax || entries.reduce(0, { $0 + $1.bytes }) > transientBytesMax {
@@ -90,7 +86,6 @@ public final class BlockIndexCache: Sendable {
             return evicted
         }
         withExtendedLifetime(evicted) {}
-        return entry.index
     }
 
     func forget(owner: Int, slots: Int) {

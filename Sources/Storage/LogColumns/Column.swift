@@ -8,6 +8,8 @@ struct Column: Sendable {
 
     /// Parts of parts: deeper is not written, and a reader refuses it.
     static let depthMax = 4
+    /// It is added to the kind of a column that has ``NumberBounds``.
+    private static let boundsFlag: UInt8 = 128
 
     /// What is known before the description of a column is read.
     struct Head {
@@ -31,19 +33,24 @@ struct Column: Sendable {
 
     /// Its description (docs/format/segment.md, "A column").
     func encode(_ out: inout [UInt8]) {
-        out.append(type(of: form).number)
         // The one value of a constant tells all of itself.
-        if !(form is ConstantForm) { stamp.encode(&out) }
+        let stamp = form is ConstantForm ? nil : stamp
+        out.append(type(of: form).number | (stamp?.bounds == nil ? 0 : Self.boundsFlag))
+        stamp?.encode(&out)
+        stamp?.bounds?.encode(&out)
         form.encode(&out)
     }
 
     static func decode(_ reader: inout ByteReader, _ head: Head) throws(FormatError) -> Column {
         let at = reader.offset
-        let number = Int(try reader.uint8())
+        let kind = try reader.uint8()
+        let hasBounds = kind > boundsFlag && head.version >= SegmentFormat.shapesVersion
+        let number = Int(hasBounds ? kind - boundsFlag : kind)
         guard head.depth <= depthMax, number < ColumnForms.all.count else { throw FormatError(.invalid("unknown column encoding"), at: at) }
         let form = ColumnForms.all[number]
         if form == ConstantForm.self { return try ConstantForm.decode(&reader, head).column(count: head.count) }
-        let stamp = try ColumnStamp.decode(&reader)
+        var stamp = try ColumnStamp.decode(&reader)
+        if hasBounds { stamp.bounds = try NumberBounds.decode(&reader) }
         return Column(count: head.count, stamp: stamp, form: try form.decode(&reader, head))
     }
 }

@@ -18,6 +18,8 @@ public final class ColumnBlock {
     /// By column, the results of ``users(of:)`` and ``rows(of:)``.
     private var knownUsers: [(bits: RowBits?, list: [UInt32]?)]
     private var keptRows: TemplateRows?
+    /// For more templates than `keptRows` takes.
+    private lazy var lists = TemplateLists(index, codes: codes)
     /// Making ``TemplateRows`` costs about as much as finding the rows of so many sets.
     private static let setsBeforeTemplateRows = 4
     private var open: [OpenColumn?]
@@ -106,13 +108,27 @@ public final class ColumnBlock {
         if !isIn.contains(false) { return RowBits(all: count) }
         if !isIn.contains(true) { return RowBits(none: count) }
         if let keptRows { return keptRows.rows(of: isIn) }
+        if hasManyTemplates && zip(isIn, rowsOfTemplate).reduce(0, { $0 &+ ($1.0 ? $1.1 : 0) }) < count / 2 {
+            var rows = RowBits(none: count)
+            for place in isIn.indices where isIn[place] { lists.insertRows(ofTemplate: place, into: &rows) }
+            return rows
+        }
         if let known = knownRows.suffix(16).first(where: { $0.templates == isIn }) { return known.rows }
         var rows = RowBits(none: count)
         isIn.withUnsafeBufferPointer { isIn in codes.withUnsafeBufferPointer { codes in rows.insert { isIn[Int(codes[$0])] } } }
         knownRows.append((isIn, rows))
-        if knownRows.count == Self.setsBeforeTemplateRows { keptRows = TemplateRows(codes, templates: isIn.count) }
+        if knownRows.count == Self.setsBeforeTemplateRows && !hasManyTemplates { keptRows = TemplateRows(codes, templates: isIn.count) }
         return rows
     }
+
+    func rows(ofTemplate place: Int) -> RowBits {
+        guard hasManyTemplates else { return rows(ofTemplates: index.templates.indices.map { $0 == place }) }
+        var rows = RowBits(none: count)
+        lists.insertRows(ofTemplate: place, into: &rows)
+        return rows
+    }
+
+    private var hasManyTemplates: Bool { index.templates.count > TemplateRows.templatesMax }
 
     /// By place, whether a template has one of these rows.
     func templates(with rows: RowBits) -> [Bool] {
@@ -133,7 +149,13 @@ public final class ColumnBlock {
     /// Those that have a value of the column.
     func users(of column: Int) -> RowBits {
         if index.columns[column].count == count { return RowBits(all: count) }
-        let users = knownUsers[column].bits ?? rows(ofTemplates: index.templates.map { $0.columns.contains(column) })
+        if let known = knownUsers[column].bits { return known }
+        var users = RowBits(none: count)
+        if hasManyTemplates {
+            lists.insertRows(ofColumn: column, into: &users)
+        } else {
+            users = rows(ofTemplates: index.templates.map { $0.columns.contains(column) })
+        }
         knownUsers[column].bits = users
         return users
     }

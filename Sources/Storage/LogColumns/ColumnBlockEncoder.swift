@@ -1,5 +1,6 @@
 import Glibc
 import LogModel
+import LogScan
 
 /// Turns the lines of a block into columns: templates first, then the values of each slot.
 public final class ColumnBlockEncoder {
@@ -12,6 +13,8 @@ public final class ColumnBlockEncoder {
         public var ids: [UInt64]
         /// Its columns were taken over from other blocks.
         public var isMoved = false
+        /// For each row the place of its template; nil if none is a shape.
+        public var shapeCodes: [UInt16]?
         /// Nil before version 6.
         var survey: BlockSurvey?
     }
@@ -36,6 +39,7 @@ public final class ColumnBlockEncoder {
     public init(zstd: Zstd, level: Int32, version: UInt32 = SegmentFormat.version, indexesIDs: Bool = false) {
         (self.zstd, self.level, self.version, self.indexesIDs) = (zstd, level, version, indexesIDs)
         parser.cutsNestedLines = version >= LineParser.nestedVersion
+        parser.cutsShapes = version >= SegmentFormat.shapesVersion
     }
 
     /// Of the segment, in the order they came.
@@ -48,9 +52,9 @@ public final class ColumnBlockEncoder {
                 guard let base = buffer.baseAddress, let firstTime = timesBuffer.baseAddress else { return nil }
                 var encoder = columnEncoder(lines: base, times: firstTime)
                 Self.cut(base, ends, cut, &parser, &miner)
-                layout.beginBlock()
+                layout.beginBlock(lineBytes: lines.count)
                 let codes = miner.codes(&layout)
-                var index = BlockIndex(templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
+                var index = BlockIndex(version: version, templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
                 miner.forEachColumn(layout, codes: codes, ends: ends) { [whole = layout.wholeColumn] values in
                     let syntax = index.columns.count == whole ? cut.syntax : nil
                     index.columns.append(syntax.map { encoder.encode(whole: values, $0) } ?? encoder.encode(values))
@@ -65,11 +69,12 @@ public final class ColumnBlockEncoder {
     public func encode(_ rows: MovedRows, lineBytes: Int, times: [Timestamp], as cut: Cut = .lines) -> Encoded? {
         // Cursors point into their blocks.
         defer { withExtendedLifetime(rows) {} }
-        layout.beginBlock()
+        guard rows.areAll(ofVersion: version) else { return nil }
+        layout.beginBlock(lineBytes: lineBytes)
         guard let codes = rows.codes(&layout), rows.times == times else { return nil }
         return try? times.withUnsafeBufferPointer { timesBuffer -> Encoded? in
             var encoder = columnEncoder(lines: Stored<UInt8>.none.buffer.baseAddress!, times: timesBuffer.baseAddress!)
-            var index = BlockIndex(templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
+            var index = BlockIndex(version: version, templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
             let columns = try rows.values(layout, codes: codes, lineBytes: lineBytes)
             for values in columns {
                 index.columns.append(try encoder.encode(values, whole: index.columns.count == layout.wholeColumn ? cut.syntax : nil))
@@ -100,7 +105,7 @@ public final class ColumnBlockEncoder {
                 case .whole: false
                 }
             if isCut {
-                miner.add(parser.template, parser.templateBytes, slots: parser.slots, parser.slotCount)
+                miner.add(parser.template, parser.templateBytes, slots: parser.slots, parser.slotCount, isShape: parser.isShape)
             } else {
                 miner.addWhole()
             }
@@ -137,9 +142,10 @@ public final class ColumnBlockEncoder {
             encoder.keys = texts.keys
             survey = columns
         }
+        let hasShapes = index.templates.contains { block.templates[$0.number].text.isShape }
         return Encoded(
-            stored: stored, index: index, grams: grams, keys: encoder.keys.finish(), ids: encoder.keys.ids, isMoved: isMoved, survey: survey
-        )
+            stored: stored, index: index, grams: grams, keys: encoder.keys.finish(), ids: encoder.keys.ids, isMoved: isMoved,
+            shapeCodes: hasShapes ? block.codes : nil, survey: survey)
     }
 
     /// Returns the block if a reader of the columns gets the very lines.

@@ -15,6 +15,8 @@ struct ColumnEncoder {
         (self.lines, self.times, self.version) = (lines, times, version)
     }
 
+    var keepsBounds: Bool { version >= SegmentFormat.shapesVersion }
+
     /// The values of the template that takes whole lines.
     mutating func encode(whole values: SlotValues, _ syntax: FieldsForm.Syntax) -> Column {
         guard version >= SegmentFormat.fieldsVersion else { return encode(values) }

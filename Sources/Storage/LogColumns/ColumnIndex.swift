@@ -17,7 +17,7 @@ public final class ColumnIndex: Sendable {
         }
     }
 
-    public let templates: [LineTemplate]
+    private let table: TemplateTable
     private let encoded: Encoded
     /// Of a block without a segment.
     private let only: BlockIndex?
@@ -31,22 +31,25 @@ public final class ColumnIndex: Sendable {
     /// The memory of a template beside its bytes.
     private static let templateBytes = 72
 
+    public var templates: [LineTemplate] { table.templates }
+
     private var blockCount: Int { encoded.places.count / 2 }
 
     /// Without the needle maps.
     public var memoryBytes: Int {
-        encoded.bytes.count + 32 * encoded.places.count + templates.reduce(0) { $0 + Self.templateBytes + $1.bytes.count }
+        encoded.bytes.count + 32 * encoded.places.count + table.namesBytes
+            + templates.reduce(0) { $0 + Self.templateBytes + $1.bytes.count }
     }
 
     /// Of one block without a file around it.
     public init(templates: [LineTemplate], block: BlockIndex) {
         encoded = Encoded(bytes: [], places: [nil, nil], version: SegmentFormat.version, filterBytes: (0, 0))
-        (self.templates, only, cache, owner, account) = (templates, block, nil, 0, { _ in })
+        (table, only, cache, owner, account) = (TemplateTable(templates), block, nil, 0, { _ in })
     }
 
     /// - Parameter account: told by how many bytes the memory of the needle maps has changed.
-    public init(templates: [LineTemplate], encoded: Encoded, cache: BlockIndexCache?, account: @escaping @Sendable (Int) -> Void) {
-        (self.templates, self.encoded, self.cache, self.account) = (templates, encoded, cache, account)
+    public init(templates: TemplateTable, encoded: Encoded, cache: BlockIndexCache?, account: @escaping @Sendable (Int) -> Void) {
+        (table, self.encoded, self.cache, self.account) = (templates, encoded, cache, account)
         (only, owner) = (nil, cache?.newOwner() ?? 0)
         cache?.noteLoaded(self)
     }
@@ -73,7 +76,7 @@ public final class ColumnIndex: Sendable {
             var reader = ByteReader(UnsafeRawBufferPointer(rebasing: bytes[range]))
             let (version, limits) = (encoded.version, encoded.filterBytes)
             var index = try BlockIndex.decode(
-                &reader, rows: rows, known: templates, filterBytes: max(limits.trigrams, limits.bloom), version: version)
+                &reader, rows: rows, known: table, filterBytes: max(limits.trigrams, limits.bloom), version: version)
             guard index.grams.upperBound <= limits.trigrams && index.keys.upperBound <= limits.bloom else {
                 throw FormatError(.invalid("a filter outside of its range"), at: range.lowerBound)
             }

@@ -6,7 +6,7 @@
 public enum SegmentFormat {
     /// "SIGYNSEG": first bytes of the file and last of the footer.
     public static let magic: [UInt8] = Array("SIGYNSEG".utf8)
-    public static let version: UInt32 = 7
+    public static let version: UInt32 = 8
     /// Adds columns of fields and of blobs, sparse stream tables, and the ID index.
     public static let fieldsVersion: UInt32 = 5
     /// Adds the summary, addresses in the ID index, and a checksum for each frame.
@@ -15,8 +15,10 @@ public enum SegmentFormat {
     public static let countTablesVersion: UInt32 = 7
     /// Replaces the keys of hexadecimal columns and of long words with those of runs.
     public static let runsVersion: UInt32 = 7
+    /// Adds shapes, the names of slots, and the bounds of numeric columns.
+    public static let shapesVersion: UInt32 = 8
     /// What readers know.
-    public static let versions: ClosedRange<UInt32> = 3...7
+    public static let versions: ClosedRange<UInt32> = 3...8
 
     /// Returns the version for a segment with at most so many label names and streams.
     ///

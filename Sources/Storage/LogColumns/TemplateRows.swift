@@ -4,8 +4,6 @@ import LogModel
 struct TemplateRows {
     /// Of more, the bits take more room than a column does.
     static let templatesMax = 64
-    /// The same for a block that is read only once.
-    private static let uncachedTemplatesMax = 256
 
     /// For each template how many rows it has, then their bits.
     private let bytes: SharedBytes
@@ -22,9 +20,8 @@ struct TemplateRows {
         (self.bytes, count) = (bytes, codes.count)
     }
 
-    /// Without the cache. Nil: there are too many templates.
-    init?(_ codes: [UInt16], templates: Int) {
-        guard templates <= Self.uncachedTemplatesMax else { return nil }
+    /// Without the cache.
+    init(_ codes: [UInt16], templates: Int) {
         (bytes, count) = (Self.make(codes, templates: templates), codes.count)
     }
 

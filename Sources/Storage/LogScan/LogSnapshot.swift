@@ -77,6 +77,8 @@ public struct ScanHints: Sendable {
     public var labelColumns = LabelColumns()
     /// Whether the caller needs ``LogBatch/storedLineLength(_:)``. Without a projection, it reads nothing else of the lines.
     public var readsLineLengths = false
+    /// Whether lines are read only by the searches in the predicate, so that one line which certainly passes can stand for all such.
+    public var sharesPassingLines = false
     /// The limit of a caller that filters nothing: only the first so many rows of a unit, in the order of the request, are needed.
     public var rowsMax: Int?
     /// Only the rows with these ascending timestamps are needed; nil: all are.
@@ -167,7 +169,7 @@ public protocol LogScan: Sendable {
     /// Returns the bytes by stream and bucket that the segment indexes have, and the units that the caller must still read.
     func knownVolumes(_ buckets: TimeBuckets) throws(StorageError) -> KnownVolumes
 
-    /// Passes on, in parts, the rows that the indexes of segments can count. The predicate is not applied to them. Blocks on I/O.
+    /// Passes on, in parts, the rows that the indexes of segments can count. The scan's predicate is not applied. Blocks on I/O.
     ///
     /// - Returns: by unit, whether all its rows were counted. Of the other units none were.
     /// - Throws: a ``StorageError``, or the error of `take`.

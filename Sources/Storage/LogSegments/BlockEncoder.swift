@@ -10,7 +10,7 @@ final class BlockEncoder {
         var stored: [UInt8]
         var rawBytes: Int
         /// Of the codec `columns`: its index, filters, and the templates at the places that the index has.
-        var columns: (encoded: ColumnBlockEncoder.Encoded, templates: [TemplateText])?
+        var columns: (encoded: ColumnBlockEncoder.Encoded, templates: [LineTemplate])?
     }
 
     struct Block: Sendable {
@@ -58,7 +58,7 @@ final class BlockEncoder {
     }
 
     private func packed(_ encoded: ColumnBlockEncoder.Encoded, rawBytes: Int) -> Packed {
-        let templates = encoded.index.templates.map { encoder.templates[$0.number].text }
+        let templates = encoded.index.templates.map { encoder.templates[$0.number] }
         return Packed(codec: .columns, stored: encoded.stored, rawBytes: rawBytes, columns: (encoded, templates))
     }
 

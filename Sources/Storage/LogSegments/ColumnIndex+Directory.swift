@@ -10,10 +10,10 @@ extension ColumnIndex {
     {
         let (templates, encoded) = try bytes.withBytes { (bytes) throws(FormatError) in
             var reader = ByteReader(bytes)
-            var templates = directory.templates.map(LineTemplate.init)
+            var templates = TemplateTable(directory.templates.map { LineTemplate($0) })
             // The range is empty if no block has columns.
             if directory.summary != nil && !reader.atEnd {
-                templates = try LineTemplate.decodeAll(&reader, sharing: cache?.recentTemplates ?? [])
+                templates = try TemplateTable(&reader, version: directory.version, sharing: cache?.recentTemplates ?? [])
             }
             let start = reader.offset
             var places: [(range: Range<Int>, rows: Int)?] = []

@@ -49,7 +49,7 @@ enum DirectoryCodec {
         }
     }
 
-    static func encodeTemplates(_ templates: [[UInt8]], _ out: inout [UInt8]) {
+    private static func encodeTemplates(_ templates: [[UInt8]], _ out: inout [UInt8]) {
         out.append(varint: templates.count)
         for template in templates { out.append(counted: template) }
     }

@@ -79,7 +79,7 @@ extension SegmentReader {
     /// Requests the block indexes. A search for text or fields gets small trigram filters with them, which saves a later request.
     public func prefetchIndex(for request: ScanRequest) -> [Prefetch] {
         let filters = directory.filters(.trigrams).range
-        let hasNeedles = !request.conditions.isEmpty || request.predicate.leaves.contains { $0.label?.cues != nil }
+        let hasNeedles = request.predicate.leaves.contains { if case .line = $0 { true } else { $0.label?.cues != nil } }
         let addsFilters = !unloadedIndex.isEmpty && hasNeedles && filters.count <= 256 << 10
         return prefetch(addsFilters ? [unloadedIndex, filters] : [unloadedIndex])
     }

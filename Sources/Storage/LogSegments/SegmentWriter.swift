@@ -23,7 +23,8 @@ public final class SegmentWriter {
     private var spare: [BlockBuilder] = []
     private var encoders: [BlockEncoder]
     private let threads: Int
-    private var templates: [TemplateText: Int] = [:]
+    private var templates: [LineTemplate] = []
+    private var templateNumbers: [TemplateText: Int] = [:]
     private var indexes: [UInt8] = []
     private var filters: [UInt8] = []
     private var bloomFilters: [UInt8] = []
@@ -135,7 +136,7 @@ public final class SegmentWriter {
             ids.add(packed.sets.ids, block: directory.blocks.count - idsStart)
             directory.blocks.append(
                 SegmentDirectory.Block(rows: times.count, first: times.min()!, last: times.max()!, columns: columns, runs: job.block.runs))
-            count(job.block)
+            count(job.block, templates: packed[.lines]?.shapeCodes)
             if ids.count >= options.idGroupKeysMax || directory.blocks.count - idsStart == IDIndex.groupBlocksMax { try writeIDs() }
         }
         for job in jobs {
@@ -154,9 +155,9 @@ public final class SegmentWriter {
     }
 
     /// Counts the rows of the block that was written last.
-    private func count(_ block: BlockBuilder) {
+    private func count(_ block: BlockBuilder, templates: [UInt16]?) {
         if counts == nil { return minuteCounts.add(block) }
-        counts?.add(block, as: directory.blocks[directory.blocks.count - 1], segmentBytes: offset)
+        counts?.add(block, as: directory.blocks[directory.blocks.count - 1], templates: templates, segmentBytes: offset)
     }
 
     private func writeCounts() throws(ObjectStoreError) {
@@ -178,14 +179,15 @@ public final class SegmentWriter {
     }
 
     /// Gives the templates of a block their numbers in the segment, and its filters their places.
-    private func keepIndex(_ encoded: ColumnBlockEncoder.Encoded, _ texts: [TemplateText]) {
+    private func keepIndex(_ encoded: ColumnBlockEncoder.Encoded, _ texts: [LineTemplate]) {
         var index = encoded.index
-        for (place, text) in texts.enumerated() {
-            if templates[text] == nil {
-                templates[text] = directory.templates.count
-                directory.templates.append(text.bytes)
+        for (place, template) in texts.enumerated() {
+            let number = templateNumbers[template.text] ?? templates.count
+            if number == templates.count {
+                templateNumbers[template.text] = number
+                templates.append(template)
             }
-            index.templates[place].number = templates[text] ?? 0
+            index.templates[place].number = number
         }
         index.grams = filters.count..<filters.count + encoded.grams.count
         filters += encoded.grams
@@ -204,13 +206,15 @@ public final class SegmentWriter {
     }
 
     private func writeIndexes() throws(ObjectStoreError) {
-        var templates: [UInt8] = []
-        if summary != nil {
+        var table: [UInt8] = []
+        if summary == nil {
+            directory.templates = templates.map(\.bytes)
+        } else {
             directory.bloomFilters = try write(encoders[0].packed(bloomFilters))
-            DirectoryCodec.encodeTemplates(directory.templates, &templates)
+            TemplateTable.encode(templates, version: directory.version, &table)
         }
         directory.filters = try write(encoders[0].packed(filters))
-        directory.indexes = try write(encoders[0].packed(templates + indexes))
+        directory.indexes = try write(encoders[0].packed(table + indexes))
     }
 
     /// Ends the segment and makes it durable; the result is what the catalog keeps.

@@ -68,12 +68,14 @@ struct BlockCounter {
             }
         }
         var task = Task(unit: unit, source: source, block: number, needsLevels: needsLevels)
-        if edges.isEmpty && !needsLevels && !demand.countsBytes { return task }
+        let needsTemplates = demand.textFilter != nil
+        if edges.isEmpty && !needsLevels && !demand.countsBytes && !needsTemplates { return task }
         var smallest = Int.max
         for (index, counts) in reader.directory.counts.enumerated().reversed() {
             let layout = counts.layout
             guard layout.hasLevels || !needsLevels, layout.hasBytes || !demand.countsBytes,
-                counts.stored.rawBytes < smallest, edges.allSatisfy(layout.endsSlot)
+                layout.hasTemplates == needsTemplates, counts.stored.rawBytes < smallest,
+                edges.allSatisfy(layout.endsSlot)
             else { continue }
             smallest = counts.stored.rawBytes
             task.table = index
@@ -129,7 +131,16 @@ struct BlockCounter {
         }
         let loaded = try load(number, of: task.source)
         guard let sets = task.needsLevels ? loaded.sets : [] else { return false }
-        let isComplete = try reader.sum(task.block, in: loaded.table, into: &totals) {
+        var passing: [Bool]?
+        if let filter = demand.textFilter {
+            guard loaded.table.hasCounts(of: task.block) else { return false }
+            passing = try scan.cache.scratch.with { (scratch) throws(StorageError) in
+                try reader.templates(passing: filter, in: task.block, scratch)
+            }
+            // Pruning reports why a block has no passing row.
+            guard passing?.contains(true) == true else { return false }
+        }
+        let isComplete = try reader.sum(task.block, in: loaded.table, passing: passing, into: &totals) {
             [demand, wanted] run, time in demand.pane(at: time, within: wanted[run]?.time)
         }
         if isComplete { keepTotals(sets: sets) }

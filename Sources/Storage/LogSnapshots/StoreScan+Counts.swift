@@ -6,6 +6,8 @@ import ObjectStores
 extension StoreScan {
     /// The counts of so many segments are requested from a bucket at once.
     private static let countsAhead = 256
+    /// The same with their indexes, which are far larger.
+    private static let indexesAhead = 32
 
     func count(_ demand: CountRequest, _ take: (CountedRows) throws -> Void) throws -> [Bool] {
         try count(demand, among: Array(units.indices), take)
@@ -22,11 +24,15 @@ extension StoreScan {
         for unit in wanted {
             if let task = counter.task(for: unit) { tasks[task.source].append(task) }
         }
-        for start in stride(from: 0, to: readers.count, by: Self.countsAhead) {
-            let sources = readers.indices.dropFirst(start).prefix(Self.countsAhead)
+        let ahead = demand.textFilter == nil ? Self.countsAhead : Self.indexesAhead
+        for start in stride(from: 0, to: readers.count, by: ahead) {
+            let sources = readers.indices.dropFirst(start).prefix(ahead)
             let held = sources.filter { readers[$0].remote != nil }.map { source in
                 let tables = Set(tasks[source].compactMap(\.table))
-                return readers[source].prefetch(tables.map(readers[source].unloadedCounts))
+                let reader = readers[source]
+                let counts = reader.prefetch(tables.map(reader.unloadedCounts))
+                if demand.textFilter == nil || tables.isEmpty { return counts }
+                return counts + reader.prefetchIndex(for: request)
             }
             defer { withExtendedLifetime(held) {} }
             for source in sources {

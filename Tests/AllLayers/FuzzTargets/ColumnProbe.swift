@@ -5,7 +5,7 @@ import LogScan
 /// A block of columns without the file around it, as one piece of bytes: for fuzzing the reader behind the checksums.
 ///
 /// Varint rows; varint templates, each varint length and bytes; varint length of the filters, they; varint length of the index, it; the rest is
-/// the frames. Row n has the time 2026-01-15T00:00:00Z and n seconds.
+/// the frames. A zero byte before it marks version 8, whose templates are those of a segment. Row n has the time 2026-01-15T00:00:00Z and n seconds.
 public enum ColumnProbe {
     static let start: Timestamp = 1_768_435_200_000_000_000
     private static let rowsMax = 1 << 12
@@ -25,24 +25,45 @@ public enum ColumnProbe {
         }
     }
 
+    /// Returns lines as a block of version 8; nil if they do not come back from their columns.
+    public static func encode(_ lines: [[UInt8]]) -> [UInt8]? {
+        let encoder = ColumnBlockEncoder(zstd: Zstd(), level: 1)
+        var ends: [UInt32] = []
+        for line in lines { ends.append((ends.last ?? 0) + UInt32(line.count)) }
+        let times = (0..<Int64(lines.count)).map { start + $0 * Timestamp.nanosecondsPerSecond }
+        guard var encoded = encoder.encode(lines: Array(lines.joined()), ends: ends, times: times) else { return nil }
+        encoded.index.grams = 0..<encoded.grams.count
+        encoded.index.keys = encoded.grams.count..<encoded.grams.count + encoded.keys.count
+        var bytes: [UInt8] = [0]
+        bytes.append(varint: lines.count)
+        TemplateTable.encode(encoder.templates, version: encoder.version, &bytes)
+        bytes.append(counted: encoded.grams + encoded.keys)
+        var index: [UInt8] = []
+        encoded.index.encode(&index)
+        bytes.append(counted: index)
+        return bytes + encoded.stored
+    }
+
     /// Reads everything before the frames.
     public static func header(_ reader: inout ByteReader) throws -> (
         rows: Int, templates: [LineTemplate], filters: [UInt8], index: BlockIndex
     ) {
-        let rows = try reader.varintCount()
+        var rows = try reader.varintCount()
+        let version = rows == 0 ? SegmentFormat.shapesVersion : SegmentFormat.shapesVersion - 1
+        if rows == 0 { rows = try reader.varintCount() }
         guard rows <= rowsMax else { throw FormatError(.invalid("\(rows) rows"), at: 0) }
-        var templates: [LineTemplate] = []
-        for _ in 0..<(try reader.elementCount()) {
-            templates.append(LineTemplate([UInt8](try reader.bytes(count: reader.varintCount()))))
-        }
+        let table = try TemplateTable(&reader, version: version, sharing: [])
         let filters = [UInt8](try reader.bytes(count: reader.varintCount()))
         let head = [UInt8](try reader.bytes(count: reader.varintCount()))
         let index = try head.withBytes { (head) throws(FormatError) in
             var reader = ByteReader(head)
-            return try BlockIndex.decode(
-                &reader, rows: rows, known: templates, filterBytes: filters.count, version: SegmentFormat.version)
+            return try BlockIndex.decode(&reader, rows: rows, known: table, filterBytes: filters.count, version: version)
         }
-        return (rows, templates, filters, index)
+        return (rows, table.templates, filters, index)
+    }
+
+    static func needle(_ bytes: [UInt8]) -> LineNeedle {
+        bytes.allSatisfy { $0 < 0x80 } && bytes.count % 2 == 0 ? LineNeedle(folding: bytes) : LineNeedle(bytes)
     }
 
     private static func read(_ block: ColumnBlock, _ index: ColumnIndex, _ filters: [UInt8], _ needle: [UInt8]) throws -> (
@@ -56,8 +77,7 @@ public enum ColumnProbe {
         batch.timestamps = block.times
         var request = ScanRequest(matching: try LabelMatching([]), time: .all)
         if !needle.isEmpty {
-            let isFolded = needle.allSatisfy { $0 < 0x80 } && needle.count % 2 == 0
-            let condition = LineCondition(.needle(isFolded ? LineNeedle(folding: needle) : LineNeedle(needle)), isExact: true)
+            let condition = LineCondition(.needle(Self.needle(needle)), isExact: true)
             request.predicate = RowPredicate([condition])
             if try index.proof(0, filters: filters)?.ruledOut(by: [condition]) != nil { batch.selection = [] }
         }

@@ -21,7 +21,7 @@ public struct FuzzTarget: Sendable, CustomStringConvertible {
 
     public static let all: [FuzzTarget] = [
         .logql, .template, .pattern, .jsonPath, .regex, .pipeline, .pushJSON, .pushProtobuf, .snappy, .compressed, .otlp, .otlpJSON, .form,
-        .timeParameters, .webSocket, .alb, .w3c, .event, .syslog, .cri, .segment, .storeQuery, .rules, .alloy, .applicationLine,
+        .timeParameters, .webSocket, .alb, .w3c, .event, .syslog, .cri, .segment, .shapes, .storeQuery, .rules, .alloy, .applicationLine,
         .grpc,
         .bulk, .lines, .plainSearch, .lineReader, .joiner, .export, .outcomeSummary,
     ]

@@ -57,7 +57,7 @@ import Testing
         let number = catalog.state.number
         #expect(try catalog.upgradeIfPossible(storeID: 7) && !catalog.upgradeIfPossible(storeID: 7))
         try catalog.commit(merge(1, into: 2)).get()
-        #expect(try entries(after: number).map { $0["id"]?.string != nil ? $0["v"]?.integer : nil } == [4, 4])
+        #expect(try entries(after: number).map { $0["id"]?.string != nil ? $0["v"]?.integer : nil } == [5, 5])
         let state = try JournalCatalog.open(journal, bytes, clock: .system).load()
         #expect(state.format == .current && state.lifecycle.storeID == 7 && state.lifecycle.retired.keys.sorted() == [1])
     }
@@ -74,7 +74,7 @@ import Testing
         try catalog.begin(about: "new")
         #expect(try !catalog.upgradeIfPossible(storeID: 7) && catalog.load().format.segmentVersion == 5)
         try catalog.forget(1)
-        #expect(try catalog.upgradeIfPossible(storeID: 7) && catalog.load().format.segmentVersion == 7)
+        #expect(try catalog.upgradeIfPossible(storeID: 7) && catalog.load().format.segmentVersion == 8)
     }
 
     @Test func `an old node that joins just before the upgrade prevents it`() throws {

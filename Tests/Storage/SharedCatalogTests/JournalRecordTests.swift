@@ -57,7 +57,7 @@ import Testing
 
     @Test func `the earlier forms are written until the level rises`() throws {
         #expect(
-            try lastEntry()["begin"]?["about"]?.string?.hasSuffix(" rewrites=1 format=4") == true)
+            try lastEntry()["begin"]?["about"]?.string?.hasSuffix(" rewrites=1 format=5") == true)
         try commit(CatalogRecord(key: Self.silence, body: "b")).get()
         #expect(try lastEntry()["rules_state"]?.text == #"[{\#(Self.oldName),"body":"b"}]"#)
         var change = CatalogChange()

@@ -206,13 +206,17 @@ struct RangeEvaluator: Sendable {
     private func count(_ scan: any LogScan, afterEachPart: (inout RangeSink) throws(QueryError) -> Void) throws(QueryError)
         -> (worker: Worker, units: [Bool])?
     {
-        guard plan.countsFromIndex, !scan.units.isEmpty else { return nil }
-        var worker = try worker()
+        guard plan.countsFromIndex || plan.countedText != nil, !scan.units.isEmpty else { return nil }
+        var counting = self
+        if let text = plan.countedText { counting.plan.pipeline = text.rest }
+        var worker = try counting.worker()
         do {
             let units = try scan.count(plan.countRequest(on: panes)) { part in
                 try worker.sink.take(part, streams: scan.streams, through: &worker.pipeline)
                 try afterEachPart(&worker.sink)
             }
+            // The counts of its stages do not fit the plan that `explain` prints.
+            if plan.countedText != nil { worker.pipeline = RowPipeline(plan.pipeline) }
             return (worker, units)
         } catch { throw error as? QueryError ?? context.failure(error as? StorageError ?? StorageError(.unavailable, "\(error)")) }
     }

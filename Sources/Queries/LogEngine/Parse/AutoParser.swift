@@ -260,7 +260,7 @@ struct AutoParser: Sendable {
         return left <= 0
     }
 
-    private static func joinsWords(_ byte: UInt8) -> Bool {
+    static func joinsWords(_ byte: UInt8) -> Bool {
         ValueLiteral.isAllowed(byte) || byte == UInt8(ascii: "\\")
     }
 }

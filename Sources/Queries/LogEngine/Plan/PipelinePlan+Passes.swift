@@ -163,6 +163,7 @@ extension PipelinePlan {
         columns.operands = operands.map { LabelOrigin($0, .traced(lineSources: sources)) }
         columns.reservesEquals = steps.contains { ["logfmt", "autoparse"].contains($0.syntax.parserName) }
         scanHints.projection = projection
+        scanHints.sharesPassingLines = sharesPassingLines
         scanHints.readsLineLengths = demand.readsLine
         scanHints.labelColumns = columns
     }

@@ -20,6 +20,8 @@ struct RangePlan: Sendable {
     private(set) var indexedErrors: IndexedErrors?
     /// The same for the outcome summary.
     private(set) var summarizedOutcomes: SummarizedOutcomes?
+    /// The same for the counts by template.
+    private(set) var countedText: CountedText?
     /// `new_errors` is around it, which also depends on all earlier lines.
     var findsNewErrors = false
     /// Supersedes the operation of `aggregation`.
@@ -103,6 +105,7 @@ struct RangePlan: Sendable {
             indexedErrors = try IndexedErrors(log, reading: names, for: demand, passes: passes)
             if indexedErrors?.isCountable == false { indexedErrors = nil }
             pipeline.scanHints.usesErrorIndex = indexedErrors?.accepts
+            countedText = try CountedText(pipeline)
         }
         if measured.isEmpty || measuresOnlyDurationRanks {
             summarizedOutcomes = try SummarizedOutcomes(
@@ -137,20 +140,15 @@ struct RangePlan: Sendable {
     var usedLabels: Set<String>? { readsStoredLabels ? nil : pipeline.usedLabels }
 
     /// Whether it only counts rows, and their labels and metadata decide where.
-    var countsFromIndex: Bool {
-        guard pipeline.passes.contains(.countFromIndex), pipeline.demand.measured.isEmpty else {
-            return false
-        }
-        guard pipeline.blockFilters.isEmpty, !pipeline.dependsOnRange else { return false }
-        return pipeline.steps.allSatisfy { pipeline.isPerValue && !$0.effects.readsLine }
-    }
+    var countsFromIndex: Bool { pipeline.isCountable }
 
     func countRequest(on panes: PaneGrid) -> CountRequest {
         var request = CountRequest { [offset = aggregation.offset] in
             panes.pane(at: $0, offset: offset)
         }
         request.countsBytes = aggregation.countsBytes
-        request.names = usedLabels
+        request.names = countedText.map(\.rest.usedLabels) ?? usedLabels
+        request.textFilter = countedText?.filter
         // Metadata that a stream label hides is still read under another name.
         if let names = request.names {
             request.hidableNames = names.filter { !names.contains($0 + "_extracted") }

@@ -29,11 +29,12 @@ final class AutoReader: Sendable {
         self.logfmt = logfmt
     }
 
-    /// See ``TemplateReader/read(_:_:isWritten:)``.
+    /// See ``TemplateReader/read(_:isShape:_:isWritten:)``.
     func read(
-        _ template: [UInt8], _ labels: Set<String>, isWritten: Bool
+        _ template: LineView, _ labels: Set<String>, isWritten: Bool
     ) -> TemplateReader.Reading? {
-        var view = LineView(template)
+        var view = template
+        if view.isShape && !view.removeColors() { return nil }
         guard var reading = read(&view, labels, isWritten: isWritten) else { return nil }
         reading.rules = view.rules
         reading.unless = view.unless
@@ -69,18 +70,16 @@ final class AutoReader: Sendable {
                 }
             } else {
                 if line.contains(AutoParser.escape) { return nil }
-                if !view.isNested { view.exclude(Self.color) }
+                if !view.isNested && !view.isShape { view.exclude(Self.color) }
                 guard Self.excludeColonFields(line, labels, &view) else { return nil }
                 guard let isRequest = found.readRequest(inText: line, isWritten: isWritten, &view)
                 else { return nil }
                 if isRequest && found.isComplete {
-                    return TemplateReader.Reading(values: found.values)
+                    return found.reading(writer: found.isWritable ? logfmt : nil)
                 }
-                guard
-                    let ranges = TextTemplate(view.text).read(
-                        line, &found, &view,
-                        object: { readObject($0, &$1, &$2, isWritten: isWritten) })
-                else { return nil }
+                guard let ranges = readText(line, &found, &view, isWritten: isWritten) else {
+                    return nil
+                }
                 objects = ranges
                 hasRequest = isRequest
             }
@@ -93,9 +92,26 @@ final class AutoReader: Sendable {
                 return nil
             }
             guard !found.isAmbiguous else { return nil }
-            let isWritable = !hasRequest && found.isWritable && !labels.contains(Self.wrapperLabel)
-            return TemplateReader.Reading(values: found.values, writer: isWritable ? writer : nil)
+            let isWritable =
+                found.isWritable && !labels.contains(Self.wrapperLabel)
+                && !(hasRequest && (found.mayBecomeRequest || !objects.isEmpty))
+            return found.reading(writer: isWritable ? writer : nil)
         }
+    }
+
+    /// Adds the values of pairs and objects, and returns the objects.
+    private func readText(
+        _ line: UnsafeRawBufferPointer, _ found: inout FoundValues, _ view: inout LineView,
+        isWritten: Bool
+    ) -> [Range<Int>]? {
+        func object(_ range: Range<Int>, _ found: inout FoundValues, _ view: inout LineView) -> Bool
+        {
+            readObject(range, &found, &view, isWritten: isWritten)
+        }
+        guard view.isShape else {
+            return TextTemplate(view.text).read(line, &found, &view, object: object)
+        }
+        return ShapePairs(view.text, labels: found.labels).read(line, &found, &view, object: object)
     }
 
     /// Leaves lines with ``ColonFields`` to the parser. Returns false if all lines may have some.
@@ -160,6 +176,7 @@ final class AutoReader: Sendable {
         }
         guard let reading = read(&view, found.missing, isWritten: isWritten) else { return false }
         found.append(reading.values)
+        found.requiredSlots += reading.requiredSlots
         return true
     }
 }

@@ -13,21 +13,26 @@ struct FoundValues {
     /// By label, what makes sure that each line has its value, so that no later one counts. Slots
     /// are those of the first view.
     private var presence: [String: (slots: Range<Int>, rule: SlotRule)] = [:]
-    private let text: [UInt8]
-    private let places: [Int]
+    /// See ``TemplateReader/Reading/requiredSlots``.
+    var requiredSlots: [Int] = []
+    let text: [UInt8]
+    /// Of the slots in the text.
+    let places: [Int]
+    private let isShape: Bool
     private let firstSlot: Int
 
     private static let protocolName = LineFactors.needle(LineNeedle(Array("HTTP".utf8)))
     private static let withProtocol = ValueRule(sufficient: nil) {
         Request.split(requestLine: $0[...])?.hasProtocol == true
     }
-    private static let threeDigits = ValueRule(sufficient: nil) {
+    private static let threeDigits = ValueRule(sufficient: .numbers(0...999, length: 3)) {
         $0.count == 3 && $0.allSatisfy(Bytes.isDigit)
     }
 
     init(_ labels: Set<String>, _ view: LineView) {
         self.labels = labels
         text = view.text
+        isShape = view.isShape
         places = view.text.indices.filter { view.text[$0] == 0 }
         firstSlot = view.slots.lowerBound
     }
@@ -40,6 +45,30 @@ struct FoundValues {
 
     /// Whether a name is both an array and a scalar.
     var isAmbiguous: Bool { values.contains { $0.isElement && !missing.contains($0.label) } }
+
+    /// Whether the values, under their labels' names, could be the keys of a request.
+    var mayBecomeRequest: Bool {
+        values.count > 1 && RequestField.all(in: labels).contains { missing.contains($0.rawValue) }
+    }
+
+    /// Whether a byte of a template is a slot, or can be in any value without quotes.
+    static func isPlain(_ byte: UInt8) -> Bool {
+        byte == 0 || Bytes.isNameByte(byte) || byte.isOne(of: "-.:/@+%")
+    }
+
+    func reading(writer: TemplateReader?) -> TemplateReader.Reading {
+        TemplateReader.Reading(values: values, writer: writer, requiredSlots: requiredSlots)
+    }
+
+    func slots(in range: Range<Int>) -> Range<Int> {
+        places.partition { $0 < range.lowerBound }..<places.partition { $0 < range.upperBound }
+    }
+
+    /// Requires a rule that a stand-in does not keep.
+    mutating func require(_ rule: SlotRule, of slot: Int, _ view: inout LineView) {
+        view.require(rule, of: slot)
+        requiredSlots.append(firstSlot + slot)
+    }
 
     func value(_ label: String, at range: Range<Int>, isVerbatim: Bool) -> Value {
         Value(label, at: range, in: text, slots: places, isVerbatim: isVerbatim)
@@ -70,8 +99,8 @@ struct FoundValues {
 
     /// Returns whether the lines have a request in their text; nil if the template does not show that.
     ///
-    /// Relies on how storage cuts text: a quoted string is one slot, and any other slot that does
-    /// not follow `=` has a digit.
+    /// Relies on how storage cuts text: no slot holds a quote that ends a string, and any slot
+    /// outside of strings that does not follow `=` has a digit.
     mutating func readRequest(
         inText line: UnsafeRawBufferPointer, isWritten: Bool, _ view: inout LineView
     ) -> Bool? {
@@ -79,18 +108,24 @@ struct FoundValues {
         if fields.isEmpty { return false }
         let quote = UInt8(ascii: "\"")
         // A value in single quotes has any words.
-        if line.contains(quote) && line.end(of: "='") != nil { return nil }
+        if !isShape && line.contains(quote) && line.end(of: "='") != nil { return nil }
         var known = Request(text: line).flatMap { $0.format.isStructural ? $0 : nil }
-        // A stand-in is no request line, and the value of a string decides whether it is a header.
-        if known == nil && !isWritten && !fields.contains(.forwardedFor) {
+        // The value of a string decides whether it is a header.
+        if known == nil && (isShape || !isWritten) && !fields.contains(.forwardedFor) {
             known = requireQuotedRequest(line, &view)
         }
         guard let request = known else {
+            if isShape && Request.mayHaveLooseFormat(line) {
+                return readLooseRequest(inShape: line, &view)
+            }
             if Request.hasNumberAfterString(line) { view.exclude(Self.protocolName) }
             return Request.mayHaveLooseFormat(line) ? nil : false
         }
         let opening = line.firstIndex(of: quote) ?? line.count
-        if text[0] == UInt8(ascii: "{") { return nil }
+        if !isShape && text[0] == UInt8(ascii: "{") { return nil }
+        // The value of a pair need not have the digit that a time has.
+        let time = line[..<opening].trimmed.reversed().split(separator: 0x20, maxSplits: 2).prefix(2)
+        if isShape && time.contains(where: { $0.contains(UInt8(ascii: "=")) }) { return nil }
         if let requestLine = request.requestLine {
             let isFirstString = requestLine.lowerBound == opening + 1
             guard isFirstString, text[requestLine] == [0] else { return nil }
@@ -98,12 +133,18 @@ struct FoundValues {
         for (slot, place) in places.enumerated() where place < request.end {
             if request.numbers.contains(place) {
                 view.require(.scalar(orNull: false), of: slot)
-            } else {
+            } else if !isShape {
                 view.require(
                     place < opening ? .both(.word, .unescaped(orEmpty: true)) : .closed, of: slot)
             }
         }
-        for field in fields {
+        add(request)
+        return true
+    }
+
+    /// Adds the values of a request whose places are those in the template.
+    mutating func add(_ request: Request) {
+        for field in RequestField.all(in: labels) {
             let isPart = field.isInRequestLine && request.requestLine != nil
             guard let range = isPart ? request.requestLine : field.source(in: request) else {
                 continue
@@ -114,12 +155,16 @@ struct FoundValues {
                     field == .method ? RequestField.Excerpt.method : RequestField.Excerpt.route
             }
             values.append(value)
+            let isPair =
+                isShape && value.field != nil && !value.isQuoted
+                && text[range].allSatisfy(Self.isPlain)
+            if !isPair { isWritable = false }
         }
-        return true
+        if !isShape { isWritable = false }
     }
 
     /// Requires of the first string and the number after it that they make a request.
-    private func requireQuotedRequest(
+    private mutating func requireQuotedRequest(
         _ line: UnsafeRawBufferPointer, _ view: inout LineView
     ) -> Request? {
         guard let request = Request.assumedInFirstString(of: line),
@@ -127,17 +172,14 @@ struct FoundValues {
             let stringSlot = places.firstIndex(of: string.lowerBound),
             let statusSlot = places.firstIndex(of: request.status.lowerBound)
         else { return nil }
-        view.require(.each(Self.withProtocol), of: stringSlot)
-        view.require(.each(Self.threeDigits), of: statusSlot)
+        require(.each(Self.withProtocol), of: stringSlot, &view)
+        require(.each(Self.threeDigits), of: statusSlot, &view)
         return request
     }
 
     mutating func readRequest(inFieldsOf structure: LineStructure, _ view: inout LineView) {
         let fields = RequestField.all(in: labels)
-        // Under their labels' names, other keys could become those of a request.
-        if !Set(fields.map(\.rawValue)).isDisjoint(with: missing) && values.count > 1 {
-            isWritable = false
-        }
+        if mayBecomeRequest { isWritable = false }
         guard !fields.isEmpty, let request = Request(fieldsOf: structure) else { return }
         var candidates: [(role: Request.Role, value: Range<Int>)] = []
         structure.forEachField { field in

@@ -12,6 +12,8 @@ struct LineView {
     private(set) var slots: Range<Int>
     /// Whether it is the content of a JSON string, so that its slots hold escaped values.
     private(set) var isNested = false
+    /// Whether it is a stored shape, so that no slot holds structure.
+    private(set) var isShape: Bool
     /// What the slots of the stored template must be like for all that was found out to be true.
     private(set) var rules: [SlotRule]
     private var exceptions: [LineFactors] = []
@@ -19,7 +21,8 @@ struct LineView {
     var earlierLabels: Set<String> = []
     var earlierSlots: [Int] = []
 
-    init(_ template: [UInt8]) {
+    init(_ template: [UInt8], isShape: Bool = false) {
+        self.isShape = isShape
         text = template
         slots = 0..<template.count { $0 == 0 }
         rules = Array(repeating: .anything, count: slots.count)
@@ -57,8 +60,16 @@ struct LineView {
         }
         let first = slots.lowerBound + text[..<string.lowerBound].count { $0 == 0 }
         (text, slots, isNested) = (decoded, first..<first + count, true)
+        isShape = false
         // Storage has checked the escapes only of a string that it has cut into several parts.
         if text == [0] { require(.unescaped(orEmpty: true), of: 0) }
+        return true
+    }
+
+    /// Becomes the shape without its colors. Returns false if that depends on the slots.
+    mutating func removeColors() -> Bool {
+        guard let stripped = ShapeExample.withoutColors(text) else { return false }
+        text = stripped
         return true
     }
 
@@ -121,8 +132,8 @@ struct LineRewrites: Sendable {
 
     /// - Parameter labels: those to look for in the line before it is rewritten.
     /// - Returns: nil if nothing can be said of all lines of the template.
-    func view(of template: [UInt8], labels: Set<String>) -> LineView? {
-        var view = LineView(template)
+    func view(of template: TemplateText, labels: Set<String>) -> LineView? {
+        var view = LineView(template.bytes, isShape: template.isShape)
         for rewrite in rewrites {
             switch rewrite {
             case .decolorize: view.exclude(Self.colorSequences)

@@ -41,6 +41,8 @@ final class ParsedField: Sendable {
         spelling = chain.rewrites.keepsWords && !spellings.contains(nil) ? spellings.compactMap(\.self).max() : nil
     }
 
+    var shapes: (any ShapeReader)? { chain.shapes }
+
     var lineSources: [String] { chain.rewrites.source.map { [$0] } ?? [] }
 
     /// What a line holds whose label has this value; nil if it may be spelled in another way.
@@ -62,10 +64,13 @@ final class ParsedField: Sendable {
     func uses(of paths: KeyPaths) -> [KeyUse] { chain.uses(of: paths) }
 
     /// Returns the slot of the label, or no slot if the lines lack the label; nil if nothing can be said of all lines.
-    func read(_ template: TemplateText) -> (use: TemplateUse, isQuoted: Bool)? { templateUses.value(template) { find(in: template.bytes) } }
+    func read(_ template: TemplateText) -> (use: TemplateUse, isQuoted: Bool)? { templateUses.value(template) { find(in: template) } }
 
-    private func find(in template: [UInt8]) -> (use: TemplateUse, isQuoted: Bool)? {
+    private func find(in template: TemplateText) -> (use: TemplateUse, isQuoted: Bool)? {
         guard let reading = chain.read(template, isWritten: false), reading.view.earlierLabels.isEmpty else { return nil }
+        if reading.values.count == 1, let constant = reading.values[0].constant, !constant.isEmpty, template.isShape {
+            return (TemplateUse(slot: nil, before: constant, behind: [], rules: reading.view.rules, unless: reading.view.unless), false)
+        }
         let elements = reading.values.compactMap(\.element).map {
             TemplateUse(slot: $0.slot, before: $0.before, behind: $0.behind, rules: [])
         }

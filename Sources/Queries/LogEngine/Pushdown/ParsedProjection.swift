@@ -19,12 +19,14 @@ struct ParsedProjection: LineProjection {
     }
 
     func projected(_ template: TemplateText, slots: () -> [SlotBytes]) -> ProjectedTemplate? {
-        known.value(template) { make(template.bytes) }
+        known.value(template) { make(template) }
     }
+
+    var shapes: (any ShapeReader)? { chain.shapes }
 
     func uses(of paths: KeyPaths) -> [KeyUse] { chain.uses(of: paths) }
 
-    private func make(_ template: [UInt8]) -> ProjectedTemplate? {
+    private func make(_ template: TemplateText) -> ProjectedTemplate? {
         guard let reading = chain.read(template, isWritten: true), let fields = reading.fields else { return nil }
         // Neither JSON nor a pair.
         var texts = [Array("-".utf8)]
@@ -55,6 +57,8 @@ struct FirstProjection: LineProjection {
     }
 
     var cues: FieldCues? { candidates[0].cues }
+
+    var shapes: (any ShapeReader)? { candidates[0].shapes }
 
     func uses(of paths: KeyPaths) -> [KeyUse] { candidates[0].uses(of: paths) }
 }

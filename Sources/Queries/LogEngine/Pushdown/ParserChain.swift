@@ -12,6 +12,7 @@ final class ParserChain: Sendable {
         var view: LineView
         /// Their slots are numbered as in the stored template.
         var values: [TemplateReader.Value] = []
+        var requiredSlots: [Int] = []
 
         /// Nil unless each value is one slot.
         var fields: [TemplateReader.Field]? {
@@ -28,6 +29,8 @@ final class ParserChain: Sendable {
     private let keyUses = KeyUseMemo()
 
     let hasLogfmt: Bool
+    /// Nil unless `autoparse` reads the stored line.
+    let shapes: WantedFields?
     var setsMissingLabels: Bool { readers.contains(where: \.hasExpressions) }
     /// Whether a line without the labels may get an error.
     var mayFail: Bool { readers.contains { $0.format == .json || $0.readsEveryWord } }
@@ -61,6 +64,7 @@ final class ParserChain: Sendable {
         // A label that the first parser sets to the empty value is not left to the second.
         if formats.count == 2 && readers[0].hasExpressions && formats[0] == .logfmt { return nil }
         (self.rewrites, self.labels, hasLogfmt) = (rewrites, labels, formats.contains(.logfmt) || formats == [.auto])
+        shapes = formats == [.auto] && rewrites.isEmpty ? WantedFields(labels) : nil
         unsettled = steps.drop { $0.syntax.parserName == nil }.reduce([]) { $0.union($1.effects.changes) }
     }
 
@@ -77,13 +81,14 @@ final class ParserChain: Sendable {
 
     /// - Parameter isWritten: the values become a line of their own.
     /// - Returns: nil if nothing can be said of all lines of the template.
-    func read(_ template: [UInt8], isWritten: Bool) -> Reading? {
+    func read(_ template: TemplateText, isWritten: Bool) -> Reading? {
         guard let view = rewrites.view(of: template, labels: labels) else { return nil }
         let isJSON = view.text.first == UInt8(ascii: "{")
         let primary = readers.firstIndex { $0.format == .pattern || $0.format == .auto || ($0.format == .json) == isJSON }
         var reading = Reading(view: view)
         if let primary {
-            guard let found = readers[primary].read(view.text, labels, isWritten: isWritten) else { return nil }
+            guard let found = readers[primary].read(view.text, isShape: view.isShape, labels, isWritten: isWritten) else { return nil }
+            reading.requiredSlots = found.requiredSlots.map { $0 + view.slots.lowerBound }
             reading.reader = found.writer ?? readers[primary]
             if let unless = found.unless { reading.view.exclude(unless) }
             reading.values = found.values.map { $0.shifted(by: view.slots.lowerBound) }

@@ -74,6 +74,8 @@ final class PushedLabel<Test: LabelValueTest>: LabelPredicate {
         cues = source.field?.cues(ofValue: test.verdict(nil) == .fails ? test.factors : .anything)
     }
 
+    var shapes: (any ShapeReader)? { field?.shapes }
+
     var hexPrefixes: HexPrefixes? { test.candidatePrefixes }
 
     func use(of template: TemplateText) -> TemplateUse? {

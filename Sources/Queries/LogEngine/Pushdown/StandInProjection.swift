@@ -88,17 +88,20 @@ struct StandInProjection: LineProjection {
 
     var cues: FieldCues? { nil }
 
+    var shapes: (any ShapeReader)? { nil }
+
     var lineSource: String? { chain.rewrites.source }
 
     func projected(_ template: TemplateText, slots: () -> [SlotBytes]) -> ProjectedTemplate? {
         let key = Key(template: template, slots: slots())
-        return known.value(key) { make(template.bytes, key.slots) }
+        return known.value(key) { make(template, key.slots) }
     }
 
     func uses(of paths: KeyPaths) -> [KeyUse] { analyses.isEmpty ? chain.uses(of: paths) : Array(repeating: .unknown, count: paths.count) }
 
-    private func make(_ template: [UInt8], _ slots: [SlotBytes]) -> ProjectedTemplate? {
-        guard let reading = chain.read(template, isWritten: true) else { return nil }
+    private func make(_ text: TemplateText, _ slots: [SlotBytes]) -> ProjectedTemplate? {
+        guard let reading = chain.read(text, isWritten: true) else { return nil }
+        let template = text.bytes
         var view = reading.view
         if !escapes.isEmpty { view.exclude(.some(escapes)) }
         var fates = SlotFates()
@@ -112,6 +115,7 @@ struct StandInProjection: LineProjection {
                 fates.keep(value.keptSlots)
             }
         }
+        fates.keep(reading.requiredSlots)
         // Together, all stages must accept a digit as the stand-in.
         let seen = slots[view.slots].map { isAlone ? $0 : view.isNested ? $0.withDigits.unescaped : $0.withDigits }
         for analysis in analyses {

@@ -8,30 +8,47 @@ final class TemplateMemo<Key: Sendable, Value: Sendable>: Sendable {
         var index = HashIndex()
         var keys: [Key] = []
         var values: [Value] = []
+        /// Of the templates that the keys keep in memory.
+        var bytes = 0
     }
 
     private let known = Mutex(Entries())
 
-    private static var countMax: Int { 1 << 14 }
+    private static var countMax: Int { 1 << 16 }
+    private static var bytesMax: Int { 16 << 20 }
 
     func value(_ key: Key, make: () -> Value) -> Value where Key: Hashable { value(key, hash: key.hashValue, make: make) }
 
-    func value(_ key: Key, make: () -> Value) -> Value where Key == TemplateText { value(key, hash: key.hash, make: make) }
+    func value(_ key: Key, make: () -> Value) -> Value where Key == TemplateText {
+        value(key, hash: key.hash, bytes: key.bytes.count, make: make)
+    }
+
+    /// The same for many templates, with one lock for those that are known.
+    func values(_ keys: [Key], make: (Key) -> Value) -> [Value] where Key == TemplateText {
+        let found = known.withLock { known in
+            keys.map { key in known.index.number(key.hash) { known.keys[$0] == key }.map { known.values[$0] } }
+        }
+        return zip(keys, found).map { key, found in found ?? keep(make(key), for: key, hash: key.hash, bytes: key.bytes.count) }
+    }
 
     func value(_ key: Key, make: () -> Value) -> Value where Key == [UInt8] {
         value(key, hash: key.withUnsafeBytes(KeyedHash.of), make: make)
     }
 
-    private func value(_ key: Key, hash: Int, make: () -> Value) -> Value where Key: Equatable {
+    private func value(_ key: Key, hash: Int, bytes: Int = 1 << 10, make: () -> Value) -> Value where Key: Equatable {
         let found = known.withLock { known in
             let number = known.index.number(hash) { known.keys[$0] == key }
             return number.map { known.values[$0] }
         }
         if let found { return found }
-        let made = make()
+        return keep(make(), for: key, hash: hash, bytes: bytes)
+    }
+
+    private func keep(_ made: Value, for key: Key, hash: Int, bytes: Int) -> Value {
         // Two workers may add the same key; the first entry is then used.
         known.withLock { known in
-            if known.keys.count >= Self.countMax { known = Entries() }
+            if known.keys.count >= Self.countMax || known.bytes > Self.bytesMax { known = Entries() }
+            known.bytes += bytes
             known.index.add(hash)
             known.keys.append(key)
             known.values.append(made)

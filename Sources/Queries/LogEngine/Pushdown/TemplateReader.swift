@@ -34,6 +34,8 @@ struct TemplateReader: Sendable {
         /// Whether it stands in an array, so that it is no label; `element` then takes the place of `field`.
         var isElement = false
         var element: Field?
+        /// The label's value, if it has no slot and no escapes.
+        var constant: [UInt8]?
 
         /// - Parameters:
         ///   - slots: the positions of all slots in the template.
@@ -45,6 +47,7 @@ struct TemplateReader: Sendable {
             self.range = range
             self.slots = first..<first + slots.count { range.contains($0) }
             isQuoted = range.lowerBound > 0 && template[range.lowerBound - 1] == UInt8(ascii: "\"")
+            if self.slots.isEmpty && isVerbatim && !isElement { constant = Array(template[range]) }
             guard self.slots.count == 1, isVerbatim else { return }
             let before = Array(template[range.lowerBound..<slots[first]])
             let behind = Array(template[(slots[first] + 1)..<range.upperBound])
@@ -80,6 +83,8 @@ struct TemplateReader: Sendable {
         var unless: LineFactors?
         /// The reader of the format that `autoparse` has found, if the fields can be written as a line of it.
         var writer: TemplateReader?
+        /// The slots that must keep their values for the labels to be found.
+        var requiredSlots: [Int] = []
     }
 
     private typealias Found = (label: String, range: Range<Int>, isDecoded: Bool, isElement: Bool)
@@ -171,8 +176,8 @@ struct TemplateReader: Sendable {
     /// Returns the values of `labels`; nil if nothing can be said of all lines.
     ///
     /// - Parameter isWritten: the values become a line of their own, which must give the same labels even where one is `null` or malformed.
-    func read(_ template: [UInt8], _ labels: Set<String>, isWritten: Bool) -> Reading? {
-        if case .auto(let reader) = parser { return reader.read(template, labels, isWritten: isWritten) }
+    func read(_ template: [UInt8], isShape: Bool = false, _ labels: Set<String>, isWritten: Bool) -> Reading? {
+        if case .auto(let reader) = parser { return reader.read(LineView(template, isShape: isShape), labels, isWritten: isWritten) }
         // A line without fields is written as `-`, which would become this label.
         if keepsEmpty && labels.contains("_") { return nil }
         let slots = template.withUnsafeBufferPointer { bytes in bytes.indices.filter { bytes[$0] == 0 } }

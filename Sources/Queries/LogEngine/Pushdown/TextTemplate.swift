@@ -2,9 +2,10 @@ import LineReading
 import LogModel
 import LogScan
 
-/// Finds the conditions under which ``TextParts`` cuts all lines of a template as it cuts one.
+/// Finds the conditions under which ``TextParts`` cuts all lines of a template as it cuts one, for
+/// text that is no shape: a line that is nested in JSON, or one of a segment before version 8.
 ///
-/// Relies on how storage cuts text: a slot is a quoted string, what follows `=` in a word, or a
+/// Relies on how storage cuts such text: a slot is a quoted string, what follows `=` in a word, or a
 /// word without brackets and separators.
 struct TextTemplate {
     private static let quote = UInt8(ascii: "\"")

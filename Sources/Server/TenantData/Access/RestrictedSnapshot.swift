@@ -65,7 +65,8 @@ private struct RestrictedScan: LogScan {
     func knownVolumes(_ buckets: TimeBuckets) throws(StorageError) -> KnownVolumes { try inner.knownVolumes(buckets) }
 
     func count(_ demand: CountRequest, _ take: (CountedRows) throws -> Void) throws -> [Bool] {
-        try inner.count(demand, take)
+        // Whether a text can be counted in a block depends on its hidden lines too.
+        demand.textFilter == nil ? try inner.count(demand, take) : units.map { _ in false }
     }
 
     func need(ofEditsIn unit: Int) throws(StorageError) -> PendingEdit.Need? { try inner.need(ofEditsIn: unit) }

@@ -199,7 +199,7 @@ bool shim_equal(const void *a, const void *b, size_t count);
 void shim_add_trigrams(const uint8_t *text, size_t count, uint64_t *filter);
 
 // ---- marks.c
-// Four sets of a bit for each byte, `stride` bytes apart, written four bytes at a time: the kinds of ByteMarks, in their order.
+// Five sets of a bit for each byte, `stride` bytes apart, written four bytes at a time: the kinds of ByteMarks, in their order.
 void shim_mark_bytes(const void *text, size_t count, void *marks, size_t stride);
 // Likewise six sets: the classes of KeyScanner.
 void shim_mark_keys(const void *text, size_t count, void *marks, size_t stride);

@@ -29,6 +29,8 @@ public struct TextParts {
 
     /// Whether a word without `=` has been passed, so that the text is no logfmt.
     public private(set) var hasProse = false
+    /// The last `,`, `;`, `|` or `&` of which the bytes around it have decided whether it ends a value.
+    public private(set) var lastSeparator = -1
     private let line: UnsafeRawBufferPointer
     private var at = 0
     private var wordStart = 0
@@ -233,8 +235,14 @@ public struct TextParts {
                 guard depth > 0, let closing = stringEnd(opening: end) else { break scan }
                 end = closing
             case ",", ";", "|":
-                if depth == 0 && isSeparator(at: end, ofValueAt: start) { break scan }
-            case "&": if depth == 0 && !isURL && precedesKey(end) { break scan }
+                guard depth == 0 else { break }
+                if endsWord(end) { break scan }
+                lastSeparator = end
+                if isSeparator(at: end, ofValueAt: start) { break scan }
+            case "&":
+                guard depth == 0 else { break }
+                lastSeparator = end
+                if !isURL && precedesKey(end) { break scan }
             case "/", "?": isURL = true
             case "<": hasAngle = true
             case ">": if depth == 0 && !hasAngle && endsWord(end) { break scan }
@@ -258,7 +266,7 @@ public struct TextParts {
 
     /// False within `1,000` and within a list such as `a,b`.
     private func isSeparator(at position: Int, ofValueAt start: Int) -> Bool {
-        if endsWord(position) || precedesKey(position) { return true }
+        if precedesKey(position) { return true }
         guard (line[position + 1] | 0x20).isLowercase, position > start else { return false }
         if line[position] == UInt8(ascii: ";") { return true }
         if line[start..<position].reversed().allSatisfy(Bytes.isDigit) { return true }

@@ -153,9 +153,7 @@ extension Request {
                 status = word
                 follows = true
             }
-            let startsWord = word.first.map { ($0 | 0x20).isLowercase } == true
-            let isProse = startsWord && !word.contains { Bytes.isDigit($0) || $0.isOne(of: "/=") }
-            if isProse && !fillers.contains(word) { return nil }
+            if isProse(word) { return nil }
             guard word.contains(where: Bytes.isDigit), !word.begins("HTTP/") else { continue }
             follows = true
             hasMeasurement = hasMeasurement || word.startIndex != status.startIndex
@@ -169,7 +167,12 @@ extension Request {
         return request
     }
 
-    private static func methodWord(in head: LineText) -> LineText? {
+    static func isProse(_ word: LineText) -> Bool {
+        guard word.first.map({ ($0 | 0x20).isLowercase }) == true else { return false }
+        return !word.contains { Bytes.isDigit($0) || $0.isOne(of: "/=") } && !fillers.contains(word)
+    }
+
+    static func methodWord(in head: LineText) -> LineText? {
         var rest = head
         for _ in 0..<wordsBeforeMethodMax where !rest.isEmpty {
             let word = popWord(&rest)

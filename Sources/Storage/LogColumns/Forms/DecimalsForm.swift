@@ -41,7 +41,8 @@ struct DecimalsForm: ColumnForm {
         return Column(
             count: values.count,
             stamp: ColumnStamp(
-                classes: hasSign ? [.digit, .dot, .dash] : [.digit, .dot], shortest: shortest, longest: longest, longestWord: longest),
+                classes: hasSign ? [.digit, .dot, .dash] : [.digit, .dot], shortest: shortest, longest: longest, longestWord: longest,
+                bounds: encoder.keepsBounds ? NumberBounds(decimals: numbers, scales: scales) : nil),
             form: DecimalsForm(
                 numbers: PackedIntegers.encode(numbers, into: &encoder.frames), scales: PackedIntegers.encode(scales, into: &encoder.frames)
             ))

@@ -17,7 +17,10 @@ struct DigitsForm: ColumnForm {
         }
         guard let numbers else { return nil }
         return Column(
-            count: values.count, stamp: ColumnStamp(classes: .digit, shortest: width, longest: width, longestWord: width),
+            count: values.count,
+            stamp: ColumnStamp(
+                classes: .digit, shortest: width, longest: width, longestWord: width,
+                bounds: encoder.keepsBounds ? NumberBounds(integers: numbers) : nil),
             form: DigitsForm(width: width, numbers: PackedIntegers.encode(numbers, into: &encoder.frames)))
     }
 

@@ -21,7 +21,9 @@ struct IntegersForm: ColumnForm {
         let (shortest, longest) = values.lengths
         return Column(
             count: values.count,
-            stamp: ColumnStamp(classes: hasSign ? [.digit, .dash] : .digit, shortest: shortest, longest: longest, longestWord: longest),
+            stamp: ColumnStamp(
+                classes: hasSign ? [.digit, .dash] : .digit, shortest: shortest, longest: longest, longestWord: longest,
+                bounds: encoder.keepsBounds ? NumberBounds(integers: numbers) : nil),
             form: IntegersForm(numbers: PackedIntegers.encode(numbers, into: &encoder.frames)))
     }
 

@@ -41,6 +41,7 @@ struct StringsForm: DictionaryTexts {
         }
         stamp.classes = ByteClasses(rawValue: classes)
         stamp.longestWord = longestWord
+        if encoder.keepsBounds && stamp.mayBeNumbers { stamp.bounds = NumberBounds(texts: ranges, in: lines) }
         let packed = PackedIntegers.encode(lengths, into: &encoder.frames)
         let place = encoder.frames.add(byteCount) { out in
             var at = 0

@@ -33,6 +33,9 @@ public struct MovedRows {
         count += rows.count
     }
 
+    /// Lines of another version are cut again, which upgrades them.
+    func areAll(ofVersion version: UInt32) -> Bool { blocks.allSatisfy { $0.index.version == version } }
+
     var times: [Timestamp] { pieces.reduce(into: []) { $0 += blocks[$1.block].times[$1.rows] } }
 
     /// Of each row the place of its template; nil: the lines are better cut anew.

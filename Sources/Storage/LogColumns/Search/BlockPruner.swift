@@ -85,10 +85,14 @@ public struct BlockPruner {
         case .line:
             let index = try index()
             guard let proof = try index.proof(number, filters: filters, for: scratch) else { return nil }
-            if proof.index.failsEveryRow(label, of: RowBits(all: proof.index.templates.count), index.templates) { return .column }
-            guard let cues = label.cues, label.verdict(ofLabel: nil) == .fails else { return nil }
+            let needsField = label.verdict(ofLabel: nil) == .fails
+            // Most shapes lack the field, which their text shows without an analysis.
+            let hasShapes = needsField && proof.index.templates.contains { index.templates[$0.number].text.isShape }
+            let all = RowBits(all: proof.index.templates.count)
+            if !hasShapes && proof.index.failsEveryRow(label, of: all, index.templates) { return .column }
+            guard needsField else { return nil }
             cueProof = cueProof ?? CueProof(proof, templates: index.templates)
-            return cueProof?.rulesOut(label, cues) == true ? .filter : nil
+            return cueProof?.rulesOut(label) == true ? .filter : nil
         }
     }
 

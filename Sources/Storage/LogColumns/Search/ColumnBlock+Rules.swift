@@ -14,7 +14,7 @@ extension ColumnBlock {
     private func holds(_ rule: SlotRule, column number: Int) throws(FormatError) -> Bool {
         if index.columns[number].stamp.proves(rule) { return true }
         switch rule {
-        case .anything, .plain, .word, .unescaped: return false
+        case .anything, .plain, .word, .unescaped, .classes, .numbers: return false
         case .notEnding(let byte): return try !column(number).mayEnd(in: byte)
         case .scalar(let orNull):
             guard index.columns[number].stamp.classes.isDisjoint(with: [.quote, .colon, .space]) else { return false }

@@ -29,6 +29,7 @@ extension ColumnSearch {
         let narrow = hasWholeLines ? try narrowed(fields, projection) : block
         let values = ValueSearch(block: narrow, exceptions: exceptions(in: narrow), cues: CueSearch(self))
         var undecided: [Int: RowBits] = [:]
+        var certain = hints.sharesPassingLines ? passing : RowBits(none: block.count)
         for (number, conjunct) in conjuncts where !passing.isEmpty {
             var openInLeaves = RowBits(none: block.count)
             let isDisjunction = conjunct.isDisjunction
@@ -42,6 +43,7 @@ extension ColumnSearch {
             }
             if conjunct.leaves.contains(where: { !$0.names.isEmpty }) { rowsFailed += passing.population - found.possible.population }
             passing = found.possible
+            certain.formIntersection(found.certain)
             undecided[number] = openInLeaves
         }
         open.formIntersection(passing)
@@ -66,8 +68,13 @@ extension ColumnSearch {
             batch.lineEnds.removeAll(keepingCapacity: true)
             batch.lineEnds.append(contentsOf: repeatElement(0, count: block.count))
         } else if let projection {
-            let decided = DecidedConjuncts(undecided, among: wanted, in: narrow)
-            let rows = try project(wanted, by: projection, values, decided, &batch)
+            certain.formIntersection(wanted)
+            let alike = certain.rows
+            var written = wanted.without(certain)
+            if let first = alike.first { written.insert(Int(first)) }
+            let decided = DecidedConjuncts(undecided, among: written, in: narrow)
+            var rows = try project(written, by: projection, values, decided, &batch)
+            rows.alike = alike
             try rows.write(hints.labelColumns, metadata.scope, decided, into: &batch)
             if hints.readsLineLengths && !batch.lineCodes.isEmpty { batch.storedLineEnds = try lineEnds(of: wanted) }
         } else {
@@ -83,7 +90,7 @@ extension ColumnSearch {
     ) throws(FormatError) -> ProjectedRows {
         // Rows that have passed a test of fields mostly have one.
         let cues = rowsFailed > wanted.population ? nil : projection.cues
-        var rows = wanted.without(values.cues.rows(ofTemplatesLacking: cues, among: wanted))
+        var rows = wanted.without(values.cues.rows(ofTemplatesLacking: cues, cues == nil ? nil : projection.shapes, among: wanted))
         let (shown, projected) = try values.block.project(by: projection, in: rows, decided: decided, values.exceptions)
         if cues != nil {
             let whole = rows.without(shown.rows(ofTemplates: projected.map { $0 != nil }))

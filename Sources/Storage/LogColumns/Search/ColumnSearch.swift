@@ -132,7 +132,7 @@ public struct ColumnSearch {
     private func rows(of place: Int, aligned alignment: [NeedlePlaces.Piece], _ needle: LineNeedle, _ known: inout [PlacedPiece: RowBits])
         throws(FormatError) -> RowBits
     {
-        var rows = block.rows(ofTemplates: block.index.templates.indices.map { $0 == place })
+        var rows = block.rows(ofTemplate: place)
         for piece in alignment where !rows.isEmpty {
             let placed = PlacedPiece(column: block.index.templates[place].columns[piece.slot], range: piece.range, isWhole: piece.isWhole)
             if known[placed] == nil { known[placed] = try self.rows(holding: placed, of: needle) }

@@ -9,6 +9,10 @@ struct ColumnStamp: Equatable, Sendable {
     var longest = 0
     /// The longest run of ASCII letters and digits: most ids have a longer one than most texts.
     var longestWord = 0
+    /// Nil if a value is no number, and before version 8.
+    var bounds: NumberBounds?
+
+    var mayBeNumbers: Bool { classes.isSubset(of: [.digit, .dot, .dash]) && shortest > 0 }
 
     var slotBytes: SlotBytes { SlotBytes(classes, mayBeEmpty: shortest == 0) }
 
@@ -16,7 +20,11 @@ struct ColumnStamp: Equatable, Sendable {
         let (classes, longestWord) = bytes.withUnsafeBufferPointer { bytes in
             ByteClasses.table.withUnsafeBufferPointer { kinds(bytes, $0) }
         }
-        return ColumnStamp(classes: ByteClasses(rawValue: classes), shortest: bytes.count, longest: bytes.count, longestWord: longestWord)
+        var stamp = ColumnStamp(classes: ByteClasses(rawValue: classes), shortest: bytes.count, longest: bytes.count, longestWord: longestWord)
+        if stamp.mayBeNumbers, let (digits, scale) = bytes.withUnsafeBufferPointer(DigitText.decimal) {
+            stamp.bounds = NumberBounds(digits...digits, scale: scale)
+        }
+        return stamp
     }
 
     /// It has no branch on the class of a byte, because the ends of words are unpredictable.
@@ -35,7 +43,7 @@ struct ColumnStamp: Equatable, Sendable {
     func union(_ other: ColumnStamp) -> ColumnStamp {
         ColumnStamp(
             classes: classes.union(other.classes), shortest: min(shortest, other.shortest), longest: max(longest, other.longest),
-            longestWord: max(longestWord, other.longestWord))
+            longestWord: max(longestWord, other.longestWord), bounds: other.bounds.flatMap { bounds?.union($0) })
     }
 
     /// Whether every value keeps the rule, as far as that is known without the values.
@@ -48,6 +56,9 @@ struct ColumnStamp: Equatable, Sendable {
         case .unescaped(let orEmpty): classes.isDisjoint(with: [.backslash, .control]) && (orEmpty || shortest > 0)
         case .notEnding(let byte): classes.isDisjoint(with: ByteClasses(CollectionOfOne(byte)))
         case .scalar: classes.isSubset(of: [.digit, .dash, .dot])
+        case .classes(let allowed): classes.isSubset(of: allowed)
+        case .numbers(let range, let length):
+            bounds?.isWithin(range) == true && (length == nil || classes == .digit && shortest == length && longest == length)
         case .each(let rule): rule.sufficient.map(proves) ?? false
         case .both(let first, let second): proves(first) && proves(second)
         }

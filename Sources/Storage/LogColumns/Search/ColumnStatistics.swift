@@ -14,6 +14,7 @@ extension Column {
 
     /// Every value is a number between these, which are `digits / 10^scale`; nil: that is not known.
     private var bounds: (digits: ClosedRange<Int64>, scale: Int)? {
+        if let stored = stamp.bounds { return (stored.digits, stored.scale) }
         guard stamp.classes.isSubset(of: [.digit, .dot]), stamp.shortest > 0, stamp.longest <= Self.digitsMax else { return nil }
         let byLength = 0...DigitText.power(stamp.longest) - 1
         if let integers = form as? IntegersForm {
@@ -26,10 +27,6 @@ extension Column {
                 return (byLength, 0)
             }
             return ((decimals.numbers.bounds ?? byLength).clamped(to: byLength), Int(scales.lowerBound))
-        }
-        if let constant = form as? ConstantForm {
-            guard let (digits, scale) = constant.bytes.withUnsafeBufferPointer(DigitText.decimal) else { return nil }
-            return (digits...digits, scale)
         }
         return stamp.classes == .digit ? (byLength, 0) : nil
     }
@@ -49,12 +46,17 @@ extension BlockIndex {
     /// - Parameter known: the templates of the segment.
     func failsEveryRow(_ filter: any LabelPredicate, of places: RowBits, _ known: [LineTemplate]) -> Bool {
         // Whole lines come last, and hardly ever have a proof.
-        places.rows.reversed().allSatisfy { place in
-            let template = templates[Int(place)]
-            guard let use = filter.use(of: known[template.number].text), use.unless == nil, use.elements.isEmpty,
-                zip(use.rules, template.columns).allSatisfy({ columns[$1].stamp.proves($0) })
-            else { return false }
-            return use.slot.map { columns[template.columns[$0]].knownVerdict(use) == .fails } ?? (filter.verdict(ofLabel: nil) == .fails)
-        }
+        places.rows.reversed().allSatisfy { failsEveryRow(filter, of: Int($0), known) }
+    }
+
+    func failsEveryRow(_ filter: any LabelPredicate, of place: Int, _ known: [LineTemplate]) -> Bool {
+        let template = templates[place]
+        guard let use = filter.use(of: known[template.number].text), use.unless == nil, use.elements.isEmpty,
+            zip(use.rules, template.columns).allSatisfy({ columns[$1].stamp.proves($0) })
+        else { return false }
+        guard let slot = use.slot else { return filter.verdict(withoutSlot: use) == .fails }
+        let column = columns[template.columns[slot]]
+        guard let constant = column.form as? ConstantForm else { return column.knownVerdict(use) == .fails }
+        return (use.before + constant.bytes + use.behind).withUnsafeBytes(filter.verdict(ofField:)) == .fails
     }
 }

@@ -18,8 +18,20 @@ final class CueProof {
     }
 
     /// Whether the index proves that every row fails the test.
-    func rulesOut(_ label: any LabelPredicate, _ cues: FieldCues) -> Bool {
-        let all = RowBits(all: proof.index.templates.count)
+    func rulesOut(_ label: any LabelPredicate) -> Bool {
+        var all = RowBits(all: proof.index.templates.count)
+        if let reader = label.shapes {
+            let shapes = shapes(among: all)
+            let open = shapes.without(templates(lacking: reader, among: shapes))
+            all.subtract(shapes)
+            // A value that no line spells can still rule out a shape that has the field.
+            all.formUnion(open.filter { !proof.index.failsEveryRow(label, of: $0, known) })
+            if !all.isEmpty && label.literals.isEmpty && !self.shapes(among: all).isEmpty {
+                return false
+            }
+        }
+        if all.isEmpty { return true }
+        guard let cues = label.cues else { return false }
         // Lines without a template most often decide it.
         let whole = all.filter { known[proof.index.templates[$0].number].isWhole }
         guard templates(spelling: cues, among: whole).isEmpty else { return false }
@@ -29,9 +41,31 @@ final class CueProof {
         return proof.index.failsEveryRow(label, of: escaped, known)
     }
 
-    func templates(lacking cues: FieldCues, among places: RowBits) -> RowBits {
-        let unspelled = places.without(templates(spelling: cues, among: places))
-        return unspelled.without(templates(with: .escape, among: unspelled))
+    /// - Parameter reader: takes the place of the cues for shapes.
+    func templates(lacking cues: FieldCues?, _ reader: (any ShapeReader)?, among places: RowBits)
+        -> RowBits
+    {
+        let shapes = reader == nil ? RowBits(none: places.count) : shapes(among: places)
+        var lacking = reader.map { templates(lacking: $0, among: shapes) } ?? shapes
+        let others = places.without(shapes)
+        guard let cues, !others.isEmpty else { return lacking }
+        let unspelled = others.without(templates(spelling: cues, among: others))
+        lacking.formUnion(unspelled.without(templates(with: .escape, among: unspelled)))
+        return lacking
+    }
+
+    private func text(_ place: Int) -> TemplateText {
+        known[proof.index.templates[place].number].text
+    }
+
+    private func shapes(among places: RowBits) -> RowBits { places.filter { text($0).isShape } }
+
+    private func templates(lacking reader: any ShapeReader, among shapes: RowBits) -> RowBits {
+        let places = shapes.rows
+        let verdicts = reader.lackFields(places.map { text(Int($0)) })
+        var lacking = RowBits(none: shapes.count)
+        for (place, lacks) in zip(places, verdicts) where lacks { lacking.insert(Int(place)) }
+        return lacking
     }
 
     private func templates(spelling cues: FieldCues, among places: RowBits) -> RowBits {
@@ -78,6 +112,7 @@ final class CueProof {
     }
 
     private func mayMatch(_ format: any PositionalFormat, _ template: BlockIndex.Template) -> Bool {
+        if known[template.number].text.isShape { return true }
         var slots: ByteClasses = []
         for column in template.columns {
             slots.formUnion(proof.index.columns[column].stamp.classes)

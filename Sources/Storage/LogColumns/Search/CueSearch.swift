@@ -20,9 +20,11 @@ final class CueSearch {
     }
 
     /// Returns those of the rows whose templates rule the cues out. It reads no column.
-    func rows(ofTemplatesLacking cues: FieldCues?, among rows: RowBits) -> RowBits {
-        guard let cues else { return RowBits(none: block.count) }
-        return self.rows(of: proof.templates(lacking: cues, among: allTemplates), among: rows)
+    func rows(
+        ofTemplatesLacking cues: FieldCues?, _ shapes: (any ShapeReader)?, among rows: RowBits
+    ) -> RowBits {
+        if cues == nil && shapes == nil { return RowBits(none: block.count) }
+        return self.rows(of: proof.templates(lacking: cues, shapes, among: allTemplates), among: rows)
     }
 
     /// - Parameter batch: lends its buffers for the lines.

@@ -36,7 +36,7 @@ struct NeedlePlaces: Sendable {
     ///   - bytes: see ``bytes(of:)``.
     ///   - template: the texts one behind the other, with zero bytes between them.
     init(_ needle: LineNeedle, _ bytes: [Bool], template: [UInt8], texts: () -> [[UInt8]]) {
-        if needle.meetsSigns && template.reduce(0, |) >= 0x80 {
+        if needle.meetsSigns && template.reduce(0, |) >= 0x80 && Self.mayHaveFoldingSign(template) {
             isOpen = true
             return
         }
@@ -58,6 +58,15 @@ struct NeedlePlaces: Sendable {
         finder.run(bytes)
         alignments = finder.found
         isOpen = !finder.hasRoom
+    }
+
+    /// A part of a sign may also be in a slot.
+    private static func mayHaveFoldingSign(_ template: [UInt8]) -> Bool {
+        var found = template.withUnsafeBytes(LineSearch.hasFoldingSign)
+        LineTemplate.forEachSlot(of: template) { at in
+            if at > 0 && template[at - 1] >= 0x80 || at + 1 < template.count && template[at + 1] >= 0x80 { found = true }
+        }
+        return found
     }
 
     /// Whether the text beside a slot agrees with a part of the needle, read away from the slot until the needle ends or another slot begins.

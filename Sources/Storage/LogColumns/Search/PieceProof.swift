@@ -22,7 +22,9 @@ final class PieceProof {
     func admits(_ stamp: ColumnStamp) -> Bool { map.stamp.mayLie(in: stamp) || hasSigns(stamp) }
 
     /// Letters beyond ASCII that fold to a k or an s of the needle are longer than it.
-    private func hasSigns(_ stamp: ColumnStamp) -> Bool { stamp.classes.contains(.beyondASCII) && needle.meetsSigns }
+    private func hasSigns(_ stamp: ColumnStamp) -> Bool { stamp.classes.contains(.beyondASCII) && mayMeetSign }
+
+    private lazy var mayMeetSign = needle.signs.contains { filters?.mayHaveMarkers(of: LineNeedle($0)) != false }
 
     private func isAll(_ piece: ArraySlice<UInt8>) -> Bool { piece.count == needle.bytes.count }
 

@@ -11,6 +11,8 @@ struct ProjectedRows {
     let lineBytes: Int
     /// Further rows, which have no label that is read. They share an empty line.
     var blank: [UInt32] = []
+    /// Rows that share the line of the first of them, which is the only one that is wanted.
+    var alike: [UInt32] = []
 
     /// Less than this share of a block's rows are not compared even if they differ in slots that the predicate has decided, or the others
     /// are blank. Each of their lines would otherwise be evaluated, which costs far more than writing it.
@@ -46,7 +48,7 @@ struct ProjectedRows {
             }
         }
         // Projected lines that differ in this block may still repeat in others.
-        if batch.lineCodes.isEmpty && (isProjected || !blank.isEmpty) {
+        if batch.lineCodes.isEmpty && (isProjected || !blank.isEmpty || !alike.isEmpty) {
             batch.lineCodes += repeatElement(0, count: block.count)
             batch.lineRows = wanted.rows
             for (code, row) in batch.lineRows.enumerated() { batch.lineCodes[Int(row)] = UInt32(code) }
@@ -55,6 +57,9 @@ struct ProjectedRows {
             let code = UInt32(batch.lineRows.count)
             batch.lineRows.append(first)
             batch.lineCodes.withUnsafeMutableBufferPointer { codes in for row in blank { codes[Int(row)] = code } }
+        }
+        if let first = alike.first {
+            batch.lineCodes.withUnsafeMutableBufferPointer { codes in for row in alike { codes[Int(row)] = codes[Int(first)] } }
         }
         try block.render(
             written.population == block.count ? nil : written, bytesMax: lineBytes, projected: shown, into: &batch.lines,

@@ -20,7 +20,7 @@ struct ValueSearch {
     ///
     /// - Parameter batch: lends its buffers for the lines.
     func matches(_ label: any LabelPredicate, among all: RowBits, _ batch: inout LogBatch) throws(FormatError) -> Matches<RowBits> {
-        var lacking = cues.rows(ofTemplatesLacking: label.cues, among: all)
+        var lacking = cues.rows(ofTemplatesLacking: label.cues, label.shapes, among: all)
         let rows = all.without(lacking)
         var found = Matches(exactly: RowBits(none: rows.count))
         var unexamined = rows
@@ -41,7 +41,7 @@ struct ValueSearch {
     }
 
     private func matches(_ label: any LabelPredicate, in group: Group, among rows: RowBits) throws(FormatError) -> Matches<RowBits> {
-        guard let number = group.column else { return Matches(rows, label.verdict(ofLabel: nil)) }
+        guard let number = group.column else { return Matches(rows, label.verdict(withoutSlot: group.use)) }
         if let known = block.index.columns[number].knownVerdict(group.use) { return Matches(rows, known) }
         let users = block.users(of: number)
         var wanted = rows

@@ -19,6 +19,10 @@ struct BlockSurvey: Sendable {
         let columns = block.index.columns
         for column in columns { examine(column, &keys) }
         for template in block.index.templates {
+            if keys.indexesRuns {
+                examine(block.templates[template.number])
+                continue
+            }
             examine(around: template.columns.map { columns[$0].stamp }, block.templates[template.number].texts)
         }
         if !keys.indexesRuns { texts.limits = limits }
@@ -48,6 +52,23 @@ struct BlockSurvey: Sendable {
         default:
             texts.flags.insert(.unindexedText)
             limits.otherHexLength = max(limits.otherHexLength, longestWord)
+        }
+    }
+
+    /// The same as for constant texts, without the limits of version 6.
+    private mutating func examine(_ template: LineTemplate) {
+        template.bytes.withUnsafeBufferPointer { bytes in
+            guard let base = bytes.baseAddress else { return }
+            var start = 0
+            LineTemplate.forEachSlot(of: template.bytes) { slot in
+                grams.add(base + start, slot - start)
+                if slot > start { borders.beforeSlots.insert(GramFilter.lowercased(bytes[slot - 1])) }
+                if slot == start && slot > 0 { texts.flags.insert(.unindexedText) }
+                start = slot + 1
+                if start < bytes.count && bytes[start] != 0 { borders.afterSlots.insert(GramFilter.lowercased(bytes[start])) }
+            }
+            grams.add(base + start, bytes.count - start)
+            if bytes.reduce(0, |) >= 0x80 { hasNonASCII = true }
         }
     }
 

@@ -5,12 +5,14 @@ struct ByteMarks: ~Copyable {
     enum Kind: Int, CaseIterable {
         /// `"`, `\` and zero.
         case inString
-        /// Digits, `"`, `=` and zero: a word without them is text.
+        /// Digits, `"`, `=`, zero, line breaks and ESC: a word without them is text.
         case slot
         /// Spaces, and `"=,;()[]{}<>|`.
         case wordEnd
         /// Up to 32.
         case space
+        /// Those of `wordEnd`, ``&'?`\``, and all from 127 on.
+        case tokenEnd
     }
 
     /// The marks of one line.
@@ -53,7 +55,7 @@ struct ByteMarks: ~Copyable {
         }
     }
 
-    static var lineBytesMax: Int { 1 << 16 }
+    static var lineBytesMax: Int { 1 << 18 }
     private static var stride: Int { lineBytesMax / 8 + 320 }
     /// So many bytes are marked at once.
     private static let windowBytes = 8 << 10

@@ -92,6 +92,7 @@ extension LineParser {
     {
         var (at, end) = (text.lowerBound, text.upperBound)
         while case let found = marks.next(.slot, from: at), found < end {
+            if line[found] <= 0x20 { return false }
             var from = marks.behindLast(.wordEnd, from: at, to: found)
             at = min(end, marks.next(.wordEnd, from: found))
             if at < end && line[at] == UInt8(ascii: "=") && !Bytes.isDigit(line[from]) {

@@ -1,25 +1,29 @@
+import LogModel
+
 /// Cuts a line into the text of a template and slots: one pass, quick rather than clever.
 ///
-/// Scalars of a JSON line, values of `key=value`, quoted strings and tokens with a digit are slots; delimiters, keys and words are text.
-/// The template is the line with a zero byte in the place of each slot, so that a line with a zero byte cannot be cut.
+/// The template is the line with a zero byte in the place of each slot, so that a line with a zero byte cannot be cut. The scalars of
+/// a JSON line are slots, and any other line gets a shape (LineParser+Shapes.swift).
 ///
-///     GET /api/cart/17 200 31ms      →  "GET \0 \0 \0ms"    /api/cart/17, 200, 31
-///     level=info msg="cache hit" n=  →  "level=\0 msg=\"\0\" n=\0"    info, cache hit, (nothing)
-///     WARN Order{id=7,tag='a b'}     →  "WARN Order{id=\0,tag='\0'}"    7, a b
 ///     {"status":200,"ok":true}       →  "{\"status\":\0,\"ok\":\0}"    200, true
 struct LineParser: ~Copyable {
-    static let slotsMax = 512
+    /// JSON and metadata with more slots are better stored by field.
+    private static let objectSlotsMax = 512
     static let lineBytesMax = ByteMarks.lineBytesMax
 
     /// The template of the line parsed last.
-    let template = UnsafeMutablePointer<UInt8>.allocate(capacity: lineBytesMax + slotsMax + 8)
+    let template = UnsafeMutablePointer<UInt8>.allocate(capacity: 2 * lineBytesMax + 8)
     private(set) var templateBytes = 0
     /// Of its slots start and end in the line, by turns.
-    let slots = UnsafeMutablePointer<UInt32>.allocate(capacity: 2 * slotsMax)
+    let slots = UnsafeMutablePointer<UInt32>.allocate(capacity: 2 * lineBytesMax + 2)
     private(set) var slotCount = 0
     private var textStart = 0
     /// Whether lines that are nested in JSON strings are cut too.
     var cutsNestedLines = false
+    var cutsShapes = false
+    /// Whether the template is a shape.
+    private(set) var isShape = false
+    private var slotsMax = 0
 
     /// How far the line is cut.
     var position: (templateBytes: Int, slotCount: Int, textStart: Int) {
@@ -38,9 +42,17 @@ struct LineParser: ~Copyable {
         let count = marks.count
         start()
         let isJSON = count >= 2 && line[0] == UInt8(ascii: "{") && line[count - 1] == UInt8(ascii: "}")
-        if !(isJSON && json(line, marks, from: 0, isInText: false) != nil) {
-            start()
-            guard text(line, marks) else { return false }
+        if !cutsShapes {
+            if !(isJSON && json(line, marks, from: 0, isInText: false) != nil) {
+                start()
+                guard version7Text(line, marks) else { return false }
+            }
+        } else if isJSON && (count == 2 || (1..<count).first { line[$0] > 0x20 }.map { line[$0] } == UInt8(ascii: "\"")) {
+            guard json(line, marks, from: 0, isInText: false) != nil else { return false }
+        } else {
+            isShape = true
+            slotsMax = .max
+            guard shape(line, marks) else { return false }
         }
         appendText(line, count)
         return true
@@ -61,6 +73,17 @@ struct LineParser: ~Copyable {
 
     private mutating func start() {
         (templateBytes, slotCount, textStart) = (0, 0, 0)
+        isShape = false
+        slotsMax = Self.objectSlotsMax
+    }
+
+    /// Makes text again of the slots that end after a position.
+    mutating func removeSlots(after position: Int) {
+        while slotCount > 0 && textStart > position {
+            slotCount -= 1
+            textStart = slotCount == 0 ? 0 : Int(slots[2 * slotCount - 1])
+            templateBytes -= Int(slots[2 * slotCount]) - textStart + 1
+        }
     }
 
     @inline(__always)
@@ -73,7 +96,7 @@ struct LineParser: ~Copyable {
     /// False: too many slots, or two without text between them.
     @inline(__always)
     mutating func emit(_ line: UnsafePointer<UInt8>, _ from: Int, _ to: Int) -> Bool {
-        if slotCount == Self.slotsMax || slotCount > 0 && from == textStart { return false }
+        if slotCount == slotsMax || slotCount > 0 && from == textStart { return false }
         appendText(line, from)
         template[templateBytes] = 0
         templateBytes += 1
@@ -86,9 +109,12 @@ struct LineParser: ~Copyable {
 
     /// Where the string that begins behind the quote before `from` ends; `count` when it does not.
     @inline(__always)
-    private func stringEnd(_ line: UnsafePointer<UInt8>, _ from: Int, _ marks: ByteMarks.Line) -> Int {
+    func stringEnd(_ line: UnsafePointer<UInt8>, _ from: Int, _ marks: ByteMarks.Line) -> Int {
         var at = marks.next(.inString, from: from)
-        while at < marks.count && line[at] != UInt8(ascii: "\"") { at = line[at] == 0 ? marks.count : marks.next(.inString, from: at &+ 2) }
+        while at < marks.count && line[at] != UInt8(ascii: "\"") {
+            let hasZero = line[at] == 0 || at &+ 1 < marks.count && line[at &+ 1] == 0
+            at = hasZero ? marks.count : marks.next(.inString, from: at &+ 2)
+        }
         return at
     }
 
@@ -107,7 +133,7 @@ struct LineParser: ~Copyable {
                 let end = stringEnd(line, at + 1, marks)
                 if end >= count { return nil }
                 var next = end + 1
-                while next < count && line[next] == UInt8(ascii: " ") { next += 1 }
+                while next < count && (line[next] == UInt8(ascii: " ") || isShape && line[next] &- 1 < 0x20) { next += 1 }
                 if next < count && line[next] == UInt8(ascii: ":") {
                     at = next + 1
                 } else {
@@ -118,8 +144,10 @@ struct LineParser: ~Copyable {
             case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "a")...UInt8(ascii: "z"):
                 let from = at
                 while at < count && !Self.endsScalar(line[at]) { at += 1 }
+                if isShape && (marks.next(.tokenEnd, from: from) < at || Self.endsSentence(line[at - 1])) { return nil }
                 guard emit(line, from, at) else { return nil }
             case 0: return nil
+            case UInt8(ascii: "=") where isShape, UInt8(ascii: "'") where isShape, UInt8(ascii: "\\") where isShape: return nil
             default:
                 at += 1
                 if isInText && byte == UInt8(ascii: "{") { depth += 1 }
@@ -132,7 +160,7 @@ struct LineParser: ~Copyable {
 
     /// Cuts a JSON object behind a header, and returns its end; nil, and nothing is cut, if there is none.
     @inline(never)
-    private mutating func object(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, from start: Int) -> Int? {
+    mutating func object(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, from start: Int) -> Int? {
         let before = position
         if let end = json(line, marks, from: start, isInText: true) { return end }
         position = before
@@ -142,82 +170,6 @@ struct LineParser: ~Copyable {
     @inline(__always)
     static func endsScalar(_ byte: UInt8) -> Bool {
         byte == UInt8(ascii: ",") || byte == UInt8(ascii: "}") || byte == UInt8(ascii: "]") || byte <= 32
-    }
-
-    private mutating func text(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line) -> Bool {
-        var at = 0
-        // Each further attempt could read all of the line again.
-        var mayHaveObject = cutsNestedLines
-        while true {
-            let found = marks.next(.slot, from: at)
-            if found == marks.count { return true }
-            if line[found] == UInt8(ascii: "\"") {
-                if mayHaveObject && found > at && line[found &- 1] == UInt8(ascii: "{") {
-                    let end = object(line, marks, from: found &- 1)
-                    mayHaveObject = end != nil
-                    at = end ?? found
-                    continue
-                }
-                let end = stringEnd(line, found &+ 1, marks)
-                if end < marks.count && !emit(line, found &+ 1, end) { return false }
-                at = (end < marks.count ? end : found) &+ 1
-                continue
-            }
-            if line[found] == 0 { return false }
-            // The word with this digit, or before this equals sign.
-            let from = marks.behindLast(.wordEnd, from: at, to: found)
-            at = marks.next(.wordEnd, from: found)
-            if at < marks.count && line[at] == UInt8(ascii: "=") && !Self.isDigit(line[from]) {
-                at &+= 1
-                if from < found && !value(line, marks, &at) { return false }
-                continue
-            }
-            var end = at
-            while end > from &+ 1 && (line[end &- 1] == UInt8(ascii: ":") || line[end &- 1] == UInt8(ascii: ".")) { end &-= 1 }
-            guard emit(line, from, numberEnd(line, from, end)) else { return false }
-        }
-    }
-
-    private static func isDigit(_ byte: UInt8) -> Bool { byte &- 48 < 10 }
-
-    /// What stands behind `key=`.
-    @inline(__always)
-    private mutating func value(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, _ at: inout Int) -> Bool {
-        if at < marks.count && line[at] == UInt8(ascii: "\"") { return true }
-        let from = at
-        at = marks.next(.space, from: at)
-        if at > from, line[from] == UInt8(ascii: "'") || marks.next(.wordEnd, from: from) < at {
-            return punctuatedValue(line, marks, from, &at)
-        }
-        return emit(line, from, numberEnd(line, from, at))
-    }
-
-    /// A value that is in single quotes, is an object, or ends before the word does.
-    ///
-    /// - Parameter at: the end of the word; it becomes the place where cutting continues.
-    @inline(never)
-    private mutating func punctuatedValue(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, _ from: Int, _ at: inout Int) -> Bool {
-        func isOne(of bytes: StaticString, at place: Int) -> Bool {
-            UnsafeBufferPointer(start: bytes.utf8Start, count: bytes.utf8CodeUnitCount).contains(line[place])
-        }
-        if isOne(of: "'", at: from), let end = (from + 1..<marks.next(.inString, from: from)).first(where: { isOne(of: "'", at: $0) }) {
-            at = end + 1
-            return emit(line, from + 1, end)
-        }
-        if isOne(of: "{", at: from) && at > from + 1 && isOne(of: "\"", at: from + 1) {
-            at = from
-            return true
-        }
-        var end = at
-        // The next pair may follow in the same word.
-        if let sign = (from..<at).first(where: { isOne(of: "=", at: $0) }) {
-            let key = marks.behindLast(.wordEnd, from: from, to: sign)
-            if key > from && key < sign && isOne(of: ",;|([{", at: key - 1) && !Self.isDigit(line[key]) {
-                at = key
-                end = key - 1
-            }
-        }
-        return emit(line, from, numberEnd(line, from, Self.valueEnd(line, from, end)))
     }
 
     /// Returns the end of a value without the punctuation after it.
@@ -241,14 +193,14 @@ struct LineParser: ~Copyable {
         // `%`, and the letters that units end in: `B`, `h`, `m`, `s`.
         let letters: UInt64 = 1 << 2 | 1 << 40 | 1 << 45 | 1 << 51
         guard from < end, letters &>> UInt64(line[end &- 1]) & UInt64(line[end &- 1] >> 6) & 1 == 1 || line[end &- 1] == UInt8(ascii: "%"),
-            Self.isDigit(line[from])
+            Bytes.isDigit(line[from])
         else { return end }
         return unitStart(line, from, end)
     }
 
     private func unitStart(_ line: UnsafePointer<UInt8>, _ from: Int, _ end: Int) -> Int {
         var at = from
-        while at < end && (Self.isDigit(line[at]) || line[at] == UInt8(ascii: ".")) { at += 1 }
+        while at < end && (Bytes.isDigit(line[at]) || line[at] == UInt8(ascii: ".")) { at += 1 }
         let unit = end - at
         if unit > 3 { return end }
         let last = line[end - 1]

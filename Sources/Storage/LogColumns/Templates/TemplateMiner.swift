@@ -9,6 +9,7 @@ struct TemplateMiner {
     /// By template.
     private var rows: [Int] = []
     private var slots: [Int] = []
+    private var isShape: [Bool] = []
     private var wholeRows = 0
     private var starts: [Int] = []
     private var texts: [UInt8] = []
@@ -22,13 +23,14 @@ struct TemplateMiner {
     /// The same column after column.
     private var ranges: [UInt64] = []
 
-    /// Templates with fewer rows are not worth columns: their lines go into one column as they are.
+    /// JSON and metadata with fewer rows for a template are better stored by field.
     private static let rowsMin = 8
 
     mutating func removeAll() {
         templateOfRow.removeAll(keepingCapacity: true)
         rows.removeAll(keepingCapacity: true)
         slots.removeAll(keepingCapacity: true)
+        isShape.removeAll(keepingCapacity: true)
         starts.removeAll(keepingCapacity: true)
         texts.removeAll(keepingCapacity: true)
         hashes.removeAll(keepingCapacity: true)
@@ -44,27 +46,29 @@ struct TemplateMiner {
     }
 
     mutating func add(
-        _ template: UnsafePointer<UInt8>, _ bytes: Int, slots bounds: UnsafePointer<UInt32>, _ slotCount: Int
+        _ template: UnsafePointer<UInt8>, _ bytes: Int, slots bounds: UnsafePointer<UInt32>, _ slotCount: Int, isShape: Bool
     ) {
-        let number = last >= 0 && isText(last, template, bytes) ? last : number(template, bytes, slotCount)
+        let isLast = last >= 0 && self.isShape[last] == isShape && isText(last, template, bytes)
+        let number = isLast ? last : number(template, bytes, slotCount, isShape)
         last = number
         templateOfRow.append(Int32(number))
         rows[number] += 1
         slotBounds.append(contentsOf: UnsafeBufferPointer(start: bounds, count: 2 * slotCount))
     }
 
-    private mutating func number(_ template: UnsafePointer<UInt8>, _ bytes: Int, _ slotCount: Int) -> Int {
+    private mutating func number(_ template: UnsafePointer<UInt8>, _ bytes: Int, _ slotCount: Int, _ isShape: Bool) -> Int {
         let hash = ByteHash.hash(template, bytes)
         let mask = table.count - 1
         var at = Int(truncatingIfNeeded: hash) & mask
         while table[at] >= 0 {
             let known = Int(table[at])
-            if hashes[known] == hash && isText(known, template, bytes) { return known }
+            if hashes[known] == hash && self.isShape[known] == isShape && isText(known, template, bytes) { return known }
             at = (at + 1) & mask
         }
         table[at] = Int32(rows.count)
         rows.append(0)
         slots.append(slotCount)
+        self.isShape.append(isShape)
         hashes.append(hash)
         starts.append(texts.count)
         // One more, so that there is an address even of nothing.
@@ -95,7 +99,11 @@ struct TemplateMiner {
 
     /// Gives the block the templates that are worth it; answers of each row the place of its own.
     func codes(_ layout: inout BlockLayout) -> [Int64] {
-        let places = rows.indices.map { rows[$0] < Self.rowsMin ? nil : layout.place(of: TemplateText(Array(texts[bytes($0)]))) }
+        let places = rows.indices.map { number -> Int? in
+            let isRare = rows[number] < Self.rowsMin
+            if isRare && !isShape[number] { return nil }
+            return layout.place(of: TemplateText(Array(texts[bytes(number)]), isShape: isShape[number]), isRare: isRare)
+        }
         let whole = wholeRows > 0 || places.contains(nil) ? layout.place(of: LineTemplate.whole.text)! : 0
         return templateOfRow.map { Int64($0 < 0 ? whole : places[Int($0)] ?? whole) }
     }

@@ -10,7 +10,7 @@ public struct ByteClasses: OptionSet, Hashable, Sendable {
     public static let dash = ByteClasses(rawValue: 32)
     public static let dot = ByteClasses(rawValue: 64)
     public static let colon = ByteClasses(rawValue: 128)
-    static let slash = ByteClasses(rawValue: 256)
+    public static let slash = ByteClasses(rawValue: 256)
     static let underscore = ByteClasses(rawValue: 512)
     public static let space = ByteClasses(rawValue: 1024)
     public static let quote = ByteClasses(rawValue: 2048)

@@ -21,6 +21,9 @@ public struct LineNeedle: Sendable, Hashable {
     /// Whether it can match one of the ``foldingSigns``, which a search that only folds ASCII would miss.
     public var meetsSigns: Bool { isFolded && bytes.contains { $0 == UInt8(ascii: "k") || $0 == UInt8(ascii: "s") } }
 
+    /// The ``foldingSigns`` that it can match.
+    public var signs: [[UInt8]] { isFolded ? "ks".utf8.filter(bytes.contains).compactMap(Self.sign) : [] }
+
     /// The characters beyond ASCII that fold to ASCII letters: to `k`, and to `s`.
     public static let foldingSigns: [[UInt8]] = [[0xE2, 0x84, 0xAA], [0xC5, 0xBF]]
 

@@ -10,6 +10,9 @@ public protocol LineProjection: Sendable {
 
     /// The stages make of a line without them what they make of an empty one; nil: none are known.
     var cues: FieldCues? { get }
+
+    /// It takes the place of the cues for shapes.
+    var shapes: (any ShapeReader)? { get }
 }
 
 /// A template with some of the slots of another. It is a class, because each block takes a reference for each of its templates.
@@ -45,7 +48,7 @@ public final class ProjectedTemplate: Sendable {
     /// With a zero byte for each slot.
     public let text: [UInt8]
     public let slots: [Slot]
-    /// Of every slot there was; where one does not hold, lines stay as they are.
+    /// By the slots there were; where one does not hold, lines stay as they are.
     public let rules: [SlotRule]
     /// Lines stay as they are if one of them holds these.
     public let unless: LineFactors?
@@ -58,7 +61,7 @@ public final class ProjectedTemplate: Sendable {
     /// - Parameter texts: around the slots, one more than there are slots; without zero bytes.
     public init(texts: [[UInt8]], slots: [Slot], rules: [SlotRule], unless: LineFactors? = nil, coarseSlots: [Int] = []) {
         self.coarseSlots = coarseSlots
-        (text, self.slots, self.rules, self.unless) = (Array(texts.joined(separator: [0])), slots, rules, unless)
+        (text, self.slots, self.rules, self.unless) = (Array(texts.joined(separator: [0])), slots, rules.withoutTrailingDefaults, unless)
         if slots.allSatisfy({ $0.standIn == nil }) {
             withStandIns = []
             return

@@ -42,7 +42,11 @@ public struct NumberTest: Sendable {
 
     /// Whether all numbers `digits / 10^scale` fail, and all that lie between them.
     public func fails(all digits: ClosedRange<Int64>, scale: Int) -> Bool {
-        sides.contains { side in
+        // Negative numbers are on the side of zero, unless they are an error.
+        if digits.lowerBound < 0 {
+            return exact(digits.lowerBound, scale) == .fails && fails(all: 0...max(0, digits.upperBound), scale: scale)
+        }
+        return sides.contains { side in
             side.verdict == .fails && side.digits[scale].contains(digits.lowerBound) && side.digits[scale].contains(digits.upperBound)
         }
     }

@@ -20,11 +20,23 @@ public enum SlotRule: Sendable {
     case unescaped(orEmpty: Bool)
     /// No value ends in this byte.
     case notEnding(UInt8)
+    /// Only bytes of these classes.
+    case classes(ByteClasses)
+    /// Decimal numbers in a range; with a length, only so many digits.
+    case numbers(ClosedRange<Int64>, length: Int?)
     case each(ValueRule)
     indirect case both(SlotRule, SlotRule)
 
     /// No backslash at its end, which would escape the following quote.
     public static var closed: SlotRule { .notEnding(UInt8(ascii: "\\")) }
+}
+
+extension [SlotRule] {
+    /// Storage visits each rule for each block, and most templates have few.
+    var withoutTrailingDefaults: [SlotRule] {
+        let last = lastIndex { if case .anything = $0 { false } else { true } }
+        return last.map { Array(self[...$0]) } ?? []
+    }
 }
 
 /// A condition that storage tests on each distinct value, unless the statistics of a column prove it.
@@ -41,11 +53,11 @@ public final class ValueRule: Sendable {
 
 /// The position of a label's value in a template. It is a class, because each block takes a reference for each of its templates.
 public final class TemplateUse: Sendable {
-    /// The value is `before`, the slot's value, and `behind`. Nil: the lines have no such value.
+    /// The value is `before`, the slot's value, and `behind`. Nil: it is `before` in all lines, which lack it if that is empty.
     public let slot: Int?
     public let before: [UInt8]
     public let behind: [UInt8]
-    /// By slot.
+    /// By slot, up to the last that has one.
     public let rules: [SlotRule]
     /// Used where the slot is a numeric column; nil: its text must be tested.
     public let numberTest: NumberTest?
@@ -61,7 +73,7 @@ public final class TemplateUse: Sendable {
         ofPlainValues: ValueVerdict? = nil, elements: [TemplateUse] = []
     ) {
         self.elements = elements
-        (self.slot, self.before, self.behind, self.rules, self.unless) = (slot, before, behind, rules, unless)
+        (self.slot, self.before, self.behind, self.rules, self.unless) = (slot, before, behind, rules.withoutTrailingDefaults, unless)
         self.numberTest = numberTest
         self.ofPlainValues = ofPlainValues
     }

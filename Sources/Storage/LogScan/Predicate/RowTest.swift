@@ -43,6 +43,9 @@ public protocol LabelPredicate: Sendable {
     /// A line without them has the verdict of a missing label; nil: none are known.
     var cues: FieldCues? { get }
 
+    /// It takes the place of the cues for shapes.
+    var shapes: (any ShapeReader)? { get }
+
     /// A value of only hexadecimal digits fails unless it begins with one of these; nil: any may pass.
     var hexPrefixes: HexPrefixes? { get }
 
@@ -60,6 +63,11 @@ public protocol LabelPredicate: Sendable {
 }
 
 extension LabelPredicate {
+    /// The verdict of all lines of a template whose value is in no slot.
+    public func verdict(withoutSlot use: TemplateUse) -> ValueVerdict {
+        use.before.isEmpty ? verdict(ofLabel: nil) : use.before.withUnsafeBytes(verdict(ofField:))
+    }
+
     /// Whether a row may pass that has the name neither in its stream nor in its metadata.
     public var mayPassWithoutMetadata: Bool { origin.parsing != .never || verdict(ofLabel: nil) != .fails }
 }

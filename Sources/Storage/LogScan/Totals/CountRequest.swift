@@ -10,6 +10,8 @@ public struct CountRequest {
     /// Those of them that it does not read where the stream has a label of the same name.
     public var hidableNames: Set<String> = []
     public var countsBytes = false
+    /// Tests of text, of which storage counts only the passing rows.
+    public var textFilter: RowPredicate?
     public let pane: (Timestamp) -> Pane
 
     public init(pane: @escaping (Timestamp) -> Pane) { self.pane = pane }

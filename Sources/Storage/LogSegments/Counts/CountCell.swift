@@ -7,8 +7,12 @@ struct CountCell {
     var slot: Int64
     var rows: Int
     var bytes: Int
+    /// Its place in the block, if the table has templates.
+    var template: Int32 = 0
 
-    func isInSeries(of other: CountCell) -> Bool { run == other.run && set == other.set }
+    func isInSeries(of other: CountCell) -> Bool {
+        run == other.run && set == other.set && template == other.template
+    }
 }
 
 extension [CountCell] {
@@ -34,7 +38,7 @@ extension [CountCell] {
         removeLast(count - kept)
     }
 
-    /// Appends the cells of a block, which are sorted by run, set and slot.
+    /// Appends the cells of a block, which are sorted by run, set, template and slot.
     func encode(_ layout: CountLayout, of block: SegmentDirectory.Block, to out: inout [UInt8]) {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(4 * count)
@@ -43,8 +47,13 @@ extension [CountCell] {
         }
         let origin = layout.slot(of: block.first) - 2
         var previous = origin
+        var template: Int32 = 0
         for (index, cell) in enumerated() {
             if previous == origin && layout.hasLevels { append(Int(cell.set)) }
+            if previous == origin && layout.hasTemplates {
+                append(Int(Varint.zigzag(Int64(cell.template - template))))
+                template = cell.template
+            }
             let gap = Int(cell.slot - previous)
             append(cell.rows << 1 | (gap == 2 ? 0 : 1))
             if gap != 2 { append(gap) }

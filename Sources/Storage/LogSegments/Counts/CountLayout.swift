@@ -17,6 +17,8 @@ public struct CountLayout: Hashable, Sendable {
     var seconds: Int64
     public var hasLevels = false
     public var hasBytes = false
+    /// Whether it tells the templates of a block apart. Since version 8.
+    public var hasTemplates = false
     /// False: only odd slots are used, and each includes the instant after it.
     var hasInstants = true
 
@@ -42,17 +44,18 @@ public struct CountLayout: Hashable, Sendable {
 
     func encode(_ out: inout [UInt8]) {
         out.append(varint: Int(seconds))
-        out.append((hasLevels ? 1 : 0) | (hasBytes ? 2 : 0))
+        out.append((hasLevels ? 1 : 0) | (hasBytes ? 2 : 0) | (hasTemplates ? 4 : 0))
     }
 
     static func decode(_ reader: inout ByteReader) throws(FormatError) -> CountLayout {
         let seconds = try reader.wholeNumber()
         let flags = try reader.uint8()
-        guard (1...86_400).contains(seconds), flags < 4 else {
+        guard (1...86_400).contains(seconds), flags < 8 else {
             throw FormatError(.invalid("unknown layout of counts"), at: reader.offset)
         }
         return CountLayout(
-            seconds: Int64(seconds), hasLevels: flags & 1 != 0, hasBytes: flags & 2 != 0)
+            seconds: Int64(seconds), hasLevels: flags & 1 != 0, hasBytes: flags & 2 != 0,
+            hasTemplates: flags & 4 != 0)
     }
 }
 

@@ -51,11 +51,15 @@ public final class CountTable: Sendable {
         FormatError(.invalid("the counts differ from the segment index"), at: reader.offset)
     }
 
+    public func hasCounts(of block: Int) -> Bool { !blocks[block].isEmpty }
+
     /// Appends the totals of a block.
     ///
+    /// - Parameter passing: by template, whether its rows count; nil: all do.
     /// - Returns: false if it has no counts, or if a pane ends within a slot that has rows.
     func sum(
-        _ block: SegmentDirectory.Block, number: Int, into totals: inout [Total],
+        _ block: SegmentDirectory.Block, number: Int, passing: [Bool]? = nil,
+        into totals: inout [Total],
         pane: (_ run: Int, Timestamp) -> CountRequest.Pane
     ) throws(FormatError) -> Bool {
         guard !blocks[number].isEmpty, block.mayHaveCounts else { return false }
@@ -64,6 +68,7 @@ public final class CountTable: Sendable {
         let lastSlot = layout.slot(of: block.last)
         return try bytes.withBytes { (buffer) throws(FormatError) -> Bool in
             var reader = ByteReader(UnsafeRawBufferPointer(rebasing: buffer[blocks[number]]))
+            var template: Int64 = 0
             for (index, run) in block.runs.enumerated() {
                 var rowsLeft = run.rows
                 let runFirst = max(run.first, block.first)
@@ -72,8 +77,13 @@ public final class CountTable: Sendable {
                     var total = Total(run: index, pane: -1, rows: 0)
                     if layout.hasLevels { total.set = try reader.wholeNumber() }
                     guard total.set < sets.count else { throw Self.mismatch(reader) }
+                    if layout.hasTemplates { template &+= Varint.unzigzag(try reader.varint()) }
+                    guard (0..<Int64(passing?.count ?? .max)).contains(template) else {
+                        throw Self.mismatch(reader)
+                    }
                     var slot = firstSlot - 2
-                    var paneEnd = Timestamp.min
+                    // The rows of a failing template stay outside of all panes.
+                    var paneEnd: Timestamp = passing?[Int(template)] == false ? .max : .min
                     while case let head = try reader.varint(), head != 0 {
                         let gap = head & 1 == 0 ? 2 : try reader.varint()
                         let lineBytes = layout.hasBytes ? try reader.varint() : 0

@@ -8,6 +8,7 @@ struct CountTableBuilder {
     /// In seconds; each divides the next.
     private static let fineWidths: [Int64] = [1, 5, 15, 30]
     private static let coarseWidths: [Int64] = [60, 300, 3600, 86_400]
+    private static let templateWidths: [Int64] = [30] + coarseWidths
     private static let volumes = CountLayout(seconds: 60, hasBytes: true)
     private static let levelVolumes = CountLayout(seconds: 60, hasLevels: true, hasBytes: true)
     private static let levelNames = CountLayout.levelNames.map { Array($0.utf8) }
@@ -16,12 +17,15 @@ struct CountTableBuilder {
     private static let tableBytesMax = 8 << 20
     /// A table is not compressed if it would have to shrink by more than this factor.
     private static let ratioMax = 12
+    /// The table of templates may be so many times as large as all others together.
+    private static let templateRoomFactor = 3
 
     /// The encoded blocks of the tables that have not grown too large.
     private var tables: [CountLayout: [UInt8]] = [volumes: [], levelVolumes: []]
     private var sets = NumberedTexts()
     private var rows = 0
     private var volumeCells = 0
+    private var hasShapes = false
     private let share: Double
 
     /// - Parameter share: see ``SegmentOptions/countsShare``.
@@ -29,17 +33,27 @@ struct CountTableBuilder {
         self.share = share
         _ = sets.number(ofRepeating: UnsafeRawBufferPointer(start: nil, count: 0))
         for seconds in Self.fineWidths + Self.coarseWidths { tables[Self.levels(seconds)] = [] }
+        for seconds in Self.templateWidths { tables[Self.templates(seconds)] = [] }
     }
 
     private static func levels(_ seconds: Int64) -> CountLayout {
         CountLayout(seconds: seconds, hasLevels: true)
     }
 
+    private static func templates(_ seconds: Int64) -> CountLayout {
+        CountLayout(seconds: seconds, hasLevels: true, hasTemplates: true)
+    }
+
     /// Lines that compress to almost nothing still get counts.
     private func room(segmentBytes: Int) -> Int { Int(share * Double(max(segmentBytes, 4 * rows))) }
 
-    /// - Parameter segmentBytes: those written so far.
-    mutating func add(_ source: BlockBuilder, as block: SegmentDirectory.Block, segmentBytes: Int) {
+    /// - Parameters:
+    ///   - templates: by row; nil if the block has no shape.
+    ///   - segmentBytes: those written so far.
+    mutating func add(
+        _ source: BlockBuilder, as block: SegmentDirectory.Block, templates: [UInt16]?,
+        segmentBytes: Int
+    ) {
         rows += block.rows
         let bytesMax = 256 << 10 + Self.ratioMax * room(segmentBytes: segmentBytes)
         func append(_ cells: [CountCell], to layout: CountLayout) {
@@ -60,6 +74,18 @@ struct CountTableBuilder {
             layout.seconds = seconds
             append(cells, to: layout)
             if seconds == Self.levelVolumes.seconds { append(cells, to: Self.levelVolumes) }
+        }
+
+        layout = Self.templates(Self.templateWidths[0])
+        cells = []
+        if let sets, let templates {
+            cells = [CountCell](of: source, layout, sets: sets, templates: templates)
+            hasShapes = true
+        }
+        for wider in Self.templateWidths.map(Self.templates) {
+            if wider != layout { cells.widen(from: layout, to: wider) }
+            layout = wider
+            append(cells, to: layout)
         }
     }
 
@@ -133,7 +159,7 @@ struct CountTableBuilder {
         return all
     }
 
-    /// Returns the tables to store, the finest first.
+    /// Returns the tables to store, the most detailed first.
     func finish(segmentBytes: Int, pack: ([UInt8]) -> BlockEncoder.Packed) -> [Table] {
         var room = room(segmentBytes: segmentBytes)
         func first(of layouts: [CountLayout], within bytes: Int) -> Table? {
@@ -148,6 +174,8 @@ struct CountTableBuilder {
         }
         func size(_ table: Table?) -> Int { table?.packed.stored.count ?? 0 }
 
+        let layouts = hasShapes ? Self.templateWidths.map(Self.templates) : []
+        let shapes = first(of: layouts, within: Self.templateRoomFactor * room)
         let isDense = volumeCells > 0 && volumeCells * MinuteCounts.rowsPerCount <= rows
         var volumes = isDense ? first(of: [Self.volumes], within: .max) : nil
         var coarse = first(of: [Self.levelVolumes], within: size(volumes) + room / 3)
@@ -157,7 +185,7 @@ struct CountTableBuilder {
             room += size(volumes.take())
         }
         let fine = first(of: Self.fineWidths.map(Self.levels), within: room - size(coarse))
-        return [fine, volumes, coarse].compactMap { $0 }
+        return [shapes, fine, volumes, coarse].compactMap { $0 }
     }
 
     private func header(_ layout: CountLayout) -> [UInt8] {

@@ -24,15 +24,41 @@ extension SegmentReader {
         return table
     }
 
+    /// Returns for each template of a block whether its rows pass tests of text; nil unless the
+    /// block's index decides that for all.
+    public func templates(passing predicate: RowPredicate, in number: Int, _ scratch: Scratch)
+        throws(StorageError) -> [Bool]?
+    {
+        let filters = SegmentFilters(self, block: number, scratch: scratch)
+        var passing: [Bool]?
+        try decoding(number) {
+            let index = try index(scratch)
+            let proof = try index.proof(number, filters: filters, for: scratch)
+            passing = try proof?.templates(passing: predicate) { factors in
+                var pruner = BlockPruner(
+                    block: number, scope: NameScope(),
+                    hasSearchedMetadata: hasSearchedMetadata(number), filters: filters,
+                    scratch: scratch, index: { index })
+                return try pruner.ruledOut(by: .leaf(.metadataValue(factors))) == nil
+            }
+        }
+        try filters.check()
+        return passing
+    }
+
     /// Appends the totals of a block; false: the table cannot tell them, and they are incomplete.
+    ///
+    /// - Parameter passing: by template, whether its rows count; nil: all do.
     public func sum(
-        _ number: Int, in table: CountTable, into totals: inout [CountTable.Total],
+        _ number: Int, in table: CountTable, passing: [Bool]? = nil,
+        into totals: inout [CountTable.Total],
         pane: (_ run: Int, Timestamp) -> CountRequest.Pane
     ) throws(StorageError) -> Bool {
         var isComplete = false
         try decoding(number) {
             let block = directory.blocks[number]
-            isComplete = try table.sum(block, number: number, into: &totals, pane: pane)
+            isComplete = try table.sum(
+                block, number: number, passing: passing, into: &totals, pane: pane)
         }
         return isComplete
     }

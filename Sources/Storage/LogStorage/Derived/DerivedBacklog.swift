@@ -11,6 +11,7 @@ struct DerivedBacklog {
     /// Beyond this, `stored` is dropped, which only costs a request for an object that exists.
     private static let storedPerSegmentMax = 4
     private static let pendingSummariesMax = 16
+    private static let pendingRecordsMax = 8192
 
     /// The division of the work when the stored objects were listed.
     let work: SharedWork?
@@ -110,6 +111,9 @@ struct DerivedBacklog {
     /// or enough objects are pending. Each summary holds a copy of its segments' records.
     mutating func takeErrorSummary(quietBy now: Int64, endedBy end: Timestamp) -> [DerivedObject]? {
         guard unswept.isEmpty, pending.count < Self.pendingSummariesMax else { return nil }
+        guard pending.reduce(0, { $0 + $1.records.count }) < Self.pendingRecordsMax else {
+            return nil
+        }
         if duePeriods.isEmpty { takeDuePeriods(quietBy: now, endedBy: end) }
         guard let (key, length) = duePeriods.popLast() else { return nil }
         // It has changed again, and will return.

@@ -14,7 +14,7 @@ struct PendingMasksTests {
             LogQuery(parsingFilter: #"{app=~".+"} |= "\#(word)""#), time: .all, isMask: isMask)
     }
 
-    private static func masking(_ word: String, in entries: EntryColumns) -> EntryColumns {
+    static func masking(_ word: String, in entries: EntryColumns) -> EntryColumns {
         var masked = EntryColumns()
         for (row, time) in entries.timestamps.enumerated() {
             let line = Array(entries.lines[entries.lineRange(row)]).replacing(

@@ -187,7 +187,7 @@ struct PrunedSegmentsTests {
         let versions = try store.state.withLock { $0.segments.index.inArrivalOrder }.map {
             try store.cache.reader(LiveSegment($0, in: store.catalog.segmentObjects)).directory.version
         }
-        #expect(versions == [5, 7, 7, 7, 7])
+        #expect(versions == [5, 8, 8, 8, 8])
         let (streams, statistics) = try await Self.search("{app=`a`} | json | id=`\(values[300])`", in: store, plain: false)
         // The block that has it, and the two of version 5 unless their indexes know the value as an ID.
         #expect(streams.count == 1 && statistics.linesProcessed == 400)

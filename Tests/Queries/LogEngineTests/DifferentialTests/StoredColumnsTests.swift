@@ -292,7 +292,7 @@ struct StoredColumnsTests {
         ),
         (
             "10.0.0.# GET /a/# # #", #"sum by (s) (count_over_time({app="a"} | regexp `^(?P<ip>\S+) (GET|PUT) \S+ (?P<s>\d{3})` [1m]))"#,
-            "0 GET 0 200 0"
+            "0 GET /0 200 0"
         ),
         // Every label counts, or the line does.
         ("msg=\"a long text\" status=#", "count_over_time({app=\"a\"} | logfmt [1m])", "msg=\"a long text\" status=200"),

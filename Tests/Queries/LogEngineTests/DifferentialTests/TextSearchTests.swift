@@ -132,7 +132,7 @@ struct TextSearchTests {
         }
         let request = InstantQueryRequest(query: metric, time: 1000)
         let (_, statistics) = try await EngineHarness.engine().runInstant(request, over: store.snapshot(tenant: "t"))
-        #expect((1..<200).contains(statistics.bytesRendered))
+        #expect(statistics.bytesRendered < 200 && statistics.linesAfterFilters >= 300)
         try store.close()
     }
 

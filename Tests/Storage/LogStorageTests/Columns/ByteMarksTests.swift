@@ -8,9 +8,10 @@ import Testing
     private static func isMarked(_ byte: UInt8, _ kind: ByteMarks.Kind) -> Bool {
         switch kind {
         case .inString: "\"\\\0".utf8.contains(byte)
-        case .slot: "0123456789\"=\0".utf8.contains(byte)
+        case .slot: "0123456789\"=\0\n\u{1B}".utf8.contains(byte)
         case .wordEnd: byte <= 32 || "\"=,;()[]{}<>|".utf8.contains(byte)
         case .space: byte <= 32
+        case .tokenEnd: isMarked(byte, .wordEnd) || byte >= 127 || "&'?`\\".utf8.contains(byte)
         }
     }
 

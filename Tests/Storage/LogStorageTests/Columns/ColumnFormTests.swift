@@ -110,7 +110,7 @@ import Testing
         let index = try head.withBytes { (bytes) throws(FormatError) in
             var reader = ByteReader(bytes)
             let index = try BlockIndex.decode(
-                &reader, rows: sample.times.count, known: templates, filterBytes: sample.filters.count, version: SegmentFormat.version
+                &reader, rows: sample.times.count, known: sample.table, filterBytes: sample.filters.count, version: SegmentFormat.version
             )
             guard reader.atEnd else { throw FormatError(.invalid("bytes behind the index"), at: reader.offset) }
             return index

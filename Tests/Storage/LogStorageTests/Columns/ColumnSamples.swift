@@ -8,6 +8,7 @@ import Testing
 struct ColumnSample {
     let encoded: ColumnBlockEncoder.Encoded
     let index: ColumnIndex
+    let table: TemplateTable
     let filters: [UInt8]
     let times: [Timestamp]
     let lineBytes: Int
@@ -35,12 +36,19 @@ struct ColumnSample {
         let templates = encoder.templates
         var head: [UInt8] = []
         encoded.index.encode(&head)
+        var tableBytes: [UInt8] = []
+        TemplateTable.encode(templates, version: SegmentFormat.version, &tableBytes)
+        let table = try tableBytes.withBytes { (bytes) throws(FormatError) in
+            var reader = ByteReader(bytes)
+            return try TemplateTable(&reader, version: SegmentFormat.version, sharing: [])
+        }
+        self.table = table
         let filters = encoded.grams + encoded.keys
         self.filters = filters
         let read = try head.withBytes { (bytes) throws(FormatError) in
             var reader = ByteReader(bytes)
             return try BlockIndex.decode(
-                &reader, rows: times.count, known: templates, filterBytes: filters.count, version: SegmentFormat.version)
+                &reader, rows: times.count, known: table, filterBytes: filters.count, version: SegmentFormat.version)
         }
         index = ColumnIndex(templates: templates, block: read)
     }

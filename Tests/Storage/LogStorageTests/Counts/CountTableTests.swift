@@ -65,7 +65,8 @@ import Testing
                 var left: [String: SIMD2<Int>] = [:]
                 for total in totals {
                     let level = table.sets[total.set].first?.value ?? ""
-                    left["\(total.run) \(total.pane) \(level)"] = SIMD2(total.rows, total.bytes)
+                    left["\(total.run) \(total.pane) \(level)", default: .zero] &+=
+                        SIMD2(total.rows, total.bytes)
                 }
                 try reader.read(number, into: &batch, scratch: scratch)
                 let runs = block.runs.enumerated().flatMap { repeatElement($0, count: $1.rows) }

@@ -99,11 +99,15 @@ class Page:
         deployments = partial(self._services, "deployments", service=chosen)
         return int(together([health, deployments, *self._alerts()])[0].get("operationCount", 0))
 
-    def stats(self, text: str) -> int:
-        """Returns the number of groups."""
+    def stats(self, text: str) -> dict[str, int]:
+        """Returns the first measure of each group."""
         self._translate(text)
+        return self._stats(text)
+
+    def _stats(self, text: str) -> dict[str, int]:
         form = {"query": text, "start": self.start, "end": self.end, "searches": "true"}
-        return int(self._json("sigyn/api/v1/stats", timezone="UTC", **form)["groups"])
+        rows = self._json("sigyn/api/v1/stats", timezone="UTC", **form)["rows"]
+        return {" ".join(map(str, row["by"])): int(row["values"][0]) for row in rows}
 
     def _services(self, route: str, **more: str) -> Any:
         return self._json(f"sigyn/api/v1/services/{route}", start=self.start, end=self.end, **more)

@@ -78,15 +78,10 @@ public struct BlockIndex: Sendable {
     public static func decode(
         _ reader: inout ByteReader, rows: Int, known table: TemplateTable, filterBytes: Int, version: UInt32
     ) throws(FormatError) -> BlockIndex {
-        var frames: [ColumnFrames.Range] = []
-        let frameCount = try reader.elementCount()
-        frames.reserveCapacity(frameCount)
-        for _ in 0..<frameCount {
-            let raw = try reader.varintCount()
-            frames.append(ColumnFrames.Range(storedBytes: try reader.varintCount(), rawBytes: raw))
-        }
+        let frames = try decodeFrames(&reader)
         let templates = try decodeTemplates(&reader, table, areNamed: version >= SegmentFormat.shapesVersion)
-        var index = BlockIndex(version: version, frames: frames, templates: templates, codes: try PackedIntegers.decode(&reader, count: rows))
+        var index = BlockIndex(
+            version: version, frames: frames, templates: templates, codes: try PackedIntegers.decode(&reader, count: rows))
         let columnCount = try reader.elementCount()
         index.columns.reserveCapacity(columnCount)
         for _ in 0..<columnCount {
@@ -111,8 +106,27 @@ public struct BlockIndex: Sendable {
         return index
     }
 
+    /// Decodes only the numbers of the templates, from an index of version 8 or later.
+    static func decodeTemplateNumbers(_ reader: inout ByteReader, below limit: Int) throws(FormatError) -> [Int] {
+        _ = try decodeFrames(&reader)
+        return try (0..<reader.elementCount()).map { _ throws(FormatError) in
+            let number = try reader.varintCount()
+            guard number < limit else { throw FormatError(.invalid("template \(number) of \(limit)"), at: reader.offset) }
+            return number
+        }
+    }
+
+    private static func decodeFrames(_ reader: inout ByteReader) throws(FormatError) -> [ColumnFrames.Range] {
+        try (0..<reader.elementCount()).map { _ throws(FormatError) in
+            let raw = try reader.varintCount()
+            return ColumnFrames.Range(storedBytes: try reader.varintCount(), rawBytes: raw)
+        }
+    }
+
     /// - Parameter areNamed: each name of a slot has a column, in the order in which the names occur.
-    private static func decodeTemplates(_ reader: inout ByteReader, _ table: TemplateTable, areNamed: Bool) throws(FormatError) -> [Template] {
+    private static func decodeTemplates(_ reader: inout ByteReader, _ table: TemplateTable, areNamed: Bool) throws(FormatError)
+        -> [Template]
+    {
         let known = table.templates
         let count = try reader.elementCount()
         var templates: [Template] = []

@@ -20,7 +20,7 @@ public final class ColumnBlock {
     private var keptRows: TemplateRows?
     /// For more templates than `keptRows` takes.
     private lazy var lists = TemplateLists(index, codes: codes)
-    /// Making ``TemplateRows`` costs about as much as finding the rows of so many sets.
+    /// Making ``TemplateRows`` or ``TemplateLists`` costs about as much as finding the rows of so many sets.
     private static let setsBeforeTemplateRows = 4
     private var open: [OpenColumn?]
     /// Templates from this place on were made by ``narrowed(to:)``, and have only some keys of their lines.
@@ -108,7 +108,7 @@ public final class ColumnBlock {
         if !isIn.contains(false) { return RowBits(all: count) }
         if !isIn.contains(true) { return RowBits(none: count) }
         if let keptRows { return keptRows.rows(of: isIn) }
-        if hasManyTemplates && zip(isIn, rowsOfTemplate).reduce(0, { $0 &+ ($1.0 ? $1.1 : 0) }) < count / 2 {
+        if usesLists && zip(isIn, rowsOfTemplate).reduce(0, { $0 &+ ($1.0 ? $1.1 : 0) }) < count / 2 {
             var rows = RowBits(none: count)
             for place in isIn.indices where isIn[place] { lists.insertRows(ofTemplate: place, into: &rows) }
             return rows
@@ -122,13 +122,15 @@ public final class ColumnBlock {
     }
 
     func rows(ofTemplate place: Int) -> RowBits {
-        guard hasManyTemplates else { return rows(ofTemplates: index.templates.indices.map { $0 == place }) }
+        guard usesLists else { return rows(ofTemplates: index.templates.indices.map { $0 == place }) }
         var rows = RowBits(none: count)
         lists.insertRows(ofTemplate: place, into: &rows)
         return rows
     }
 
     private var hasManyTemplates: Bool { index.templates.count > TemplateRows.templatesMax }
+
+    private var usesLists: Bool { hasManyTemplates && knownRows.count >= Self.setsBeforeTemplateRows }
 
     /// By place, whether a template has one of these rows.
     func templates(with rows: RowBits) -> [Bool] {
@@ -151,7 +153,7 @@ public final class ColumnBlock {
         if index.columns[column].count == count { return RowBits(all: count) }
         if let known = knownUsers[column].bits { return known }
         var users = RowBits(none: count)
-        if hasManyTemplates {
+        if usesLists {
             lists.insertRows(ofColumn: column, into: &users)
         } else {
             users = rows(ofTemplates: index.templates.map { $0.columns.contains(column) })
@@ -201,7 +203,7 @@ public final class ColumnBlock {
             for column in source.columns { isRead[column] = true }
         }
         var picked = [OpenColumn?](repeating: nil, count: isSparse ? isRead.count : 0)
-        let plans = try plan(sources, isRead) { column throws(FormatError) in
+        let plans = try plan(sources, isRead, countsOthers: !isSparse) { column throws(FormatError) in
             guard isSparse, let wanted else { return try self.column(column) }
             if picked[column] == nil {
                 picked[column] = try self.column(column, only: users(of: column).places(of: wanted))
@@ -237,13 +239,18 @@ public final class ColumnBlock {
     }
 
     /// For each template what to write, one after the other; nothing for those that no wanted line has.
-    private func plan(_ sources: [Source?], _ isRead: [Bool], _ column: (Int) throws(FormatError) -> OpenColumn) throws(FormatError)
-        -> Stored<Plan>
+    private func plan(_ sources: [Source?], _ isRead: [Bool], countsOthers: Bool, _ column: (Int) throws(FormatError) -> OpenColumn)
+        throws(FormatError) -> Stored<Plan>
     {
         var (plans, ops, read) = ([Plan](), WriteOps(frames.memory), [Int]())
         plans.reserveCapacity(sources.count)
-        for (template, source) in zip(index.templates, sources) {
-            if let source {
+        let unused = Plan(ops: .none, columns: .none)
+        for place in sources.indices {
+            if sources[place] == nil && !countsOthers {
+                plans.append(unused)
+                continue
+            }
+            if let source = sources[place] {
                 try source.text.withBytes { (text) throws(FormatError) in
                     var start = 0
                     for number in source.columns {
@@ -256,7 +263,11 @@ public final class ColumnBlock {
                     ops.add(UnsafeRawBufferPointer(rebasing: text[start...]))
                 }
             }
-            for column in template.columns where isRead[column] { read.append(column) }
+            for column in index.templates[place].columns where isRead[column] { read.append(column) }
+            if sources[place] == nil && read.isEmpty {
+                plans.append(unused)
+                continue
+            }
             plans.append(Plan(ops: ops.finish(), columns: frames.memory.copy(read)))
             read.removeAll(keepingCapacity: true)
         }

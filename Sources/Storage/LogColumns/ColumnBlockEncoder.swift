@@ -54,7 +54,8 @@ public final class ColumnBlockEncoder {
                 Self.cut(base, ends, cut, &parser, &miner)
                 layout.beginBlock(lineBytes: lines.count)
                 let codes = miner.codes(&layout)
-                var index = BlockIndex(version: version, templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
+                var index = BlockIndex(
+                    version: version, templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
                 miner.forEachColumn(layout, codes: codes, ends: ends) { [whole = layout.wholeColumn] values in
                     let syntax = index.columns.count == whole ? cut.syntax : nil
                     index.columns.append(syntax.map { encoder.encode(whole: values, $0) } ?? encoder.encode(values))
@@ -74,7 +75,8 @@ public final class ColumnBlockEncoder {
         guard let codes = rows.codes(&layout), rows.times == times else { return nil }
         return try? times.withUnsafeBufferPointer { timesBuffer -> Encoded? in
             var encoder = columnEncoder(lines: Stored<UInt8>.none.buffer.baseAddress!, times: timesBuffer.baseAddress!)
-            var index = BlockIndex(version: version, templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
+            var index = BlockIndex(
+                version: version, templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
             let columns = try rows.values(layout, codes: codes, lineBytes: lineBytes)
             for values in columns {
                 index.columns.append(try encoder.encode(values, whole: index.columns.count == layout.wholeColumn ? cut.syntax : nil))

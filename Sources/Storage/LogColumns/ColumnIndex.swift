@@ -88,6 +88,17 @@ public final class ColumnIndex: Sendable {
         }
     }
 
+    /// Whether all lines of a block have shapes that lack the reader's fields. It decodes no column.
+    func lacksFields(_ number: Int, of shapes: any ShapeReader) throws(FormatError) -> Bool {
+        guard encoded.version >= SegmentFormat.shapesVersion, let (range, _) = encoded.places[2 * number] else { return false }
+        let templates = templates
+        let numbers = try encoded.bytes.withBytes { (bytes) throws(FormatError) in
+            var reader = ByteReader(UnsafeRawBufferPointer(rebasing: bytes[range]))
+            return try BlockIndex.decodeTemplateNumbers(&reader, below: templates.count)
+        }
+        return numbers.allSatisfy { templates[$0].text.isShape } && !shapes.lackFields(numbers, among: templates).contains(false)
+    }
+
     public func map(_ needle: LineNeedle) -> NeedleMap {
         if let map = known.withLock({ $0[needle] }) { return map }
         let earlier = cache?.recentlySearched?.known.withLock { $0[needle] }

@@ -1,5 +1,4 @@
 import LogModel
-import LogSegments
 import LogWAL
 
 /// One generation of entries in memory: what stands in certain files of the write-ahead log and in no segment.
@@ -15,11 +14,9 @@ public struct Head: Sendable {
     /// When the first entry came; nil while empty.
     public var since: Timestamp?
     public private(set) var tenants: [String: HeadColumns] = [:]
-    /// Of the tenants that were queried.
-    public private(set) var indexes: [String: HeadIndex] = [:]
     /// Lines and metadata.
     public private(set) var bytes = 0
-    /// With labels, timestamps and indexes.
+    /// With labels and timestamps.
     public private(set) var memoryBytes = 0
     /// The size of its WAL records, which repeat the labels in every push.
     public var walBytes = 0
@@ -56,30 +53,5 @@ public struct Head: Sendable {
         bytes += entries.byteCount
         rows += entries.count
         if since == nil { since = now }
-        if indexes[tenant] != nil { changeIndex(tenant) { $0?.append(entries) } }
-    }
-
-    public func needsIndexing(_ tenant: String, bytesMin: Int) -> Bool {
-        indexes[tenant]?.isDue(bytesMin: bytesMin) ?? (tenants[tenant]?.memoryBytes ?? 0 >= bytesMin)
-    }
-
-    /// The entries of a tenant that are not indexed, or about to be.
-    public func unindexed(_ tenant: String) -> HeadColumns? { indexes[tenant]?.newest ?? tenants[tenant] }
-
-    /// Returns the entries to encode; ``finishIndexing(_:_:)`` follows.
-    public mutating func beginIndexing(_ tenant: String, bytesMin: Int) -> HeadColumns? {
-        guard needsIndexing(tenant, bytesMin: bytesMin), let all = tenants[tenant] else { return nil }
-        return indexes[tenant, default: HeadIndex(all)].beginEncoding()
-    }
-
-    /// - Parameter segment: nil drops the index.
-    public mutating func finishIndexing(_ tenant: String, _ segment: LiveSegment?) {
-        changeIndex(tenant) { index in if let segment { index?.finishEncoding(segment) } else { index = nil } }
-    }
-
-    private mutating func changeIndex(_ tenant: String, _ change: (inout HeadIndex?) -> Void) {
-        memoryBytes -= indexes[tenant]?.memoryBytes ?? 0
-        change(&indexes[tenant])
-        memoryBytes += indexes[tenant]?.memoryBytes ?? 0
     }
 }

@@ -11,25 +11,11 @@ public final class SegmentPin: Sendable {
 public struct LiveSegment: Sendable {
     public let record: SegmentRecord
     let objects: SegmentObjects
-    /// Delays the deletion of a local object, or evicts a segment in memory from the cache when it is released.
-    private let pin: (any AnyObject & Sendable)?
-
-    private final class Eviction: Sendable {
-        let id: UInt64
-        let cache: SegmentCache
-
-        init(id: UInt64, cache: SegmentCache) { (self.id, self.cache) = (id, cache) }
-
-        deinit { cache.forget(id) }
-    }
+    /// Delays the deletion of a local object.
+    private let pin: SegmentPin?
 
     public init(_ record: SegmentRecord, in objects: SegmentObjects, pin: SegmentPin? = nil) {
         (self.record, self.objects, self.pin) = (record, objects, pin)
-    }
-
-    /// A segment of a ``HeadIndex``.
-    public init(inMemory record: SegmentRecord, store: any ObjectStore, cache: SegmentCache) {
-        (self.record, objects, pin) = (record, SegmentObjects(store), Eviction(id: record.id, cache: cache))
     }
 
     public var isRemote: Bool { objects.scheduler != nil }

@@ -140,7 +140,9 @@ struct BlockCounter {
             // Pruning reports why a block has no passing row.
             guard passing?.contains(true) == true else { return false }
         }
-        let isComplete = try reader.sum(task.block, in: loaded.table, passing: passing, into: &totals) {
+        let isComplete = try reader.sum(
+            task.block, in: loaded.table, passing: passing, into: &totals
+        ) {
             [demand, wanted] run, time in demand.pane(at: time, within: wanted[run]?.time)
         }
         if isComplete { keepTotals(sets: sets) }

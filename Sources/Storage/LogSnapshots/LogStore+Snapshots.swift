@@ -9,9 +9,8 @@ extension LogStore {
     /// - Parameters:
     ///   - peers: from ``ClusterMember/catchUp(tenant:demand:isTail:)``.
     ///   - lacking: a sentence for whoever reads the answer, when lines may be missing.
-    ///   - isForRule: its reads count less towards indexing the unflushed entries.
-    public func snapshot(tenant: String, peers: PeerRows = PeerRows(), lacking: String? = nil, isForRule: Bool = false) -> StoreSnapshot {
-        StoreSnapshot(TenantView(self, tenant: tenant, peers: peers, lacking: lacking, isForRule: isForRule))
+    public func snapshot(tenant: String, peers: PeerRows = PeerRows(), lacking: String? = nil) -> StoreSnapshot {
+        StoreSnapshot(TenantView(self, tenant: tenant, peers: peers, lacking: lacking))
     }
 
     /// Returns the rows of a share that a peer has sent.

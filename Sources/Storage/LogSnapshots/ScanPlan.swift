@@ -29,8 +29,6 @@ final class ScanPlan: Sendable {
     let skipped: QueryStatistics
     /// Their files must not be deleted while a reader may reopen them.
     let segments: [LiveSegment]
-    /// The number of `segments` that are stored; the others index a head.
-    let storedCount: Int
     /// Small segments as a whole, where no page cache has them.
     private let prefetched: [Prefetch]
     private let memory = Budget.reservation()
@@ -67,7 +65,6 @@ final class ScanPlan: Sendable {
             return Int32(number)
         }
         var (owned, ranks) = ([[Bool]?](), [Int]())
-        let unflushedRank = 1 << 30 + snapshot.view.earlierHeads
         try StorageError.underBudget { () throws(BudgetError) in
             for segment in selected.segments {
                 try Budget.check()
@@ -86,7 +83,7 @@ final class ScanPlan: Sendable {
                 }
                 numbers.append(map)
                 owned.append(source.ownedStreams(of: table))
-                ranks.append(source.part?.rank ?? (source.isUnflushed ? unflushedRank + segment.place : segment.place))
+                ranks.append(source.part?.rank ?? segment.place)
             }
         }
         places.heads = snapshot.view.heads
@@ -110,13 +107,9 @@ final class ScanPlan: Sendable {
         for (source, owned) in owned.enumerated() {
             if let owned { numbers[source] = zip(numbers[source], owned).map { $1 ? $0 : -1 } }
         }
-        let headRanks = snapshot.view.heads.indices.map { head in
-            head < snapshot.view.earlierHeads ? 1 << 30 + head : unflushedRank + selected.sourceCount + head
-        }
-        self.ranks = ranks + headRanks
+        self.ranks = ranks + snapshot.view.heads.indices.map { 1 << 30 + $0 }
         (self.readers, self.segments, self.numbers, self.starts) = (readers, segments, numbers, starts)
         (self.owned, self.prefetched) = (owned, selected.segments.compactMap(\.prefetch))
-        storedCount = selected.segments.count { !$0.source.isUnflushed }
         (skipped, sharedBytes) = (selected.skipped, selected.sharedBytes)
     }
 

@@ -28,7 +28,6 @@ struct SelectedSegments {
     private(set) var segments: [Segment] = []
     /// The blocks of the other segments, and the rows and bytes that count as processed although they were pruned.
     private(set) var skipped = QueryStatistics()
-    let sourceCount: Int
     private let masks: [PendingEdit]
 
     /// The memory of the selected readers, which is counted as shared in the current budget.
@@ -36,7 +35,6 @@ struct SelectedSegments {
 
     init(_ snapshot: StoreSnapshot, _ request: ScanRequest, probe: SummaryProbe?) throws(StorageError) {
         let sources = snapshot.sources(in: request.time)
-        sourceCount = sources.count
         masks = request.edits.filter { $0.need == .unfilteredRows }
         var unchecked: [Segment] = []
         try snapshot.view.cache.forEachReader(of: sources.map(\.segment)) { place, reader, prefetch throws(StorageError) in

@@ -89,8 +89,7 @@ extension StoreSnapshot {
     }
 
     private func unflushedTimes(_ matching: LabelMatching?) -> [(Timestamp, Timestamp)] {
-        view.indexed.map { ($0.record.firstTime, $0.record.lastTime) }
-            + view.heads.flatMap { $0.streams.lazy.filter { matching?.matches($0.labels) != false }.map { ($0.first, $0.last) } }
+        view.heads.flatMap { $0.streams.lazy.filter { matching?.matches($0.labels) != false }.map { ($0.first, $0.last) } }
     }
 }
 

@@ -10,7 +10,7 @@ extension StoreScan {
         let wanted = hints.errors?.usesIndex == true ? hints.errors : nil
         guard !request.isPlain, wanted != nil || hints.usesErrorIndex != nil else { return }
         if hints.usesErrorIndex != nil { try duplicates.findAll() }
-        let sources = (0..<plan.storedCount).filter { source in
+        let sources = readers.indices.filter { source in
             let time = plan.segments[source].record.time
             return numbers[source].contains { $0 >= 0 }
                 && hints.times?[...].within(time).isEmpty != true

@@ -9,7 +9,7 @@ extension StoreScan {
     mutating func readOutcomeSummaries() throws(StorageError) {
         guard !request.isPlain, let wanted = hints.outcomes else { return }
         try duplicates.findAll()
-        let sources = (0..<plan.storedCount).filter { numbers[$0].contains { $0 >= 0 } }
+        let sources = readers.indices.filter { numbers[$0].contains { $0 >= 0 } }
         try cache.derived.forEach(.outcomeSummary, of: sources.map { plan.segments[$0] }) {
             (number, contents) throws(StorageError) in
             guard case .outcomeSummary(let summary) = contents else { return }

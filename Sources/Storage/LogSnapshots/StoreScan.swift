@@ -37,7 +37,6 @@ struct StoreScan: LogScan {
     var numbers: [[Int32]]
     let heads: [HeadColumns]
     let cache: SegmentCache
-    private let noteHeadRead: @Sendable (Int) -> Void
     let plan: ScanPlan
     private(set) var parts: [Part] = []
     let classes: StreamClasses
@@ -57,7 +56,6 @@ struct StoreScan: LogScan {
     init(_ snapshot: StoreSnapshot, _ request: ScanRequest, _ hints: ScanHints) throws(StorageError) {
         cache = snapshot.view.cache
         heads = snapshot.view.heads
-        noteHeadRead = snapshot.view.noteHeadRead
         let acceptsIndex = request.isPlain ? nil : hints.usesErrorIndex
         // The summary of a segment with an error index need not be read.
         let probe = acceptsIndex == nil ? SummaryProbe(hints.errors?.withoutSearch(request) ?? request) : nil
@@ -348,12 +346,11 @@ struct StoreScan: LogScan {
         errors?.select(in: &batch)
         if let most = hints.rowsMax { batch.keepFirst(most, request.order) }
         statistics.pruned.byLines += LineSearch.apply(ignoresPredicate ? [] : request.conditions, to: &batch)
-        statistics.pruned.byFields += try prune(&batch, of: copied, in: head)
-        let metadataBytes = try head.fillMetadata(of: &batch, from: hints.readsMetadata ? copied : [], names: hints.metadataNames)
+        // Most candidates for errors pass, so the predicate would only test them twice.
+        if errors == nil { statistics.pruned.byFields += try prune(&batch, of: copied, in: head) }
+        try head.fillMetadata(of: &batch, from: hints.readsMetadata ? copied : [], names: hints.metadataNames)
         statistics.headLines += batch.count
-        let lineBytes = batch.lines.count + (errors?.omittedBytes ?? 0)
-        statistics.headBytes += lineBytes
-        noteHeadRead(lineBytes + metadataBytes)
+        statistics.headBytes += batch.lines.count + (errors?.omittedBytes ?? 0)
     }
 
     /// Entries, bytes and streams inside the range, as far as the directories know: of a stream that the range cuts through, the share of

@@ -85,9 +85,7 @@ extension StoreSnapshot {
         }
         var rest = view.stored
         rest.days.removeAll { summarized.contains(.labelSummary(day: $0.number)) }
-        let segments =
-            rest.days.records(in: time).map(view.stored.live)
-            + view.indexed.filter { time.overlaps(first: $0.record.firstTime, last: $0.record.lastTime) }
+        let segments = rest.days.records(in: time).map(view.stored.live)
         try view.cache.forEachReader(of: segments) { _, reader, _ throws(StorageError) in
             try visit(reader.directory.streams)
             withExtendedLifetime(reader) {}

@@ -36,6 +36,6 @@ extension StoreSnapshot {
                 hours.insert(current)
             }
         }
-        return view.indexed.map(\.record.time) + hours
+        return Array(hours)
     }
 }

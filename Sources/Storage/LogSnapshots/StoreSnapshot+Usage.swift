@@ -19,7 +19,7 @@ public struct StreamUsage: Sendable {
 
 extension StoreSnapshot {
     /// Whether the tenant has neither segments nor unflushed entries.
-    public var isEmpty: Bool { view.stored.days.isEmpty && view.indexed.isEmpty && view.heads.allSatisfy(\.streams.isEmpty) }
+    public var isEmpty: Bool { view.stored.days.isEmpty && view.heads.allSatisfy(\.streams.isEmpty) }
 
     /// Reports the streams in a range of whole days from the segments' indexes, without reading a line. The stored bytes of a segment's
     /// streams add up to its size.
@@ -36,7 +36,7 @@ extension StoreSnapshot {
         var opened: [ScanSource] = []
         for source in sources(in: time) {
             let record = source.segment.record
-            guard !needsLabels, !source.isUnflushed, record.firstTime >= keptSince else {
+            guard !needsLabels, record.firstTime >= keptSince else {
                 opened.append(source)
                 continue
             }
@@ -48,11 +48,10 @@ extension StoreSnapshot {
         try view.cache.forEachReader(of: opened.map(\.segment)) { number, reader, _ throws(StorageError) in
             let table = reader.directory.streams
             let record = opened[number].segment.record
-            let stored = Self.apportion(opened[number].isUnflushed ? 0 : record.storedBytes, in: reader.directory)
+            let stored = Self.apportion(record.storedBytes, in: reader.directory)
             let starts = (0..<table.count).map { record.firstTime >= keptSince ? .min : view.horizon.start(of: table.labels($0)) }
             let isPartlyHidden = (0..<table.count).contains { table.firsts[$0] < starts[$0] && starts[$0] <= table.lasts[$0] }
-            let spansDays = opened[number].isUnflushed && UTCDay.number(record.firstTime) != UTCDay.number(record.lastTime)
-            if isPartlyHidden || spansDays {
+            if isPartlyHidden {
                 let usages = try Self.usage(fromTimesOf: reader, starts: starts, stored: stored)
                 return try StorageError.underBudget { () throws(BudgetError) in for usage in usages { try report(usage) } }
             }

@@ -27,7 +27,6 @@ public struct StoreSnapshot: LogSnapshot {
         part.lastPlan = LastPlan()
         part.view.history = nil
         if !share.hasUnflushed {
-            part.view.indexed = []
             part.view.heads = []
         }
         return part
@@ -36,10 +35,8 @@ public struct StoreSnapshot: LogSnapshot {
     /// The segments with entries in `time`, in arrival order.
     func sources(in time: TimeRange) -> [ScanSource] {
         let overlaps = { (record: SegmentRecord) in time.overlaps(first: record.firstTime, last: record.lastTime) }
-        let ofCatalog =
-            share?.parts.filter { overlaps($0.record) }.map { ScanSource(segment: view.stored.live($0.record), part: $0) }
+        return share?.parts.filter { overlaps($0.record) }.map { ScanSource(segment: view.stored.live($0.record), part: $0) }
             ?? view.stored.days.records(in: time).map { ScanSource(segment: view.stored.live($0)) }
-        return ofCatalog + view.indexed.filter { overlaps($0.record) }.map { ScanSource(segment: $0, isUnflushed: true) }
     }
 
     /// Slices are whole days, so that no segment is counted twice.
@@ -93,5 +90,4 @@ struct ScanSource {
     var segment: LiveSegment
     /// Nil: all of its rows count.
     var part: SnapshotShare.Part?
-    var isUnflushed = false
 }

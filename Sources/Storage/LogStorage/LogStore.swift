@@ -114,7 +114,6 @@ public final class LogStore: Sendable {
         let following = Following(catalog: catalog, onTakenOver: neighbours.onTakenOver)
         repair = CatalogRepair(catalog: catalog, following: following, report: report)
         let budgets = MaintenanceBudgets(pool: options.maintenanceMemory)
-        let indexer = HeadIndexer(state, cache: cache, budgets: budgets, options: options, clock: clock)
         let derived = DerivedWriter(catalog: catalog, stored: stored, budgets: budgets, options: options, report: report)
         let segmentIndexer = SegmentIndexer(catalog: catalog, derived: derived, options: options)
         flusher = Flusher(
@@ -146,7 +145,7 @@ public final class LogStore: Sendable {
         tails = Tails(state: state, reader: tailReader, readings: peers.readings, clock: clock)
         damage = DamageWatch(catalog: catalog)
         background = BackgroundWork(
-            state: state, committer: committer, flusher: flusher, indexer: indexer, merger: merger, derived: derived,
+            state: state, committer: committer, flusher: flusher, merger: merger, derived: derived,
             catalog: catalog, eviction: eviction, diskPlan: diskPlan, damage: damage, failures: failures,
             following: following, repair: repair, collector: collector, retention: retention, cluster: cluster, options: options,
             clock: clock, report: report)

@@ -42,8 +42,6 @@ public struct StorageOptions: Sendable {
     public var segments = SegmentOptions()
     /// The threads that encode the blocks of a flush.
     public var flushThreads = 1
-    /// A queried tenant's unflushed entries are indexed whenever so many bytes of them are new.
-    public var headIndexBytesMin = 512 << 10
     /// So many neighbouring segments of one level become one of the next.
     public var mergeSegmentsMin = 8
     /// A merged segment holds at most so many raw bytes.

@@ -38,7 +38,7 @@ public struct ErrorFingerprint: Sendable {
     private var attributes = (heading: [UInt8](), trace: [UInt8](), group: [UInt8]())
     private var hasAttributes = false
     /// Nil while a line is analyzed.
-    private var recent: RecentLines<Identity>? = RecentLines()
+    private var recent: RecentLines<Identity>? = RecentLines(masking: .digits)
     /// The number of lines whose result was known.
     var repeatedCount: Int { recent?.hitCount ?? 0 }
 

@@ -59,26 +59,33 @@ struct KindTally {
         if totals.count < series {
             totals.append(contentsOf: repeatElement((rows: Int64(0), bytes: Int64(0)), count: series - totals.count))
         }
-        var (done, passed, touched) = (0, 0, exchange(&self.touched, with: []))
+        switch rows {
+        case .all(let range): return add(range, kinds, of: batch, countsBytes: countsBytes)
+        case .listed(let listed): return add(listed, kinds, of: batch, countsBytes: countsBytes)
+        }
+    }
+
+    @inline(__always)
+    private mutating func add(_ rows: some Sequence<some BinaryInteger>, _ kinds: RowKinds, of batch: LogBatch, countsBytes: Bool)
+        -> (done: Int, passed: Int)
+    {
+        var touched = exchange(&self.touched, with: [])
         defer { self.touched = touched }
-        totals.withUnsafeMutableBufferPointer { [slots, run] totals in
-            @inline(__always) func add(_ row: Int) -> Bool {
+        return totals.withUnsafeMutableBufferPointer { [slots, run] totals in
+            var (done, passed) = (0, 0)
+            for number in rows {
+                let row = Int(truncatingIfNeeded: number)
                 let slot = slots[kinds[row]]
-                guard slot.run == run else { return false }
+                guard slot.run == run else { break }
                 done &+= 1
-                guard let series = slot.series else { return true }
+                guard let series = slot.series else { continue }
                 if totals[series].rows == 0 { touched.append(series) }
                 totals[series].rows &+= 1
                 if countsBytes { totals[series].bytes &+= Int64(batch.storedLineLength(row)) }
                 passed &+= 1
-                return true
             }
-            switch rows {
-            case .all(let range): for row in range where !add(row) { break }
-            case .listed(let listed): for row in listed where !add(Int(row)) { break }
-            }
+            return (done, passed)
         }
-        return (done, passed)
     }
 
     /// What was added counts no more.

@@ -6,6 +6,11 @@ import LogScan
 /// Finds outcomes as the stage `outcomes` does, and starts. It reads rows without a pipeline, since
 /// every flushed line passes through it.
 struct OutcomeCollector: Sendable {
+    private enum Finding {
+        case outcome(Outcome)
+        case start
+    }
+
     static let metadataNames = Set(
         OutcomeReader.attributeNames + ApplicationVersion.labels
             + EntryReader.Attribute.allCases.map(\.rawValue))
@@ -17,6 +22,8 @@ struct OutcomeCollector: Sendable {
     /// Whether `builder` gets no outcomes.
     var needsOnlyStarts = false
     private var reader = OutcomeReader()
+    /// Whether the lines of a shape are neither outcomes nor starts.
+    private var ordinary = RecentLines<Bool>(masking: .digitsAndLetters)
 
     mutating func add(_ batch: LogBatch, _ streams: StreamList) {
         let sets = batch.metadataSets.map { set in
@@ -32,21 +39,42 @@ struct OutcomeCollector: Sendable {
                 Self.rows(of: run, in: batch).forEach { row in
                     let line = UnsafeRawBufferPointer(rebasing: lines[batch.lineRange(row)])
                     if needsOnlyStarts && !StartPhrase.occurs(in: line) { return }
+                    var isDescribed = false
                     if hasAttributes {
                         for (attribute, var value) in sets[batch.metadataCode(row)]
                         where !isHidden[attribute] {
                             value.withUTF8 { reader.add(attribute, UnsafeRawBufferPointer($0)) }
+                            isDescribed = true
                         }
                     }
-                    if let outcome = reader.read(line) {
+                    let found = isDescribed ? Self.read(line, &reader) : read(line)
+                    switch found {
+                    case .outcome(let outcome):
                         if needsOnlyStarts { return }
                         add(outcome, of: run.stream, at: batch.timestamps[row])
-                    } else if StartPhrase.occurs(in: line) {
-                        addStart(row, of: batch, run.stream, streams)
+                    case .start: addStart(row, of: batch, run.stream, streams)
+                    case nil: break
                     }
                 }
             }
         }
+    }
+
+    private mutating func read(_ line: UnsafeRawBufferPointer) -> Finding? {
+        var found: Finding?
+        let isOrdinary = ordinary.value(of: line) {
+            found = Self.read(line, &reader)
+            return found == nil
+        }
+        if isOrdinary || found != nil { return found }
+        ordinary.discountLast()
+        return Self.read(line, &reader)
+    }
+
+    private static func read(_ line: UnsafeRawBufferPointer, _ reader: inout OutcomeReader)
+        -> Finding?
+    {
+        reader.read(line).map(Finding.outcome) ?? (StartPhrase.occurs(in: line) ? .start : nil)
     }
 
     private static func rows(of run: LogBatch.Run, in batch: LogBatch) -> RunRows {

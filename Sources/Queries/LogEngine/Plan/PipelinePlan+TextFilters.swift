@@ -49,7 +49,8 @@ struct CountedText: Sendable {
         guard pipeline.passes.contains(.countFromIndex), !pipeline.dependsOnRange,
             let filter = pipeline.textFilter
         else { return nil }
-        let decided = (pipeline.blockFilters + pipeline.steps.filter(\.effects.readsLine)).map(\.syntax)
+        let decided = (pipeline.blockFilters + pipeline.steps.filter(\.effects.readsLine)).map(
+            \.syntax)
         var query = pipeline.query
         query.stages.removeAll(where: decided.contains)
         self.filter = filter

@@ -21,10 +21,17 @@ extension FoundValues {
         let mayHaveWords = Request.mayHaveWords(example: example)
         guard mayHaveWords || Request.mayHaveResponse(example: example) else { return false }
         let target = Request.targetStart(inExample: example).flatMap { places.firstIndex(of: $0) }
+        let found = probe(target: target, pairValue: "200")
+        // Only a pair, or Tornado's client, lets other values make a request where these do not.
+        let hasOneReading = example.end(of: "=") == nil && example.end(of: " (") == nil
+        if found == nil && hasOneReading && !Request.mayHaveResponse(example: example) {
+            return false
+        }
         // The value of a pair need not have a digit.
-        guard let request = probe(target: target, pairValue: "200"),
+        guard let request = found,
             request.format == (mayHaveWords ? .words : .response),
-            probe(target: target, pairValue: "x")?.status == request.status,
+            let other = probe(target: target, pairValue: "x"), other.format == request.format,
+            other.status == request.status,
             request.status.count == 1, let status = places.firstIndex(of: request.status.lowerBound)
         else { return nil }
         require(.numbers(Self.statuses, length: 3), of: status, &view)
@@ -58,9 +65,8 @@ extension FoundValues {
         func inShape(_ range: Range<Int>) -> Range<Int> {
             origins[range.lowerBound]..<origins[range.upperBound - 1] + 1
         }
-        guard var request = line.withUnsafeBytes({ Request(text: $0) }),
-            request.format == .words || request.format == .response
-        else { return nil }
+        guard var request = line.withUnsafeBytes({ Request(text: $0) }) else { return nil }
+        guard request.format == .words || request.format == .response else { return request }
         request.status = inShape(request.status)
         request.method = request.method.map(inShape)
         request.target = request.target.map(inShape)

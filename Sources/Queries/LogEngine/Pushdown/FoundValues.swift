@@ -124,7 +124,8 @@ struct FoundValues {
         let opening = line.firstIndex(of: quote) ?? line.count
         if !isShape && text[0] == UInt8(ascii: "{") { return nil }
         // The value of a pair need not have the digit that a time has.
-        let time = line[..<opening].trimmed.reversed().split(separator: 0x20, maxSplits: 2).prefix(2)
+        let time = line[..<opening].trimmed.reversed().split(separator: 0x20, maxSplits: 2).prefix(
+            2)
         if isShape && time.contains(where: { $0.contains(UInt8(ascii: "=")) }) { return nil }
         if let requestLine = request.requestLine {
             let isFirstString = requestLine.lowerBound == opening + 1

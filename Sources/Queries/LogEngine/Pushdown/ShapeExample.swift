@@ -1,6 +1,7 @@
 import LineReading
 import LogModel
 import LogScan
+import Synchronization
 
 /// One line of a shape, which stands for all (docs/decisions/0108-shapes.md).
 enum ShapeExample {
@@ -47,10 +48,22 @@ enum ShapeExample {
 
 /// Finds the shapes in whose lines `autoparse` finds none of some labels.
 final class WantedFields: ShapeReader {
+    /// It keeps no text: counting the references to shapes would cost more than all lookups.
+    private struct Verdicts {
+        var index = HashIndex()
+        var entries: [(hash: Int, lacks: Bool)] = []
+
+        func lacks(_ hash: Int) -> Bool? {
+            index.number(hash) { entries[$0].hash == hash }.map { entries[$0].lacks }
+        }
+    }
+
+    private static let verdictsMax = 1 << 16
+
     fileprivate let words: KeyWords
     fileprivate let hasRequestField: Bool
     fileprivate let hasNginxName: Bool
-    private let known = TemplateMemo<TemplateText, Bool>()
+    private let known = Mutex(Verdicts())
 
     init(_ labels: Set<String>) {
         words = KeyWords(labels)
@@ -58,7 +71,18 @@ final class WantedFields: ShapeReader {
         hasNginxName = !labels.isDisjoint(with: ColonFields.nginxNames)
     }
 
-    func lackFields(_ shapes: [TemplateText]) -> [Bool] {
-        known.values(shapes) { ShapeExample.lacks(self, $0.bytes) }
+    func lackFields(_ hashes: [Int], text: (Int) -> [UInt8]) -> [Bool] {
+        let found = known.withLock { known in hashes.map { known.lacks($0) } }
+        return hashes.indices.map { found[$0] ?? examine(text($0), hash: hashes[$0]) }
+    }
+
+    private func examine(_ shape: [UInt8], hash: Int) -> Bool {
+        let lacks = ShapeExample.lacks(self, shape)
+        known.withLock { known in
+            if known.entries.count >= Self.verdictsMax { known = Verdicts() }
+            known.index.add(hash)
+            known.entries.append((hash, lacks))
+        }
+        return lacks
     }
 }

@@ -23,14 +23,6 @@ final class TemplateMemo<Key: Sendable, Value: Sendable>: Sendable {
         value(key, hash: key.hash, bytes: key.bytes.count, make: make)
     }
 
-    /// The same for many templates, with one lock for those that are known.
-    func values(_ keys: [Key], make: (Key) -> Value) -> [Value] where Key == TemplateText {
-        let found = known.withLock { known in
-            keys.map { key in known.index.number(key.hash) { known.keys[$0] == key }.map { known.values[$0] } }
-        }
-        return zip(keys, found).map { key, found in found ?? keep(make(key), for: key, hash: key.hash, bytes: key.bytes.count) }
-    }
-
     func value(_ key: Key, make: () -> Value) -> Value where Key == [UInt8] {
         value(key, hash: key.withUnsafeBytes(KeyedHash.of), make: make)
     }
@@ -41,10 +33,7 @@ final class TemplateMemo<Key: Sendable, Value: Sendable>: Sendable {
             return number.map { known.values[$0] }
         }
         if let found { return found }
-        return keep(make(), for: key, hash: hash, bytes: bytes)
-    }
-
-    private func keep(_ made: Value, for key: Key, hash: Int, bytes: Int) -> Value {
+        let made = make()
         // Two workers may add the same key; the first entry is then used.
         known.withLock { known in
             if known.keys.count >= Self.countMax || known.bytes > Self.bytesMax { known = Entries() }

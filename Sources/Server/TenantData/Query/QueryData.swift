@@ -148,7 +148,7 @@ public struct QueryDataSource: Sendable {
                 if let failure = peers.failure, Budget.isExhausted || !(takesParts || acceptsGaps) { throw APIError(failure) }
                 let lacking = peers.failure.map { "the newest lines may be missing: \($0.message)" }
                 let warnings = time.map { store.warnings(tenant: name, in: $0, peers: peers, lacking: lacking) } ?? []
-                let stored = store.snapshot(tenant: name, peers: peers, lacking: lacking, isForRule: scope.identity == .ruler)
+                let stored = store.snapshot(tenant: name, peers: peers, lacking: lacking)
                 if countsAsQueried && !stored.isEmpty { history.note(demands[place], of: name, at: now) }
                 data.tenants.append(
                     QueryData.Tenant(

@@ -16,7 +16,37 @@ public enum FailureCues {
     ]
 
     public static func mayFail(line: UnsafeRawBufferPointer) -> Bool {
-        hasServerStatus(line) || words.contains { line.end(of: $0) != nil }
+        hasServerStatus(line) || hasWord(line)
+    }
+
+    /// Finds one of the ``words``. The first or second pair of letters of each is one of four.
+    private static func hasWord(_ line: UnsafeRawBufferPointer) -> Bool {
+        var at = 0
+        while at < line.count {
+            let first = ByteLanes(padding: line, at: at).lowercased
+            let second = ByteLanes(padding: line, at: at &+ 1).lowercased
+            var pairs = first.equal(to: "a") & second.equal(to: "i")
+            pairs |= first.equal(to: "r") & (second.equal(to: "r") | second.equal(to: "p"))
+            pairs |= first.equal(to: "i") & second.equal(to: "m")
+            while pairs != 0 {
+                if hasWord(line, around: at &+ ByteLanes.first(pairs)) { return true }
+                pairs &= pairs &- 1
+            }
+            at &+= ByteLanes.count
+        }
+        return false
+    }
+
+    @inline(never)
+    private static func hasWord(_ line: UnsafeRawBufferPointer, around pair: Int) -> Bool {
+        @inline(__always) func has(_ word: StaticString) -> Bool {
+            pair > 0 && line.has(word, at: pair - 1)
+        }
+        switch Unicode.Scalar(line[pair] | 0x20) {
+        case "a": return has("fail") || has("Fail") || has("FAIL") || has("raised")
+        case "i": return has("timeout") || has("time limit")
+        default: return line.has("rror", at: pair) || line.has("RROR", at: pair) || has("grpc")
+        }
     }
 
     /// Whether the value may be a status of 500 or more, a word, or a code of gRPC.

@@ -75,15 +75,6 @@ public enum StartPhrase {
     }
 }
 
-extension ByteLanes {
-    /// Right for letters only.
-    @inline(__always)
-    fileprivate var lowercased: ByteLanes { ByteLanes(bytes: bytes | Self.ones &* 0x20) }
-
-    @inline(__always)
-    private init(bytes: UInt64) { self.bytes = bytes }
-}
-
 extension LineText {
     fileprivate func beginsInAnyCase(_ lowercase: StaticString) -> Bool {
         let length = lowercase.utf8CodeUnitCount

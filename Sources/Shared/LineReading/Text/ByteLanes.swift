@@ -16,10 +16,15 @@ struct ByteLanes {
     /// Bytes beyond the end of the line are zero.
     @inline(__always)
     init(padding line: UnsafeRawBufferPointer, at start: Int) {
-        bytes =
-            start &+ Self.count <= line.count
-            ? ByteLanes(line, at: start).bytes
-            : line[start...].reversed().reduce(0) { $0 << 8 | UInt64($1) }
+        let last = line.count &- Self.count
+        if start <= last {
+            bytes = ByteLanes(line, at: start).bytes
+        } else if last >= 0 {
+            bytes =
+                ByteLanes(line, at: last).bytes >> UInt64(truncatingIfNeeded: 8 &* (start &- last))
+        } else {
+            bytes = line[start...].reversed().reduce(0) { $0 << 8 | UInt64($1) }
+        }
     }
 
     @inlinable @inline(__always)
@@ -64,4 +69,13 @@ extension UnsafeRawBufferPointer {
         }
         return at
     }
+}
+
+extension ByteLanes {
+    /// Right for letters only.
+    @inline(__always)
+    var lowercased: ByteLanes { ByteLanes(bytes: bytes | Self.ones &* 0x20) }
+
+    @inline(__always)
+    private init(bytes: UInt64) { self.bytes = bytes }
 }

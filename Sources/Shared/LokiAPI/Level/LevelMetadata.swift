@@ -47,7 +47,7 @@ struct LevelMetadata {
         metadata.reserveCapacity(entries.metadata.count + entries.count * 24)
         entries.lines.withUnsafeBytes { lines in
             entries.metadata.withUnsafeBytes { old in
-                var levels = RecentLines<LogLevel>()
+                var levels = RecentLines<LogLevel>(masking: .digitsAndLetters)
                 for stream in push.streams {
                     let labelled = pair(for: stream.labels)
                     for row in stream.rows {

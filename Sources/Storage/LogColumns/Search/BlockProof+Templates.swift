@@ -12,7 +12,9 @@ extension BlockProof {
         let found = try predicate.evaluate(among: all) { test, places in
             switch test {
             case .line(let factors, let isExact):
-                let found = factors.evaluate(among: places) { templates(holding: $0, among: places) }
+                let found = factors.evaluate(among: places) {
+                    templates(holding: $0, among: places)
+                }
                 return isExact ? found : Matches(atMost: found.possible)
             case .metadataValue(let factors):
                 return Matches(atMost: try metadataMayHold(factors) ? places : all.without(all))

@@ -83,7 +83,8 @@ public struct BlockProof {
 
     /// Whether rows of this template can hold the needle across texts and slots.
     func isPossible(_ alignment: [NeedlePlaces.Piece], _ template: BlockIndex.Template, _ look: PieceProof) -> Bool {
-        alignment.allSatisfy { piece in
+        guard alignment.allSatisfy({ look.admits(index.columns[template.columns[$0.slot]].stamp, $0) }) else { return false }
+        return alignment.allSatisfy { piece in
             look.mayHold(index.columns[template.columns[piece.slot]], look.needle.bytes[piece.range], isWhole: piece.isWhole)
         }
     }

@@ -84,9 +84,10 @@ public struct BlockPruner {
             return MetadataColumns.ruledOut(block, by: label, try index(), filters: filters)
         case .line:
             let index = try index()
-            guard let proof = try index.proof(number, filters: filters, for: scratch) else { return nil }
             let needsField = label.verdict(ofLabel: nil) == .fails
             // Most shapes lack the field, which their text shows without an analysis.
+            if needsField, let shapes = label.shapes, try index.lacksFields(number, of: shapes) { return .template }
+            guard let proof = try index.proof(number, filters: filters, for: scratch) else { return nil }
             let hasShapes = needsField && proof.index.templates.contains { index.templates[$0.number].text.isShape }
             let all = RowBits(all: proof.index.templates.count)
             if !hasShapes && proof.index.failsEveryRow(label, of: all, index.templates) { return .column }

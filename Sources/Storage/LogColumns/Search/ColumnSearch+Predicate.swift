@@ -73,7 +73,11 @@ extension ColumnSearch {
             var written = wanted.without(certain)
             if let first = alike.first { written.insert(Int(first)) }
             let decided = DecidedConjuncts(undecided, among: written, in: narrow)
-            var rows = try project(written, by: projection, values, decided, &batch)
+            // One line is written sooner than its template is analyzed.
+            var rows =
+                alike.count == wanted.population
+                ? ProjectedRows(block: block, projected: [], wanted: written, lineBytes: lineBytes)
+                : try project(written, by: projection, values, decided, &batch)
             rows.alike = alike
             try rows.write(hints.labelColumns, metadata.scope, decided, into: &batch)
             if hints.readsLineLengths && !batch.lineCodes.isEmpty { batch.storedLineEnds = try lineEnds(of: wanted) }

@@ -20,7 +20,8 @@ struct ColumnStamp: Equatable, Sendable {
         let (classes, longestWord) = bytes.withUnsafeBufferPointer { bytes in
             ByteClasses.table.withUnsafeBufferPointer { kinds(bytes, $0) }
         }
-        var stamp = ColumnStamp(classes: ByteClasses(rawValue: classes), shortest: bytes.count, longest: bytes.count, longestWord: longestWord)
+        var stamp = ColumnStamp(
+            classes: ByteClasses(rawValue: classes), shortest: bytes.count, longest: bytes.count, longestWord: longestWord)
         if stamp.mayBeNumbers, let (digits, scale) = bytes.withUnsafeBufferPointer(DigitText.decimal) {
             stamp.bounds = NumberBounds(digits...digits, scale: scale)
         }

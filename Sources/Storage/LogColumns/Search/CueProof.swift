@@ -54,15 +54,17 @@ final class CueProof {
         return lacking
     }
 
-    private func text(_ place: Int) -> TemplateText {
-        known[proof.index.templates[place].number].text
+    private func shapes(among places: RowBits) -> RowBits {
+        let templates = proof.index.templates
+        return known.withUnsafeBufferPointer { known in
+            places.filter { known[templates[$0].number].text.isShape }
+        }
     }
-
-    private func shapes(among places: RowBits) -> RowBits { places.filter { text($0).isShape } }
 
     private func templates(lacking reader: any ShapeReader, among shapes: RowBits) -> RowBits {
         let places = shapes.rows
-        let verdicts = reader.lackFields(places.map { text(Int($0)) })
+        let templates = proof.index.templates
+        let verdicts = reader.lackFields(places.map { templates[Int($0)].number }, among: known)
         var lacking = RowBits(none: shapes.count)
         for (place, lacks) in zip(places, verdicts) where lacks { lacking.insert(Int(place)) }
         return lacking
@@ -120,5 +122,12 @@ final class CueProof {
         return known[template.number].bytes.withUnsafeBytes {
             format.mayMatch(template: $0, slots: slots)
         }
+    }
+}
+
+extension ShapeReader {
+    /// - Parameter numbers: of shapes among the templates of a segment.
+    func lackFields(_ numbers: [Int], among templates: [LineTemplate]) -> [Bool] {
+        lackFields(numbers.map { templates[$0].text.hash }) { templates[numbers[$0]].bytes }
     }
 }

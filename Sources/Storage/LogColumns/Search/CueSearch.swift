@@ -24,7 +24,8 @@ final class CueSearch {
         ofTemplatesLacking cues: FieldCues?, _ shapes: (any ShapeReader)?, among rows: RowBits
     ) -> RowBits {
         if cues == nil && shapes == nil { return RowBits(none: block.count) }
-        return self.rows(of: proof.templates(lacking: cues, shapes, among: allTemplates), among: rows)
+        return self.rows(
+            of: proof.templates(lacking: cues, shapes, among: allTemplates), among: rows)
     }
 
     /// - Parameter batch: lends its buffers for the lines.

@@ -65,7 +65,7 @@ public final class NeedleMap: Sendable {
     }
 
     /// An estimate.
-    var memoryBytes: Int { 512 + 10 * needle.bytes.count + places.reduce(0) { $0 + 32 + 96 * $1.alignments.count } }
+    var memoryBytes: Int { 512 + 10 * needle.bytes.count + places.reduce(0) { $0 + 32 + 160 * $1.alignments.count } }
 
     /// By block.
     var allVerdicts: [Verdict] { verdicts.withLock { $0 } }

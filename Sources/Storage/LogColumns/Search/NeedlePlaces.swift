@@ -10,6 +10,7 @@ struct NeedlePlaces: Sendable {
         var range: Range<Int>
         /// It is all of the value.
         var isWhole: Bool
+        var stamp: NeedleStamp
     }
 
     /// A text holds the needle.
@@ -64,7 +65,10 @@ struct NeedlePlaces: Sendable {
     private static func mayHaveFoldingSign(_ template: [UInt8]) -> Bool {
         var found = template.withUnsafeBytes(LineSearch.hasFoldingSign)
         LineTemplate.forEachSlot(of: template) { at in
-            if at > 0 && template[at - 1] >= 0x80 || at + 1 < template.count && template[at + 1] >= 0x80 { found = true }
+            for sign in LineNeedle.foldingSigns {
+                if at > 0 && sign.dropLast().contains(template[at - 1]) { found = true }
+                if at + 1 < template.count && sign.dropFirst().contains(template[at + 1]) { found = true }
+            }
         }
         return found
     }
@@ -95,6 +99,10 @@ struct NeedlePlaces: Sendable {
 
         var hasRoom: Bool { found.count < NeedlePlaces.alignmentsMax(texts: texts.count) }
 
+        func piece(_ range: Range<Int>, in slot: Int, isWhole: Bool) -> Piece {
+            Piece(slot: slot, range: range, isWhole: isWhole, stamp: NeedleStamp(needle[range], isFolded: isFolded))
+        }
+
         func equal(_ text: UInt8, _ byte: UInt8) -> Bool {
             text == byte || isFolded && text &- 65 < 26 && text | 0x20 == byte
         }
@@ -114,7 +122,7 @@ struct NeedlePlaces: Sendable {
                 let next = texts[slot + 1]
                 if let first = next.first, bytes[Int(first)], needle.count > 1 {
                     for at in 1..<needle.count where equal(first, needle[at]) {
-                        pass(slot + 1, at: at, [Piece(slot: slot, range: 0..<at, isWhole: false)])
+                        pass(slot + 1, at: at, [piece(0..<at, in: slot, isWhole: false)])
                     }
                 }
             }
@@ -128,10 +136,10 @@ struct NeedlePlaces: Sendable {
         /// Needle byte `at` is the first in the slot.
         mutating func enter(_ slot: Int, at: Int, _ pieces: [Piece]) {
             guard slot < texts.count - 1, hasRoom else { return }
-            found.append(pieces + [Piece(slot: slot, range: at..<needle.count, isWhole: false)])
+            found.append(pieces + [piece(at..<needle.count, in: slot, isWhole: false)])
             guard let first = texts[slot + 1].first else { return }
             for end in at..<needle.count where equal(first, needle[end]) {
-                pass(slot + 1, at: end, pieces + [Piece(slot: slot, range: at..<end, isWhole: true)])
+                pass(slot + 1, at: end, pieces + [piece(at..<end, in: slot, isWhole: true)])
             }
         }
 

@@ -1,7 +1,7 @@
 import LogScan
 
 /// What a piece of a needle asks of the values that hold it, before any of them is looked at: the counterpart of ``ColumnStamp``.
-struct NeedleStamp {
+struct NeedleStamp: Equatable, Sendable {
     private let count: Int
     private let longestWord: Int
     /// Classes that must be there.

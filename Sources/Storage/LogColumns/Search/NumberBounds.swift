@@ -71,7 +71,8 @@ struct NumberBounds: Equatable, Sendable {
     }
 
     /// Returns the nearest numbers of the new scale, below and above.
-    private static func rescale(_ digits: Int64, from old: Int, to new: Int) -> ClosedRange<Int64>? {
+    private static func rescale(_ digits: Int64, from old: Int, to new: Int) -> ClosedRange<Int64>?
+    {
         if new >= old {
             let product = digits.multipliedReportingOverflow(by: DigitText.power(new - old))
             return product.overflow ? nil : product.partialValue...product.partialValue

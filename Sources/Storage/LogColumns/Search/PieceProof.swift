@@ -21,6 +21,10 @@ final class PieceProof {
     /// Most columns are ruled out here, for every block a query looks at.
     func admits(_ stamp: ColumnStamp) -> Bool { map.stamp.mayLie(in: stamp) || hasSigns(stamp) }
 
+    func admits(_ stamp: ColumnStamp, _ piece: NeedlePlaces.Piece) -> Bool {
+        piece.stamp.mayLie(in: stamp, isWhole: piece.isWhole) || hasSigns(stamp)
+    }
+
     /// Letters beyond ASCII that fold to a k or an s of the needle are longer than it.
     private func hasSigns(_ stamp: ColumnStamp) -> Bool { stamp.classes.contains(.beyondASCII) && mayMeetSign }
 

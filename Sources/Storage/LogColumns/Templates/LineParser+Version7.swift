@@ -38,14 +38,18 @@ extension LineParser {
                 continue
             }
             var end = at
-            while end > from &+ 1 && (line[end &- 1] == UInt8(ascii: ":") || line[end &- 1] == UInt8(ascii: ".")) { end &-= 1 }
+            while end > from &+ 1
+                && (line[end &- 1] == UInt8(ascii: ":") || line[end &- 1] == UInt8(ascii: "."))
+            { end &-= 1 }
             guard emit(line, from, numberEnd(line, from, end)) else { return false }
         }
     }
 
     /// What stands behind `key=`.
     @inline(__always)
-    private mutating func value(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, _ at: inout Int) -> Bool {
+    private mutating func value(
+        _ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, _ at: inout Int
+    ) -> Bool {
         if at < marks.count && line[at] == UInt8(ascii: "\"") { return true }
         let from = at
         at = marks.next(.space, from: at)
@@ -59,11 +63,18 @@ extension LineParser {
     ///
     /// - Parameter at: the end of the word; it becomes the place where cutting continues.
     @inline(never)
-    private mutating func punctuatedValue(_ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, _ from: Int, _ at: inout Int) -> Bool {
+    private mutating func punctuatedValue(
+        _ line: UnsafePointer<UInt8>, _ marks: ByteMarks.Line, _ from: Int, _ at: inout Int
+    ) -> Bool {
         func isOne(of bytes: StaticString, at place: Int) -> Bool {
-            UnsafeBufferPointer(start: bytes.utf8Start, count: bytes.utf8CodeUnitCount).contains(line[place])
+            UnsafeBufferPointer(start: bytes.utf8Start, count: bytes.utf8CodeUnitCount).contains(
+                line[place])
         }
-        if isOne(of: "'", at: from), let end = (from + 1..<marks.next(.inString, from: from)).first(where: { isOne(of: "'", at: $0) }) {
+        if isOne(of: "'", at: from),
+            let end = (from + 1..<marks.next(.inString, from: from)).first(where: {
+                isOne(of: "'", at: $0)
+            })
+        {
             at = end + 1
             return emit(line, from + 1, end)
         }
@@ -75,7 +86,9 @@ extension LineParser {
         // The next pair may follow in the same word.
         if let sign = (from..<at).first(where: { isOne(of: "=", at: $0) }) {
             let key = marks.behindLast(.wordEnd, from: from, to: sign)
-            if key > from && key < sign && isOne(of: ",;|([{", at: key - 1) && !Bytes.isDigit(line[key]) {
+            if key > from && key < sign && isOne(of: ",;|([{", at: key - 1)
+                && !Bytes.isDigit(line[key])
+            {
                 at = key
                 end = key - 1
             }

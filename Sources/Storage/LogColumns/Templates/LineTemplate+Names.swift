@@ -28,7 +28,8 @@ extension LineTemplate {
     /// Strings and other scalars of one key differ in it. Nil: the slot shares no column.
     ///
     /// - Parameter start: the end of the slot before.
-    private func baseName(of slot: Int, after start: Int, in bytes: UnsafeRawBufferPointer) -> Int? {
+    private func baseName(of slot: Int, after start: Int, in bytes: UnsafeRawBufferPointer) -> Int?
+    {
         let before = UnsafeRawBufferPointer(rebasing: bytes[start..<slot])
         if let key = Self.key(before: before) {
             let isScalar = before.last == UInt8(ascii: ":") || before.last == UInt8(ascii: " ")

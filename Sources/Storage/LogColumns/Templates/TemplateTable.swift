@@ -48,7 +48,8 @@ public struct TemplateTable: Sendable {
             for _ in 0..<templates[number].slots {
                 let name = try reader.varintCount()
                 guard name <= nameCount else {
-                    throw FormatError(.invalid("slot name \(name) of \(nameCount)"), at: reader.offset)
+                    throw FormatError(
+                        .invalid("slot name \(name) of \(nameCount)"), at: reader.offset)
                 }
                 names.append(UInt32(truncatingIfNeeded: name == 0 ? nameCount : name - 1))
                 if name == 0 { nameCount += 1 }

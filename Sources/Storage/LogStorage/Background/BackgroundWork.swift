@@ -12,7 +12,6 @@ struct BackgroundWork: Sendable {
     let state: Monitor<StoreState>
     let committer: LogCommitter
     let flusher: Flusher
-    let indexer: HeadIndexer
     let merger: Merger
     let derived: DerivedWriter
     let catalog: CatalogWriter
@@ -68,18 +67,15 @@ struct BackgroundWork: Sendable {
 
     /// Flushes what is sealed, or seals a head that has grown old. Answers false when the store stops.
     func flushPass() -> Bool {
-        enum Work { case stop, flush, index }
+        enum Work { case stop, flush }
         let work = state.wait(nanoseconds: min(options.maintenanceInterval, Timestamp.nanosecondsPerSecond)) { state -> Work? in
             // A flush whose outcome was not known may have come through meanwhile: somebody may wait for it.
             let isDone = state.wal.flushWaiters.contains { $0.generation <= state.wal.flushedGeneration }
-            return state.stopping ? .stop : !state.wal.sealed.isEmpty || isDone ? .flush : state.wal.queriedTenants.isEmpty ? nil : .index
+            return state.stopping ? .stop : !state.wal.sealed.isEmpty || isDone ? .flush : nil
         }
         switch work {
         case .stop: return false
         case .flush: flushSealed()
-        case .index:
-            do { try indexer.indexNext() } catch { report(StorageEvent(.warning, "cannot index unflushed entries", ["error": "\(error)"])) }
-            sealIfOld()
         case nil: sealIfOld()
         }
         state.withLock { $0.wal.flushed.trim(headBytesMax: options.headBytesMax, now: clock.monotonic()) }

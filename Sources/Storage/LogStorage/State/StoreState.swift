@@ -24,20 +24,6 @@ struct StoreState {
     /// This node's segments that were removed while the catalog's format could not record their retirement.
     var unretired: [SegmentRecord] = []
 
-    /// Returns this node's unflushed entries of a tenant, oldest first: the segments of head indexes, then the entries that are in none.
-    func unflushed(of tenant: String) -> (segments: [LiveSegment], heads: [HeadColumns]) {
-        var (segments, heads) = ([LiveSegment](), [HeadColumns]())
-        for head in wal.heads {
-            // Entries of one timestamp keep their order only if no segment overtakes an older head.
-            if heads.isEmpty, let index = head.indexes[tenant] {
-                (segments, heads) = (segments + index.segments, index.heads)
-            } else if let entries = head.tenants[tenant] {
-                heads.append(entries)
-            }
-        }
-        return (segments, heads)
-    }
-
     /// Applies a change that this node has committed.
     mutating func apply(_ change: CatalogChange, clock: WallClock) {
         let removed = segments.replace(change.removing, with: change.adding, now: clock.monotonic())

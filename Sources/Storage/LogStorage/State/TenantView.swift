@@ -9,12 +9,8 @@ import LogSegments
 public struct TenantView: Sendable {
     public let tenant: String
     public var stored: TenantSegments
-    /// Unflushed entries that are encoded as segments in memory; they arrived after all stored ones.
-    public var indexed: [LiveSegment] = []
     /// Oldest first; their chunks are shared with the store.
     public var heads: [HeadColumns] = []
-    /// The number of `heads` that precede `indexed`.
-    public var earlierHeads = 0
     public let cache: SegmentCache
     public let clock: WallClock
     /// The time by which entries have expired.
@@ -25,31 +21,26 @@ public struct TenantView: Sendable {
     /// The part of `history` in which entries may have been added, and not only erased or rewritten.
     public private(set) var additions: SnapshotHistory?
     public var gaps = KnownGaps()
-    /// Told the bytes that a query has read of `heads`.
-    public private(set) var noteHeadRead: @Sendable (_ bytes: Int) -> Void = { _ in }
     /// Holds the reservations of `heads`.
     private var peerLogs: [PeerLog] = []
 
     /// - Parameter follower: gets what is committed after this view.
     public init(
-        _ store: LogStore, tenant: String, peers: PeerRows = PeerRows(), lacking: String? = nil, follower: BatchFeed? = nil,
-        isForRule: Bool = false
+        _ store: LogStore, tenant: String, peers: PeerRows = PeerRows(), lacking: String? = nil, follower: BatchFeed? = nil
     ) {
         let now = store.clock.now()
         (self.tenant, self.now, cache, clock) = (tenant, now, store.cache, store.clock)
-        var (nodes, unindexed, arrivals) = ([OtherServer](), HeadColumns?.none, Arrivals(since: 0))
+        var (nodes, arrivals) = ([OtherServer](), Arrivals(since: 0))
         var added: Arrivals?
-        (stored, (indexed, heads), horizon, gaps) = store.state.withLock { state in
+        (stored, heads, horizon, gaps) = store.state.withLock { state in
             if let follower {
                 follower.position = TailPosition(after: peers, in: state.cluster, now: store.clock.monotonic())
                 state.subscribers.followers[tenant, default: []].append(follower)
             }
             (nodes, arrivals) = (state.cluster.peers, state.subscribers.watchArrivals(of: tenant))
             added = state.subscribers.additions(of: tenant)
-            let needsIndexing = state.wal.active.needsIndexing(tenant, bytesMin: store.options.headIndexBytesMin)
-            if needsIndexing { unindexed = state.wal.active.unindexed(tenant) }
             return (
-                state.segments.pinned(tenant, in: store.catalog.segmentObjects), state.unflushed(of: tenant),
+                state.segments.pinned(tenant, in: store.catalog.segmentObjects), state.wal.heads.compactMap { $0.tenants[tenant] },
                 state.retention.visible(state.cluster, now: now).horizon(of: tenant),
                 KnownGaps(state, tenant: tenant, peers: peers, lacking: lacking, clock: store.clock)
             )
@@ -59,7 +50,7 @@ public struct TenantView: Sendable {
         // By node, so that all nodes order the entries of one timestamp alike.
         let earlier = nodes.count { [own = store.cluster.node] in $0.node < own && peers.logs[$0.node] != nil }
         let (before, after) = (peerLogs[..<earlier].map(\.head).filter { !$0.streams.isEmpty }, peerLogs[earlier...].map(\.head))
-        (heads, earlierHeads) = (before + heads + after.filter { !$0.streams.isEmpty }, before.count)
+        heads = before + heads + after.filter { !$0.streams.isEmpty }
         for index in heads.indices { heads[index].tagKey = cache.tagKey(of: tenant) }
         if gaps.isCacheable && !peers.isLimited {
             history = SnapshotHistory(
@@ -68,7 +59,6 @@ public struct TenantView: Sendable {
             ).variant([Int(horizon.checksum)])
             additions = added.map { SnapshotHistory(tenant: tenant, arrivals: $0, mark: $0.mark, now: now) }
         }
-        if let unindexed { noteHeadRead = HeadIndexer.request(unindexed, of: tenant, isForRule: isForRule, in: store.state) }
     }
 
     /// For a peer's share of a query, which names its segments itself.

@@ -20,10 +20,6 @@ struct WALState {
     /// The backoff after a failed flush, in nanoseconds.
     var flushRest: Int64 = 0
     var flushWaiters: [FlushWaiter] = []
-    /// Tenants whose entries in the active head are worth indexing.
-    var queriedTenants = Set<String>()
-    /// By tenant, the bytes that queries have read of its unindexed entries, as ``HeadIndexer`` weighs them.
-    var headBytesRead: [String: Int] = [:]
 
     init(flushedLog: UInt64) {
         self.flushedLog = flushedLog
@@ -39,7 +35,6 @@ struct WALState {
 
     mutating func seal(lastLog: UInt64) {
         sealed.append(active)
-        headBytesRead = [:]
         active = Head(generation: active.generation + 1, lastLog: lastLog)
     }
 

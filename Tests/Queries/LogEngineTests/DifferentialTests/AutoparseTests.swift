@@ -33,7 +33,7 @@ struct AutoparseTests {
         #"10.0.0.1:# [t#] web a/b #/# # # - - ---- #/# #/# {% %} "GET /%/# HTTP/1.1""#,
         #"[GIN] t# - t# | # | #ms | 10.0.0.# | GET   "/%/#""#,
         "d#\tt#\tFRA#\t#\t10.0.0.#\tGET\ta.b\t/%/#\t#\t%", "[pid: #|app: #] 10.0.0.# () [t#] GET /%?a=% => generated # bytes (HTTP/1.1 #)",
-        "GET /% # #ms", "失败：status=#，level=%；（user=%）。", "user=%,% status=#;% level=c#,%",
+        "done: GET /% - #", "# GET /a (b) #", "GET /% # #ms", "失败：status=#，level=%；（user=%）。", "user=%,% status=#;% level=c#,%",
         #"{"level":"%","message":"::1 - - [t#] \"GET /%/# HTTP/1.1\" # #"}"#, "BEGIN /*user='%',level='%'*/ /*status=#",
         #"INFO: 10.0.0.#:# - "GET /% HTTP/1.1" # OK status=#"#, #"a - - [t#] "% /# HTTP/#" # - "%" "%""#, #"got "%" # user=%"#,
         "I, [t# p#] INFO -- : [a#] Completed # OK in #ms (%: #ms) status=#", "[info] Sent # in #ms", "% # % in #ms",

@@ -13,7 +13,8 @@ struct ShapeSample {
     private static let oddValues = [
         "200", "500", "404", "99", "0", "007", "1000", "-1", "0.5", "1e3", "-", "", "a", "error",
         "GET", "PUT1", "HTTP/1.1", "http://a/1", "/1", "a/1", "1.2.3.4", "1.2.3.4:80", "::1", "1ms",
-        "12:00:01", "2026-08-20", "1,000", "a=1", "a b", "x\\\"y", "é1", "1.", "1:", "@1", "1%", "*",
+        "12:00:01", "2026-08-20", "1,000", "a=1", "a b", "x\\\"y", "é1", "1.", "1:", "@1", "1%",
+        "*",
         "GET /a/1 HTTP/1.1", "GET /a", "status=500", "null", "in", "999999999999999999999",
     ].map { Array($0.utf8) }
 
@@ -76,7 +77,8 @@ struct ShapeSample {
     func variant(_ random: inout SeededRandom) -> [UInt8] {
         var values = values
         for _ in 0..<min(values.count, Int.random(in: 1...2, using: &random)) {
-            let foreign = Self.all.randomElement(using: &random)?.values.randomElement(using: &random)
+            let foreign = Self.all.randomElement(using: &random)?.values.randomElement(
+                using: &random)
             let odd = Self.oddValues.randomElement(using: &random)
             values[Int.random(in: values.indices, using: &random)] =
                 (random.oneIn(3) ? foreign : odd) ?? []

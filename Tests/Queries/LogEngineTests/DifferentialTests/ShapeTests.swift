@@ -164,7 +164,9 @@ struct ShapeTests {
     func `words counted by shape are those of each line`(seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)
         let samples = (0..<6).map { _ in ShapeSample.all.randomElement(using: &random)! }
-        let odd = ["reque\u{17F}t 1", "\\request 2", "a \"request\" 3", "Request 4", "\u{212A}ey 5"]
+        let odd = [
+            "reque\u{17F}t 1", "\\request 2", "a \"request\" 3", "Request 4", "\u{212A}ey 5",
+        ]
         let streams = (0..<2).map { _ in
             var lines = samples.flatMap { [$0.line, $0.line, $0.variant(&random)] }
             lines.append(Array(odd.randomElement(using: &random)!.utf8))

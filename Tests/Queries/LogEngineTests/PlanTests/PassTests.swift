@@ -105,13 +105,13 @@ struct PassTests {
         try store.close()
     }
 
-    @Test(arguments: SeededRandom.rounds(Self.rounds / 5)) func `unflushed rows give the same results while they are indexed`(seed: UInt64)
+    @Test(arguments: SeededRandom.rounds(Self.rounds / 5)) func `unflushed rows give the same results as flushed ones`(seed: UInt64)
         async throws
     {
         var random = SeededRandom(seed: seed)
         let folder = TemporaryFolder()
         var options = StorageOptions()
-        (options.diskReserveBytes, options.headIndexBytesMin, options.segments.blockBytes) = (0, 1, 8000)
+        (options.diskReserveBytes, options.segments.blockBytes) = (0, 8000)
         options.flushThreads = 1 + Int(seed % 4)
         let store = try LogStore.open(directory: folder.path + "/data", options: options, clock: .system) { _ in }
         let (batches, isJSON) = Self.batches(&random)
@@ -125,17 +125,13 @@ struct PassTests {
             }
         }
         let everything = LogQueryRequest(query: LogQuery(matchers: Self.selector), time: .all, limit: 5000)
-        var statistics = QueryStatistics()
-        try await eventuallyAsync {
-            statistics = try await EngineHarness.engine().runLog(everything, over: store.snapshot(tenant: "t")).1
-            return statistics.blocksRead > 0
-        }
+        let statistics = try await EngineHarness.engine().runLog(everything, over: store.snapshot(tenant: "t")).1
         #expect(store.metrics.segments == 0)
         #expect(statistics.entriesReturned == batches.reduce(0) { $0 + $1.entries.count })
-        let indexed = store.snapshot(tenant: "t")
+        let unflushed = store.snapshot(tenant: "t")
         try await store.flush()
         for query in queries + [.log(everything.query)] {
-            #expect(try await Self.outcome(query, Self.all, indexed) == Self.outcome(query, [], store.snapshot(tenant: "t")), "\(query)")
+            #expect(try await Self.outcome(query, Self.all, unflushed) == Self.outcome(query, [], store.snapshot(tenant: "t")), "\(query)")
         }
         try store.close()
     }

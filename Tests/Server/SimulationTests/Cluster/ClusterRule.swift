@@ -128,7 +128,7 @@ struct BrokenBytes: NamedBytes {
 }
 
 /// A catalog that knows some things late.
-final class BrokenCatalog: Catalog, @unchecked Sendable {
+final class BrokenCatalog: Catalog, RuleCatalog, @unchecked Sendable {
     // Sendable: threads of a simulation run one at a time.
     private static let late: Int64 = 3 * .nanosecondsPerSecond
 
@@ -168,5 +168,7 @@ final class BrokenCatalog: Catalog, @unchecked Sendable {
     }
 
     func commit(_ change: CatalogChange) -> CommitOutcome { catalog.commit(change) }
+    func rules() throws(CatalogError) -> RuleState { try catalog.rules() }
+    func commit(_ change: RuleChange) -> CommitOutcome { catalog.commit(change) }
     func close() {}
 }

@@ -195,13 +195,17 @@ final class SimulatedCluster: @unchecked Sendable {
             return count("not answered")
         }
         count("answered")
+        let shown = found
         if let before { found = originals(of: found, before) }
         let known = Set(found)
         let asked = Set(deletions.keys.map(Self.word))
         var missing = due.subtracting(known).filter { line in afterErasure.contains(line) || !asked.contains { line.hasSuffix($0) } }
         if let rewrites { missing = missing.filter { !rewrites.mayLack($0) } }
         if !missing.isEmpty { fault("missing: \(missing.sorted())") }
-        if known.count != found.count { fault("\(found.count - known.count) doubled") }
+        if known.count != found.count {
+            let copies = Dictionary(grouping: shown, by: SimulatedRewrites.original).values.filter { $0.count > 1 }
+            fault("doubled\(isDistributed ? " in shares" : ""): \(copies)")
+        }
         if !known.isSubset(of: sent) { fault("foreign: \(known.subtracting(sent).sorted())") }
         if !known.isDisjoint(with: gone) { fault("deleted, and there: \(known.intersection(gone).sorted())") }
     }

@@ -82,7 +82,11 @@ final class SimulatedServer: @unchecked Sendable {
             var options = Self.options
             // Otherwise peers flush on their own before an erasure ends.
             if broken == .othersFlushFirst { (options.headBytesMax, options.headAgeMax) = (1 << 20, 20 * .nanosecondsPerSecond) }
-            if cluster.rewrites != nil { options.retentionGrace = 0 }
+            if cluster.rewrites != nil {
+                options.retentionGrace = 0
+                // As in a server: opening may already flush a log that has copies of masked lines.
+                options.readTagKeys = RewriteLedger.tagKeys
+            }
             let store = try LogStore(
                 disk: SimulatedDisk(), directory: "d", objects: SimulatedObjects(wire: wire, broken: broken), catalog: known,
                 neighbours: neighbours, options: options, clock: simulation.clock, report: { _ in })

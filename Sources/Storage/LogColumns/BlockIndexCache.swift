@@ -15,12 +15,14 @@ public final class BlockIndexCache: Sendable {
     /// Enough for the lines and metadata of the blocks that workers are reading at one time.
     private static let transientCountMax = 32
     private static let transientCountMin = 4
+    /// The latest of them may not have all needles of a query yet.
+    private static let searchedCountMax = 4
 
     private let indexes: Mutex<RecentlyUsed<Key, BlockIndex>>
     private let owners = Atomic(0)
     private struct Reference { weak var index: ColumnIndex? }
     private let lastLoaded = Mutex(Reference())
-    private let lastSearched = Mutex(Reference())
+    private let lastSearched = Mutex<[Reference]>([])
     /// The latest index of each reader that bypasses the cache, oldest first. They take at most an eighth of its size in addition.
     private let transient = Mutex<[Transient]>([])
     private let transientBytesMax: Int
@@ -49,10 +51,14 @@ public final class BlockIndexCache: Sendable {
 
     func noteLoaded(_ index: ColumnIndex) { lastLoaded.withLock { $0.index = index } }
 
-    /// The segment in whose templates a needle was last placed, while it is open.
-    var recentlySearched: ColumnIndex? { lastSearched.withLock { $0.index } }
+    /// The open segments in whose templates needles were last placed, latest first.
+    var recentlySearched: [ColumnIndex] { lastSearched.withLock { $0 }.compactMap(\.index) }
 
-    func noteSearched(_ index: ColumnIndex) { lastSearched.withLock { $0.index = index } }
+    func noteSearched(_ index: ColumnIndex) {
+        let others = recentlySearched.filter { $0 !== index }.prefix(Self.searchedCountMax - 1)
+        let references = ([index] + others).map { Reference(index: $0) }
+        lastSearched.withLock { $0 = references }
+    }
 
     func newOwner() -> Int { owners.wrappingAdd(1, ordering: .relaxed).newValue }
 

@@ -39,6 +39,7 @@ struct StoreScan: LogScan {
     let cache: SegmentCache
     let plan: ScanPlan
     private(set) var parts: [Part] = []
+    private var blockUnitCount = 0
     let classes: StreamClasses
     /// By unit: the class of the streams that it has of its block.
     private(set) var streamClasses: [Int] = []
@@ -48,9 +49,9 @@ struct StoreScan: LogScan {
     var starts: [Timestamp] { plan.starts }
     var duplicates: DuplicateFinder { plan.duplicates }
 
-    /// Head units are cut at about this many bytes.
-    private static let headUnitBytes = 4 << 20
-    /// A scan of so many units is long.
+    /// Head units are cut at about this many bytes, so that each pass over one finds it in the CPU's cache.
+    private static let headUnitBytes = 512 << 10
+    /// A scan of so many blocks is long.
     private static let longScanUnitsMin = 32
 
     init(_ snapshot: StoreSnapshot, _ request: ScanRequest, _ hints: ScanHints) throws(StorageError) {
@@ -109,6 +110,7 @@ struct StoreScan: LogScan {
                 if !isWanted { planning.skips[.stream] += 1 }
             }
         }
+        blockUnitCount = units.count
         for offset in heads.indices { listHead(readers.count + offset, heads[offset]) }
         sortUnits()
     }
@@ -248,7 +250,7 @@ struct StoreScan: LogScan {
     /// Filling the block cache costs a long scan a fifth of its time, and most are never repeated (decision 0049).
     private func bypassesCache(_ reader: SegmentReader) -> Bool {
         if request.isPlain { return true }
-        guard units.count >= Self.longScanUnitsMin, let budget = Budget.current else { return false }
+        guard blockUnitCount >= Self.longScanUnitsMin, let budget = Budget.current else { return false }
         // Without a page cache, a repetition would download the blocks again.
         if let remote = reader.remote, remote.isCached(reader.tail) == nil { return false }
         return reader.claimFirstLongScan(by: budget)

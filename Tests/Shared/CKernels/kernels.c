@@ -31,6 +31,15 @@ static size_t find(const uint8_t *text, size_t n, size_t from, const uint8_t *ne
     return SIZE_MAX;
 }
 
+static size_t find_gram(const uint8_t *text, size_t n, size_t from, const uint8_t *tables) {
+    for (; from + 4 <= n; from++) {
+        uint8_t groups = 0xFF;
+        for (size_t k = 0; k < 4; k++) groups &= tables[32 * k + text[from + k] % 16] & tables[32 * k + 16 + text[from + k] / 16];
+        if (groups) return from;
+    }
+    return SIZE_MAX;
+}
+
 int main(void) {
     // The text ends at an unreadable page, so a kernel that reads beyond it crashes.
     uint8_t *pages = mmap(NULL, 2 << 16, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
@@ -45,6 +54,9 @@ int main(void) {
         expect("find", shim_find(text, n, from, needle, m), find(text, n, from, needle, m, false));
         for (size_t i = 0; i < m; i++) needle[i] = fold(needle[i]);
         expect("find_folded", shim_find_folded(text, n, from, needle, m), find(text, n, from, needle, m, true));
+        uint8_t tables[128];
+        for (size_t i = 0; i < sizeof tables; i++) tables[i] = (uint8_t)next(256);
+        expect("find_gram", shim_find_gram(text, n, from, tables), find_gram(text, n, from, tables));
         size_t end = from;
         while (end < n && text[end] != '"' && text[end] != '\\' && text[end] >= 0x20) end++;
         expect("json_string_end", shim_json_string_end(text, n, from), end);

@@ -12,7 +12,7 @@ from server_process import ROOT
 SHIMS = "Sources/Shared/CShims"
 SOURCES = [
     "Tests/Shared/CKernels/kernels.c",
-    *(f"{SHIMS}/{name}.c" for name in ("checksum", "search", "marks")),
+    *(f"{SHIMS}/{name}.c" for name in ("checksum", "search", "marks", "grams")),
 ]
 FLAGS = ["-O2", "-Wall", "-Werror", "-Wno-nullability-completeness", "-D_GNU_SOURCE"]
 # The headers of the compression libraries are the same for every architecture.
@@ -21,6 +21,7 @@ INSTRUCTIONS = {
     "crc_arm": "crc32cx",
     "shim_find": "shrn",
     "shim_find_folded": "shrn",
+    "shim_find_gram": "tbl",
     "shim_json_string_end": "shrn",
 }
 

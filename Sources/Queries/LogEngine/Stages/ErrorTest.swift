@@ -3,8 +3,8 @@ import LineStages
 import LogQL
 
 /// `errors`: a failed request or job, or else an entry whose level or words report an error that
-/// no visitor has caused (docs/reference/logql.md).
-struct ErrorTest {
+/// no visitor has caused (docs/reference/logql.md). As a structure, it would be copied for each row.
+final class ErrorTest: Sendable {
     static let effects = StageEffects(
         reads: .all, readsLine: true,
         parserHints: NameSet([ErrorLevels.label, ErrorLevels.label + "_extracted"]))

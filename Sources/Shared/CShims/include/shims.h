@@ -17,6 +17,11 @@ extern "C" {
 // ---- checksum.c
 uint32_t shim_crc32c(uint32_t seed, const void *_Nullable bytes, size_t count);
 
+// ---- grams.c: the search for any of several sequences of four bytes
+// Offset of the first four bytes at or after `from` that one of eight groups admits, or SIZE_MAX. For each of the four places,
+// `tables` has 16 bytes by the lower half of a byte, then 16 by its upper half, with a bit for each group.
+size_t shim_find_gram(const void *_Nullable bytes, size_t count, size_t from, const uint8_t *_Nonnull tables);
+
 // ---- search.c: substring search over a whole block of concatenated lines
 // Offset of the first occurrence of needle in haystack at or after `from`, or SIZE_MAX.
 size_t shim_find(const void *_Nullable haystack, size_t count, size_t from, const void *_Nullable needle, size_t needle_count);

@@ -6,27 +6,18 @@ import LogModel
 public enum StartPhrase {
     private static let searchedBytesMax = 1024
 
+    /// Each phrase has one of these. Its last two letters tell which phrases may be there.
+    private static let grams = GramSet(
+        ["tart", "ning", "ting", "eady", "rodu"].map { [$0, $0.uppercased()] })
+
     /// Ignores the case of letters.
     public static func occurs(in entry: UnsafeRawBufferPointer) -> Bool {
         let line = UnsafeRawBufferPointer(rebasing: entry.prefix(searchedBytesMax))
-        var at = 0
-        // Each phrase has one of four pairs of letters, which most other words lack.
-        while at < line.count {
-            let first = ByteLanes(padding: line, at: at).lowercased
-            let second = ByteLanes(padding: line, at: at &+ 1).lowercased
-            var pairs = first.equal(to: "r") & second.equal(to: "t")
-            pairs |= first.equal(to: "n") & second.equal(to: "g")
-            pairs |= first.equal(to: "d") & (second.equal(to: "y") | second.equal(to: "u"))
-            while pairs != 0 {
-                if hasPhrase(line, around: at &+ ByteLanes.first(pairs)) {
-                    // Requests and libpq's advice have such phrases too.
-                    return entry.end(of: "HTTP/") == nil && entry.end(of: "Is the server") == nil
-                }
-                pairs &= pairs &- 1
-            }
-            at &+= ByteLanes.count
+        guard grams.occurs(in: line, where: { hasPhrase(line, around: $0 + 2) }) else {
+            return false
         }
-        return false
+        // Requests and libpq's advice have such phrases too.
+        return entry.end(of: "HTTP/") == nil && entry.end(of: "Is the server") == nil
     }
 
     @inline(never)

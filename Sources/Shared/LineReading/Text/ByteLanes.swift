@@ -70,12 +70,3 @@ extension UnsafeRawBufferPointer {
         return at
     }
 }
-
-extension ByteLanes {
-    /// Right for letters only.
-    @inline(__always)
-    var lowercased: ByteLanes { ByteLanes(bytes: bytes | Self.ones &* 0x20) }
-
-    @inline(__always)
-    private init(bytes: UInt64) { self.bytes = bytes }
-}

@@ -55,7 +55,9 @@ public final class NeedleMap: Sendable {
             if let number = known.number(template.text.hash, where: { knownTemplates[$0].text == template.text }) {
                 return knownPlaces[number]
             }
-            return NeedlePlaces(needle, bytes, template: template.bytes) { template.texts.map { Array($0) } }
+            return NeedlePlaces(needle, bytes, template: template.bytes, tokenSlots: template.tokenSlots) {
+                template.texts.map { Array($0) }
+            }
         }
         ways = places.map { $0.isInText ? .inText : $0.isOpen ? .open : $0.alignments.isEmpty ? .nowhere : .across }
         stamp = NeedleStamp(needle.bytes[...], isFolded: needle.isFolded)

@@ -36,7 +36,8 @@ struct NeedlePlaces: Sendable {
     /// - Parameters:
     ///   - bytes: see ``bytes(of:)``.
     ///   - template: the texts one behind the other, with zero bytes between them.
-    init(_ needle: LineNeedle, _ bytes: [Bool], template: [UInt8], texts: () -> [[UInt8]]) {
+    ///   - tokenSlots: see ``LineTemplate/tokenSlots()``.
+    init(_ needle: LineNeedle, _ bytes: [Bool], template: [UInt8], tokenSlots: () -> Int = { 0 }, texts: () -> [[UInt8]]) {
         if needle.meetsSigns && template.reduce(0, |) >= 0x80 && Self.mayHaveFoldingSign(template) {
             isOpen = true
             return
@@ -55,7 +56,7 @@ struct NeedlePlaces: Sendable {
             }
         }
         guard touchesSlots else { return }
-        var finder = Finder(needle: needle.bytes, isFolded: needle.isFolded, texts: texts())
+        var finder = Finder(needle: needle.bytes, isFolded: needle.isFolded, texts: texts(), tokenSlots: tokenSlots())
         finder.run(bytes)
         alignments = finder.found
         isOpen = !finder.hasRoom
@@ -95,12 +96,19 @@ struct NeedlePlaces: Sendable {
         let needle: [UInt8]
         let isFolded: Bool
         let texts: [[UInt8]]
+        let tokenSlots: Int
         var found: [[Piece]] = []
 
         var hasRoom: Bool { found.count < NeedlePlaces.alignmentsMax(texts: texts.count) }
 
         func piece(_ range: Range<Int>, in slot: Int, isWhole: Bool) -> Piece {
             Piece(slot: slot, range: range, isWhole: isWhole, stamp: NeedleStamp(needle[range], isFolded: isFolded))
+        }
+
+        /// A token has no space or double quote.
+        func mayHold(_ range: Range<Int>, in slot: Int) -> Bool {
+            let quote = UInt8(ascii: "\"")
+            return slot >= tokenSlots || texts[slot].last == quote || !needle[range].contains { $0 == 0x20 || $0 == quote }
         }
 
         func equal(_ text: UInt8, _ byte: UInt8) -> Bool {
@@ -121,7 +129,7 @@ struct NeedlePlaces: Sendable {
                 // It begins in the slot and goes on in the text behind it.
                 let next = texts[slot + 1]
                 if let first = next.first, bytes[Int(first)], needle.count > 1 {
-                    for at in 1..<needle.count where equal(first, needle[at]) {
+                    for at in 1..<needle.count where equal(first, needle[at]) && mayHold(0..<at, in: slot) {
                         pass(slot + 1, at: at, [piece(0..<at, in: slot, isWhole: false)])
                     }
                 }
@@ -136,9 +144,9 @@ struct NeedlePlaces: Sendable {
         /// Needle byte `at` is the first in the slot.
         mutating func enter(_ slot: Int, at: Int, _ pieces: [Piece]) {
             guard slot < texts.count - 1, hasRoom else { return }
-            found.append(pieces + [piece(at..<needle.count, in: slot, isWhole: false)])
+            if mayHold(at..<needle.count, in: slot) { found.append(pieces + [piece(at..<needle.count, in: slot, isWhole: false)]) }
             guard let first = texts[slot + 1].first else { return }
-            for end in at..<needle.count where equal(first, needle[end]) {
+            for end in at..<needle.count where equal(first, needle[end]) && mayHold(at..<end, in: slot) {
                 pass(slot + 1, at: end, pieces + [piece(at..<end, in: slot, isWhole: true)])
             }
         }

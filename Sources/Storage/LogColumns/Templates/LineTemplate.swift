@@ -23,6 +23,9 @@ public struct LineTemplate: Equatable, Sendable {
         return texts
     }
 
+    /// The number of its first slots that are tokens unless they follow a double quote: those of a shape before any object.
+    func tokenSlots() -> Int { text.isShape ? bytes.prefix { $0 != UInt8(ascii: "{") }.count { $0 == 0 } : 0 }
+
     public init(_ bytes: [UInt8]) { self.init(TemplateText(bytes)) }
 
     public init(_ text: TemplateText) {

@@ -57,6 +57,11 @@ import Testing
             let table = try reader.countTable(index, scratch)
             func pane(_ time: Timestamp) -> Int { Int(layout.slot(of: time)) + 1000 }
             for (number, block) in reader.directory.blocks.enumerated() {
+                // A block that is too small for columns has no shapes.
+                if layout.hasTemplates && !table.hasCounts(of: number) {
+                    #expect(try reader.index(scratch).block(number) == nil)
+                    continue
+                }
                 var totals: [CountTable.Total] = []
                 let isComplete = try reader.sum(number, in: table, into: &totals) { _, time in
                     (pane(time), layout.bounds(of: layout.slot(of: time)).last)

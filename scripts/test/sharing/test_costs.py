@@ -142,14 +142,8 @@ class UsageTest(SharingTest):
             (row,) = client.get(SIGYN + "usage")["rows"]
             return row["linesPerDay"][-2:], row["bytesPerDay"][-2:]
 
-        def is_indexed():
-            # The result cache would answer a repeated query.
-            client.lines(f'{{app="x"}} |= "005000" != "{time.time_ns()}"')
-            return client.metric("sigyn_query_blocks_read_total") > 0
-
         self.assertEqual(days(), ([3000, 2000], [3_000_000, 2_000_000]))
-        # Queries make the server index its unflushed entries.
-        self.until(is_indexed)
+        client.flush()
         self.assertEqual(days(), ([3000, 2000], [3_000_000, 2_000_000]))
 
     def test_patterns_and_unqueried_services(self):

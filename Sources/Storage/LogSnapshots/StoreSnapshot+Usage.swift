@@ -102,8 +102,8 @@ extension StoreSnapshot {
         }
     }
 
-    /// Returns one value for each stream and day, by reading the timestamps: a stream may be partly hidden, and an indexed head can span
-    /// days. A stream's bytes are divided by its lines.
+    /// Returns one value for each stream and day, by reading the timestamps: a stream may be partly hidden.
+    /// A stream's bytes are divided by its lines.
     ///
     /// - Parameters:
     ///   - starts: the first visible time of each stream.

@@ -16,7 +16,7 @@ extension StoreSnapshot {
     /// The raw size of the segments of each UTC day.
     public var dayBytes: [Int64: Int] {
         var sizes: [Int64: Int] = [:]
-        for record in view.stored.days.records(in: .all) {
+        for record in view.stored.days.lazy.flatMap(\.records) {
             for day in UTCDay.number(record.firstTime)...UTCDay.number(record.lastTime) {
                 sizes[day, default: 0] += record.rawBytes
             }

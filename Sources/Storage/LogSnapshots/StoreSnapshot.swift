@@ -41,12 +41,13 @@ public struct StoreSnapshot: LogSnapshot {
 
     /// Slices are whole days, so that no segment is counted twice.
     public func totals(matching: LabelMatching, in time: TimeRange) throws(StorageError) -> IndexTotals {
-        let days = view.stored.days.records(in: time).map { record in
+        let slicing = TimeSlicing(memoryBytes: TimeSlicing.memoryBytesDefault)
+        let days = Self.records(of: view.stored.days, in: time, filling: slicing).map { record in
             var extent = extent(of: record)
             (extent.first, extent.last) = (UTCDay.start(UTCDay.number(extent.first)), UTCDay.end(UTCDay.number(extent.last)) - 1)
             return extent
         }
-        let slices = TimeSlicing(memoryBytes: TimeSlicing.memoryBytesDefault).slices(of: time, days)
+        let slices = slicing.slices(of: time, days)
         var (totals, streams, meter) = (IndexTotals(), Set<Int>(), Meter())
         for slice in slices {
             let scan = try StoreScan(self, ScanRequest(matching: matching, time: slice), .none)
@@ -60,6 +61,13 @@ public struct StoreSnapshot: LogSnapshot {
         }
         totals.streams = streams.count
         return totals
+    }
+
+    /// Returns of each day at most the segments that fill a slice, since a day is never cut.
+    static func records(of days: [SegmentIndex.Day], in time: TimeRange, filling slicing: TimeSlicing) -> [SegmentRecord] {
+        days.filter { time.overlaps(first: $0.first, last: $0.last) }.flatMap { day in
+            day.records.lazy.filter { time.overlaps(first: $0.firstTime, last: $0.lastTime) }.prefix(slicing.segments)
+        }
     }
 
     /// - Parameter probe: of the request's filters; the plan lacks the segments that it rules out.

@@ -50,6 +50,17 @@ import Testing
         #expect(derived.pendingSegments == 0)
     }
 
+    @Test func `totals are sliced without a copy of all records`() async throws {
+        let node = try node()
+        try await fill(node, days: Self.days)
+        let days = node.store.state.withLock { $0.segments.index.tenants["t"] ?? [] }
+        let time = TimeRange(start: day, end: Self.days * day)
+        let records = StoreSnapshot.records(of: days, in: time, filling: TimeSlicing(segments: 1))
+        #expect(records.map { $0.firstTime / day } == Array(1..<Self.days))
+        let all = StoreSnapshot.records(of: days, in: time, filling: TimeSlicing())
+        #expect(all == days.records(in: time))
+    }
+
     @Test func `missing segments are counted, and cause no indexing`() async throws {
         let node = try node()
         try await fill(node, days: Self.days)

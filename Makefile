@@ -269,7 +269,7 @@ streams: build    ### test memory, open files and results with high cardinality 
 tenants: build    ### test the flush of many small tenants [TENANTS=10000]
 	@$(PYTEST) -s scripts/test/load -m tenants
 
-##@ Benchmarks (variables of each suite: docs/performance.md)
+##@ Benchmarks (variables of each suite: scripts/bench/README.md)
 
 SUITE = standard
 BENCH = scripts/setup/python scripts/bench/run --binaries $(BINARIES)

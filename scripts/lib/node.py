@@ -137,7 +137,11 @@ class Node(Client):
     def _check_exit(self) -> None:
         status = self._server.process.poll() if self._server else None
         if status is not None and status < 0 and -status not in (signal.SIGKILL, signal.SIGTERM):
-            raise ServerError(f"{self.name} crashed with {signal.Signals(-status).name} (see {self.log})")
+            # A test removes the log, and only its output remains.
+            text = self.log.read_text(errors="replace")
+            starts = [text.rfind(mark) for mark in ("Fatal error", "*** Signal") if mark in text]
+            report = text[max(0, min(starts, default=len(text)) - 500) :][:6000]
+            raise ServerError(f"{self.name} crashed with {signal.Signals(-status).name} (see {self.log}):\n{report}")
 
 
 def configured_node(binaries: Path | str, config_file: Path | str, directory: Path, name: str) -> Node:

@@ -101,7 +101,8 @@ public final class ColumnIndex: Sendable {
 
     public func map(_ needle: LineNeedle) -> NeedleMap {
         if let map = known.withLock({ $0[needle] }) { return map }
-        let earlier = cache?.recentlySearched.lazy.compactMap { $0.known.withLock { $0[needle] } }.first
+        // Not lazy: `first` would run the closure again, and trap if another thread has dropped the map in between.
+        let earlier = cache?.recentlySearched.compactMap { $0.known.withLock { $0[needle] } }.first
         let map = NeedleMap(needle, in: templates, blocks: blockCount, reusing: earlier)
         let dropped = known.withLock { known in
             var dropped = known.count >= Self.needlesMost ? Array(exchange(&known, with: [:]).values) : []

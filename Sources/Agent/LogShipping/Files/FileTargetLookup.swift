@@ -30,7 +30,7 @@ package struct FileTargetLookup {
     /// Returns nil for a file of no target.
     package func labels(of path: String) -> Fields? {
         let paths = Self.spellings(of: path)
-        let existing = paths.lazy.compactMap { followed[Nearby.realpath($0)] }.first
+        let existing = paths.compactMap { followed[Nearby.realpath($0)] }.first
         let matching = paths.lazy.compactMap { path in targets.first { $0.matches(path) }.map { (name: path, target: $0) } }
         guard let (name, target) = existing ?? matching.first else { return nil }
         return options.labels(of: name, target: target.labels ?? Fields())

@@ -32,9 +32,18 @@ struct ErrorHold {
     let step: RuleStep
 
     /// Returns the news that need not wait. The errors of one service are released together.
-    func released(of news: [ErrorNews], _ ledger: inout ErrorLedger) async -> [ErrorNews] {
-        let byService = Dictionary(grouping: news.map(\.sighting), by: \.latest.key.service)
-        let services = await heldServices(among: byService)
+    ///
+    /// - Parameter followers: are sent with their leaders, so an outage of their service holds
+    ///   those too.
+    func released(of news: [ErrorNews], followers: [ErrorNews], _ ledger: inout ErrorLedger) async
+        -> [ErrorNews]
+    {
+        if news.isEmpty { return [] }
+        let byService = [news, followers].map {
+            Dictionary(grouping: $0.map(\.sighting), by: \.latest.key.service)
+        }
+        let services = await heldServices(
+            among: byService[0].merging(byService[1]) { own, _ in own })
         if services.isEmpty { return news }
         let held = news.map(\.sighting).filter { services.contains($0.latest.key.service) }
         let times = held.map { TimeRange(first: $0.first, last: $0.last) }

@@ -7,7 +7,7 @@ struct ErrorSelection {
     var recipients: [ErrorID: Set<String>] = [:]
     /// The news that has just turned out to have no receiver.
     private(set) var unrouted: [ErrorNews] = []
-    private var following: [ErrorNews] = []
+    private(set) var following: [ErrorNews] = []
 
     init(relations: [ErrorID: RelatedErrors.Relation]) { self.relations = relations }
 

@@ -114,7 +114,7 @@ struct ErrorEventRule: RuleKind {
         }
         let routed = selection.sort(reading.news, &ledger)
         let hold = ErrorHold(matchers: range.log.matchers, step: step)
-        let ready = await hold.released(of: routed, &ledger)
+        let ready = await hold.released(of: routed, followers: selection.following, &ledger)
         let due = ledger.select(ready, at: step.evaluation.clock.now(), interval: source.interval)
         let skipped = selection.unrouted.compactMap { alerts[$0.sighting.id] }
         let events = (due + selection.followers(of: due, &ledger)).compactMap { news in

@@ -43,7 +43,10 @@ struct BackupStep {
         if let path = config.backup.directory, !BackupRepository.isAt(directory: path) {
             let directory = HostFile(path)
             try directory.makeDirectory(mode: 0o700)
-            guard try SystemDisk().list(path).allSatisfy({ $0 == "lost+found" }) else {
+            // A running server may be creating the repository right now.
+            let isUnused = try SystemDisk().list(path).allSatisfy(
+                BackupRepository.unusedNames.contains)
+            guard isUnused || BackupRepository.isAt(directory: path) else {
                 throw invalid(directory, "an empty directory, or this store's backups")
             }
             if directory.status?.st_uid != setup.user.id, geteuid() == 0,

@@ -16,6 +16,8 @@ public struct BackupRepository: Sendable {
     /// Earlier releases know only the second name. They would replace backups that they cannot read, and reject a location without it.
     public static let markers = [marker, earlierMarker]
     static let marker = "sigyn-backups"
+    /// What a location may hold before it is a repository: a new file system's directory, and an unfinished marker.
+    public static let unusedNames = ["lost+found", marker + ".part"]
     private static let earlierMarker = "sigyn-backup"
     static let catalogFile = "catalog.sqlite"
     static let manifestFile = "manifest.json"
@@ -43,8 +45,7 @@ public struct BackupRepository: Sendable {
     /// Marks an empty location as a repository.
     func prepare() throws {
         if try isInitialized { return }
-        // A new file system has `lost+found`.
-        if let other = try store.list("").first(where: { !["lost+found", Self.marker + ".part"].contains($0) }) {
+        if let other = try store.list("").first(where: { !Self.unusedNames.contains($0) }) {
             throw StorageError(.cannotOpen, "\(location) is not empty (\(other)): backups need a directory or prefix of their own")
         }
         try put(Array(Self.markerText.utf8), as: Self.marker)

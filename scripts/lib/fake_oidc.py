@@ -1,6 +1,11 @@
 """An OpenID Connect provider and a load balancer's key endpoint that sign whatever a test asks for. Keys and signatures are OpenSSL's.
 
-The subclasses behave as real providers do according to the sources in docs/reference/single-sign-on.md.
+The subclasses behave as real providers do according to these sources:
+
+- Okta: its guides of August 2026, API reference of 2024, and bug reports.
+- Google: its discovery document, parts of its guides, Dex's connector and bug reports. Token rotation and PKCE in the device flow are not checked.
+- Dex: the source of 2.45.1. Keycloak: parts of its source. Entra ID: parts of its documentation.
+- Cognito: parts of its guide. The absence of a device flow is not checked.
 """
 import base64
 import collections

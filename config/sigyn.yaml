@@ -313,7 +313,7 @@ audit:
   # size_max: 0B
   # Masks the strings after a query's stream selector in the audit log, so that it keeps no search terms. [true or false]
   # redact_filters: false
-  # Proxies and load balancers whose `X-Forwarded-For` header gives the client's address in the audit log. [list of IP addresses or networks, e.g. 10.0.0.0/8]
+  # Proxies and load balancers whose `X-Forwarded-For` header gives the client's address, for audits and sign-in limits. [list of IP addresses or networks, e.g. 10.0.0.0/8]
   # trusted_proxies: []
 
 usage:

@@ -241,11 +241,21 @@ groups:
         expr: increase(sigyn_oidc_userinfo_failures_total[10m]) > 0
         labels: {severity: warning}
         annotations: {summary: "The UserInfo endpoint fails, so users lose roles or get 503."}
-      # No self-alert: logs are still stored, kept and watched.
+      # Self-alert: SigynPasswordGuessing.
       - alert: SigynPasswordGuessing
-        expr: increase(sigyn_auth_refused_total{reason="wrong"}[10m]) > 10
+        expr: increase(sigyn_auth_refused_total{reason=~"wrong|throttled"}[10m]) > 10
         labels: {severity: warning}
         annotations: {summary: "Many requests have a wrong password or token."}
+      # Self-alert: SigynTokenRejected.
+      - alert: SigynTokenRejected
+        expr: max by (job) (sigyn_auth_credentials_rejected) > 0
+        labels: {severity: warning}
+        annotations: {summary: "Pushes with an expired or revoked credential are rejected; Admin names it."}
+      # Self-alert: SigynCredentialExpiring.
+      - alert: SigynCredentialExpiring
+        expr: max by (job) (sigyn_auth_credentials_expiring) > 0
+        labels: {severity: warning}
+        annotations: {summary: "A user, a token or an old secret that is still in use expires soon."}
       # No self-alert: logs are still stored, kept and watched.
       - alert: SigynPermissionDenied
         expr: increase(sigyn_auth_refused_total{reason=~"right|tenant"}[10m]) > 0

@@ -1,6 +1,7 @@
 import APIClient
 import ArgumentParser
 import ServerSupport
+import SigynServer
 
 /// `sigyn hash-password`: what goes into the file of credentials in place of a password.
 struct HashPasswordCommand: ParsableCommand {
@@ -30,6 +31,7 @@ struct HashPasswordCommand: ParsableCommand {
         guard let hash = SecretHash.bcrypt(password, cost: cost) else {
             throw CommandFailure(sentence: "libcrypt cannot create a bcrypt hash")
         }
+        if let problem = PasswordPolicy.problem(with: password, of: "") { StandardError.print("warning: weak password: \(problem)") }
         print("password_bcrypt: \(hash)")
     }
 

@@ -7,7 +7,7 @@ import SigynServer
 struct SetupLinkCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "setup-link",
-        abstract: "Print a link that creates an administrator, or resets one's password.",
+        abstract: "Print a link that creates an administrator, or resets a user's password.",
         discussion: """
             Use the server's configuration; servers may keep running. Open the link in a browser, \
             or pass it to `logq login --link`. It works once, for 24 hours, and replaces the \

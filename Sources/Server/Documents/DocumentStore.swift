@@ -80,6 +80,12 @@ public final class DocumentStore: Sendable {
         try await Blocking.run { [self] () throws(E) in try exclusively(body) }.get()
     }
 
+    /// Blocks until the batch is durable. It must run in ``exclusively(_:)``.
+    public func commit(_ batch: DocumentBatch) throws(CatalogError) {
+        try commit(batch.change)
+        for update in batch.updates { update() }
+    }
+
     /// Blocks until the change is durable. After an unknown outcome it is tried once more.
     public func commit(_ change: RuleChange) throws(CatalogError) {
         if change.isEmpty { return }

@@ -7,6 +7,21 @@ import Synchronization
 public protocol Document: Sendable {
     init(id: String, stored text: String) throws
     var stored: String { get }
+    /// The earliest version of its kind whose readers understand this value.
+    var version: Int { get }
+}
+
+extension Document {
+    public var version: Int { 1 }
+}
+
+/// Changes of several tables, which the ``DocumentStore`` makes atomically.
+public struct DocumentBatch {
+    var change = RuleChange()
+    /// They bring the tables' memory up to date after the commit.
+    var updates: [() -> Void] = []
+
+    public init() {}
 }
 
 public struct DocumentKey: Hashable, Sendable {
@@ -49,6 +64,10 @@ public final class DocumentTable<Value: Document>: Sendable {
 
     public func values(of tenant: String) -> [Value] { rows(of: tenant).values.compactMap(\.self) }
 
+    public subscript(key: DocumentKey) -> Value? {
+        rows.withLock { $0[key.tenant]?[key.id]?.value }
+    }
+
     /// Of all tenants; nil for a row that cannot be read.
     public var all: [DocumentKey: Value?] {
         var all: [DocumentKey: Value?] = [:]
@@ -66,21 +85,31 @@ public final class DocumentTable<Value: Document>: Sendable {
         _ values: [DocumentKey: Value], removing removed: [DocumentKey] = [],
         isConditional: Bool = false
     ) throws(CatalogError) {
+        var batch = DocumentBatch()
+        stage(values, removing: removed, isConditional: isConditional, in: &batch)
+        try store.commit(batch)
+    }
+
+    /// Adds the same change to a batch.
+    public func stage(
+        _ values: [DocumentKey: Value], removing removed: [DocumentKey] = [],
+        isConditional: Bool = false, in batch: inout DocumentBatch
+    ) {
         var changed = values.mapValues { Row(text: $0.stored, value: $0) }
         for key in removed where changed[key] == nil { changed[key] = Row(text: "", value: nil) }
         let before = rows.withLock { $0 }
-        var change = RuleChange()
         for (key, row) in changed {
             let name = CatalogRecord.Key(kind, tenant: key.tenant, id: key.id)
-            change.records.set(name, to: row.text)
+            batch.change.records.set(name, to: row.text, version: row.value?.version ?? 1)
             if isConditional {
-                change.expectingRecords[name] = before[key.tenant]?[key.id]?.text ?? ""
+                batch.change.expectingRecords[name] = before[key.tenant]?[key.id]?.text ?? ""
             }
         }
-        try store.commit(change)
-        rows.withLock { [changed] rows in
-            for (key, row) in changed {
-                rows[key.tenant, default: [:]][key.id] = row.text.isEmpty ? nil : row
+        batch.updates.append { [self, changed] in
+            rows.withLock { rows in
+                for (key, row) in changed {
+                    rows[key.tenant, default: [:]][key.id] = row.text.isEmpty ? nil : row
+                }
             }
         }
     }

@@ -21,6 +21,8 @@ public struct RuleView: Sendable {
     public let tenant: String
     /// Whether it includes the self-alerts of the whole server, whichever tenant they are sent for.
     public var showsServer = false
+    /// The caller's authenticated name; empty on a server without authentication.
+    public var author = ""
     let restriction: ReadGrant?
 
     /// - Parameter restriction: nil shows everything.

@@ -29,7 +29,9 @@ extension Ruler {
                 reason = "it comes from the file \(name) in ruler.directory, which the server only reads: change it there"
             }
             if !group.isWhole { reason = "its group also reads streams or times that your credential cannot read" }
-            overview.addRules(of: group, namespace: key.namespace, interval: loop.interval, readOnlyReason: reason)
+            overview.addRules(
+                of: group, namespace: key.namespace, interval: loop.interval, readOnlyReason: reason,
+                authors: group.isWhole ? authors.authors(of: key) : [:])
         }
         return overview.json
     }

@@ -38,6 +38,7 @@ public final class Ruler: Service {
     let selfAlerts: SelfAlertMonitor
     let metrics = RulerMetrics()
     let imports: ImportTable
+    let authors: RuleAuthorTable
     /// How long a window can stay undecided.
     var undecidedMax: Int64 { config.ruler.catchUpMax > 0 ? config.ruler.catchUpMax : LateSource.defaultLimit }
     /// By tenant, what late evaluation and the blindness check read.
@@ -105,6 +106,7 @@ public final class Ruler: Service {
                 file: documents.isShared ? SelfAlertFile(disk: SystemDisk(), directory: config.storage.directory, log: log) : nil,
                 authEnabled: config.authEnabled, clock: clock, log: log))
         imports = ImportTable(store: documents, log: log)
+        authors = RuleAuthorTable(store: documents, log: log)
         folder = Mutex(RuleFolder(config, log: log))
         otherAlerts.withLock { $0 = { [weak self] in self?.alerts(beside: $0) ?? [] } }
         runs.withLock { $0 = { [weak self] tenant in self?.states(of: tenant).map { (key: $0.key, run: $0.run) } ?? [] } }
@@ -401,7 +403,11 @@ public final class Ruler: Service {
         change.putting = runs.map { RuleGroupRecord($0.key, body: $0.run.group.yaml, changed: clock.now()) }
         change.expecting = expecting
         try commit(change)
-        for (record, (key, run)) in zip(change.putting, runs) { install(run, key, body: record.body) }
+        for (record, (key, run)) in zip(change.putting, runs) {
+            let old = group(view, namespace: key.namespace, name: key.name)?.rules ?? []
+            install(run, key, body: record.body)
+            authors.record(from: old, to: run.group.rules, in: key, by: view.author)
+        }
     }
 
     func isInvalid(_ key: Key) -> Bool { invalid.withLock { $0[key] != nil } }
@@ -454,7 +460,10 @@ public final class Ruler: Service {
         for state in states(of: tenant) where keys.contains(state.key) { change.remembering[state.key] = state.text }
         try commit(change)
         invalid.withLock { for key in keys { $0[key] = nil } }
-        for key in keys { uninstall(key) }
+        for key in keys {
+            uninstall(key)
+            authors.record(from: [], to: [], in: key, by: "")
+        }
     }
 
     /// The path of the rule file that defines the namespace.

@@ -45,7 +45,7 @@ public struct SilenceTable: Sendable {
         let request: Silence.Request
         do throws(Silence.Invalid) {
             request = try Silence.Request(
-                json: json, newID: Self.newID(), now: now, author: view.grant)
+                json: json, newID: Self.newID(), now: now, author: view.grant, named: view.author)
         } catch { throw APIError(400, "\(error)\n") }
         var old: Silence?
         if let id = request.editedID { old = try find(id, in: view) }

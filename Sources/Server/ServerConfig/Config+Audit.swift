@@ -56,7 +56,7 @@ extension SettingsTable {
             meaning: "Masks the strings after a query's stream selector in the audit log, so that it keeps no search terms."),
         Setting(
             key: "audit.trusted_proxies", kind: .list(\.audit.trustedProxies, of: .networks),
-            meaning: "Proxies and load balancers whose `X-Forwarded-For` header gives the client's address in the audit log."),
+            meaning: "Proxies and load balancers whose `X-Forwarded-For` header gives the client's address, for audits and sign-in limits."),
     ]
 
     static let usage: [Setting<Config>] = [

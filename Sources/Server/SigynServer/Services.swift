@@ -44,6 +44,7 @@ final class Services: Sendable {
     let senders: Senders
     let outageWatch: OutageWatch
     private let audit: AuditLog
+    private let access: AccessControl
     /// Whether the store is a ``PassiveCopy``.
     let isPassive: Bool
     private let log: Logger
@@ -72,6 +73,7 @@ final class Services: Sendable {
         // Before the store gets its first policy.
         volumeSettings = VolumeSettingsTable(store: documents, records: records, tenants: context.tenants, log: log)
         audit = context.audit
+        access = context.access
         audit.attach(store)
         tenants = context.tenants
         backups = ScheduledBackups(config, rules: records, failures: store.failures, clock: clock, log: log)
@@ -215,6 +217,10 @@ final class Services: Sendable {
         var started: [any Service] = [
             senders.start { [weak self] in self?.notReadyReason != nil || self?.store.failures[.sharedCatalog].isFailing == true },
             usage.start(), destruction.start(deletes),
+            accounts.uses.start { [access, accounts, senders, store] in
+                guard access.isOn, senders.canStore, store.fault == nil else { return nil }
+                return access.fileCredentials.all + accounts.snapshot.credentials.all
+            },
         ]
         started += cluster?.start(store, following: documents) ?? []
         started.append(audit.start())

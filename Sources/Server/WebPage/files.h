@@ -611,6 +611,9 @@
 {"how-to/local-file.md", (const unsigned char[]){
 #embed "../../../docs/how-to/local-file.md" suffix(, 0)
 }},
+{"how-to/manage-access.md", (const unsigned char[]){
+#embed "../../../docs/how-to/manage-access.md" suffix(, 0)
+}},
 {"how-to/mask-card-numbers.md", (const unsigned char[]){
 #embed "../../../docs/how-to/mask-card-numbers.md" suffix(, 0)
 }},

@@ -34,12 +34,10 @@ public struct CatalogRecord: Equatable, Sendable {
         self.body = body
     }
 
-    /// Creates a record with the version and flag that this release writes for its kind.
-    public init(key: Key, body: String) {
-        let kind = RecordKind(rawValue: key.kind)
-        self.init(
-            key: key, version: kind?.version ?? 1, mustUnderstand: kind?.mustUnderstand ?? false,
-            body: body)
+    /// Creates a record with the flag that this release writes for its kind.
+    public init(key: Key, version: Int = 1, body: String) {
+        let mustUnderstand = RecordKind(rawValue: key.kind)?.mustUnderstand ?? false
+        self.init(key: key, version: version, mustUnderstand: mustUnderstand, body: body)
     }
 
     /// Nil if this release does not know the kind, or this version of it.
@@ -74,9 +72,10 @@ public struct RecordChange: Equatable, Sendable {
         removing.insert(key)
     }
 
-    /// Stores a body in this release's version. An empty body removes the record.
-    public mutating func set(_ key: CatalogRecord.Key, to body: String) {
-        if body.isEmpty { remove(key) } else { put(CatalogRecord(key: key, body: body)) }
+    /// An empty body removes the record.
+    public mutating func set(_ key: CatalogRecord.Key, to body: String, version: Int = 1) {
+        if body.isEmpty { return remove(key) }
+        put(CatalogRecord(key: key, version: version, body: body))
     }
 
     public func apply(to records: inout [CatalogRecord.Key: CatalogRecord]) {

@@ -17,7 +17,9 @@ public enum RecordKind: String, CaseIterable, Sendable {
     case retentionHistory = "retention_history"
     case rewriteKey = "rewrite_key"
     case rewriteProgress = "rewrite_progress"
+    case ruleAuthors = "rule_authors"
     case savedSearch = "saved_search"
+    case secretUse = "secret_use"
     case seenError = "seen_error"
     case selfAlerts = "self_alerts"
     case serviceActivity = "service_activity"
@@ -25,8 +27,8 @@ public enum RecordKind: String, CaseIterable, Sendable {
     case silence
     case volumeSettings = "volume_settings"
 
-    /// The version that is written. It and all earlier ones are read.
-    public var version: Int { 1 }
+    /// The newest version. It and all earlier ones are read.
+    public var version: Int { self == .credential ? 2 : 1 }
 
     /// Whether a release that ignored such a record could lose, duplicate or reveal lines.
     public var mustUnderstand: Bool {
@@ -35,8 +37,8 @@ public enum RecordKind: String, CaseIterable, Sendable {
             .volumeSettings:
             true
         case .agentReport, .dashboard, .importedRange, .ingestedUsage, .queriedUsage, .receiver,
-            .resolvedError, .resolvedVariant, .restore, .rewriteProgress, .savedSearch,
-            .seenError, .selfAlerts, .serviceActivity, .session, .silence:
+            .resolvedError, .resolvedVariant, .restore, .rewriteProgress, .ruleAuthors,
+            .savedSearch, .secretUse, .seenError, .selfAlerts, .serviceActivity, .session, .silence:
             false
         }
     }

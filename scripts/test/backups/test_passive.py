@@ -9,6 +9,7 @@ from listener import Receiver
 from manual.pages import block
 from manual.test_tasks import ManualTest
 from server_process import LOOPBACK, free_port
+from sharing.accounts import basic
 
 QUERY = '{app="shop"}'
 PASSES = 'sigyn_maintenance_passes_total{task="compaction"}'
@@ -148,12 +149,14 @@ class PassiveTests(ProcessTest):
 class ScratchServerTests(ManualTest):
     def test_the_manuals_scratch_server_brings_lines_back_after_init(self):
         address = self.environment.pop("SIGYN_SERVER_LISTEN")
-        self.shell(f"sigyn init --yes --backup none --config sigyn.yaml --listen {address}")
+        output = self.shell(
+            f"sigyn init --yes --backup none --config sigyn.yaml --listen {address}"
+        )
+        password = self.environment["PASSWORD"] = re.search(r"password: (\w+)", output)[1]
         self.shell("sigyn backup before --config sigyn.yaml")
         server = self.background("sigyn serve --config sigyn.yaml")
         server.await_ready()
-        token = (self.directory / ".config/logq/local.token").read_text().strip()
-        self.client.headers["Authorization"] = f"Bearer {token}"
+        self.client.headers |= basic(self.client, "admin", password).headers
         self.push_lines().checked("the push")
         backup = self.shell("sigyn backup /mnt/backup/sigyn --config sigyn.yaml")
         name = re.search(r"backup (\w+):", backup)[1]

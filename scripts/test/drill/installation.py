@@ -17,7 +17,7 @@ PACKAGING = ROOT / "packaging"
 MANUAL_PAGE = ROOT / "docs/start/production.md"
 # MemTotal of the stack's default instance, which has 2 GiB.
 INSTANCE_MIB = 1900
-INVITED_PASSWORD = "a second password"
+INVITED_PASSWORD = "eleven goats cross a bridge"
 
 
 def manual_blocks() -> list[tuple[str, str]]:

@@ -13,10 +13,11 @@ import time
 import unittest
 from pathlib import Path
 
-from client import Client
+from client import SIGYN, Client
 from harness import ProcessTest, make_certificate
 from node import Node
 from server_process import LOOPBACK, PATIENCE, ROOT, ServerProcess, free_port, request
+from sharing.accounts import PASSWORD, bearer, post
 from upgrades.rules import RELEASED
 
 DAY = 86_400 * 10**9
@@ -124,7 +125,8 @@ class SetupTests(InitTest):
         self.assertNotIn("receivers", self.missing())
         self.until(lambda: list(self.directory.glob("var/backups/sigyn/states/*/catalog.sqlite")))
         self.assertIn("logship@", self.shell("sigyn restore var/backups/sigyn --data restored"))
-        for name in ".config/logq/local.token", "etc/logship/local-token", "var/backups/sigyn":
+        (login,) = self.directory.glob("**/logq/*.login")
+        for name in login, "etc/logship/local-token", "var/backups/sigyn":
             self.assertEqual((self.directory / name).stat().st_mode & 0o027, 0, name)
 
     def test_only_a_new_store_gets_joining(self):
@@ -160,9 +162,43 @@ class SetupTests(InitTest):
         self.assertIn("systemctl", self.init(status=1))
         broken.unlink()
         (self.directory / "etc/logship/local-token").unlink()
-        self.init("--password-file", self.write("p", "new secret"))
-        self.signed_in("admin", "new secret").get("/loki/api/v1/labels")
+        self.init("--password-file", self.write("p", PASSWORD))
+        self.signed_in("admin", PASSWORD).get("/loki/api/v1/labels")
         self.assert_all_lines_arrive()
+
+    def test_the_administrator_is_signed_in_until_removed(self):
+        self.assertIn("signed in as leaver", self.init("--admin", "leaver"))
+        self.assertEqual(self.shell("logq tokens list", 1), "")
+        link = self.shell("logq users add successor --role admin").split()[-1]
+        session = post(bearer(self.node, link), "setup", password=PASSWORD)["token"]
+        bearer(self.node, session).send("DELETE", SIGYN + "users/leaver").checked("the removal")
+        self.assertIn("logq login", self.shell("logq users list", 2))
+        self.assertIn("after `logq login`", self.init())
+        self.shell("logq users list", 2)
+        self.shell("logq login --username successor --password '" + PASSWORD + "'")
+        self.shell("logq users add viewer --role viewer")
+        flags = "--admin", "viewer", "--password-file", self.write("p", PASSWORD)
+        self.assertIn("not an active administrator", self.init(*flags, status=1))
+
+    def test_the_token_of_an_earlier_release_works_and_is_reported(self):
+        self.init()
+        token = self.shell("logq tokens add logq-root@host --role admin").split()[-1]
+        file = self.create(".config/logq/local.token", token + "\n")
+        profiles = self.directory / ".config/logq/config"
+        profiles.write_text(profiles.read_text() + f"bearer-token-file = {file}\n")
+        self.shell("logq logout")
+        self.init()
+        self.assertIn("the token `logq-root@host`", self.shell("sigyn doctor"))
+        self.shell("logq tokens set logq-root@host --owner admin")
+        self.assertNotIn("logq-root@host", self.shell("sigyn doctor"))
+        self.shell("logq tokens remove logq-root@host")
+        self.init("--password-file", self.write("p", PASSWORD))
+        self.shell("logq users list")
+
+    def test_a_backup_location_that_is_being_created_is_accepted(self):
+        self.create("var/backups/sigyn/sigyn-backups.part", "")
+        self.init()
+        self.until(lambda: list(self.directory.glob("var/backups/sigyn/states/*/catalog.sqlite")))
 
     def test_a_lost_data_directory_does_not_open_the_server(self):
         self.init()
@@ -195,11 +231,11 @@ class SetupTests(InitTest):
         keyboard, terminal = pty.openpty()
         self.addCleanup(os.close, keyboard)
         self.addCleanup(os.close, terminal)
-        os.write(keyboard, b"\n90d\n\n\nann\nshort\nshort\nher secret\nher secret\n")
+        os.write(keyboard, f"\n90d\n\n\nann\nshort\nshort\n{PASSWORD}\n{PASSWORD}\n".encode())
         output = self.init(stdin=terminal)
         self.assertIn("retention: 90d", output)
-        self.assertNotIn("her secret", output)
-        self.signed_in("ann", "her secret").get("/sigyn/api/v1/users")
+        self.assertNotIn(PASSWORD, output)
+        self.signed_in("ann", PASSWORD).get("/sigyn/api/v1/users")
 
     def test_the_tarball(self):
         config = self.directory / "own/sigyn.yaml"

@@ -23,6 +23,14 @@ class SharingTests(test_tasks.ManualTest):
         self.shell(block("how-to/contractor-access.md", "sh", "tokens remove"))
         self.expect_output(check, "401")
 
+    def test_manage_people_and_tokens(self):
+        self.start()
+        self.create_administrator()
+        expected = ["#setup=", "expires at", "works until", "", "#setup=", "revoked: ann-scripts"]
+        for command, text in zip(blocks("how-to/manage-access.md", "sh"), expected, strict=True):
+            self.assertIn(text, self.shell(command))
+        self.assertNotRegex(self.shell("logq tokens list"), "OVERLAP|ann-scripts")
+
     def test_find_out_who_deleted_or_read_something(self):
         contractor = f"LOKI_BEARER_TOKEN={self.start_with_contractor()} "
         self.shell(contractor + 'logq query \'{app="shop"} |= "error"\'')

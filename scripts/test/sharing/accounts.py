@@ -10,7 +10,8 @@ from harness import ProcessTest
 from node import Node
 from server_process import Response
 
-PASSWORD = "correct horse"
+PASSWORD = "walnut harbor violin fog"
+OTHER_PASSWORD = "eleven goats cross a bridge"
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 
 

@@ -5,6 +5,7 @@ import time
 
 from client import DAY, SIGYN
 from sharing.accounts import (
+    OTHER_PASSWORD,
     PASSWORD,
     AccountTest,
     add_token,
@@ -55,8 +56,8 @@ class SetupTests(AccountTest):
         old = self.set_up(node)
         holder = bearer(node, self.on_host(node, "setup-link"))
         self.assertEqual(status(holder), 401)
-        post(holder, "setup", user="root", password="a new password")
-        self.assertEqual((status(old), status(sign_in(node, "root", "a new password"))), (401, 200))
+        post(holder, "setup", user="Root", password=OTHER_PASSWORD)
+        self.assertEqual((status(old), status(sign_in(node, "root", OTHER_PASSWORD))), (401, 200))
 
     def test_changes_are_audited_durably_and_no_secret_is_written(self) -> None:
         node = self.serve(settings={"server.log_level": "debug"})
@@ -124,7 +125,12 @@ class ManagementTests(AccountTest):
             ("selector", ['{a="b"}']),
             ("tenants", ["a"]),
             ("max_query_lookback", "soon"),
+            ("expires", "soon"),
+            ("expires", "2020-01-01"),
+            ("expires", "2030"),
+            ("owner", "root"),
             ("password", "short"),
+            ("password", "Password123456789!"),
             ("password", "x" * 73),
             ("password", "with a \0 byte"),
             ("password_file", "secret.txt"),
@@ -157,9 +163,9 @@ class ManagementTests(AccountTest):
     def test_an_invitation_sets_one_password_once(self) -> None:
         holder = bearer(self.node, post(self.admin, "users/ann", role="viewer")["link"])
         self.assertEqual(holder.get(SIGYN + "setup")["user"], "ann")
-        self.assertEqual(post(holder, "setup", user="root", password="ann's own")["name"], "ann")
+        self.assertEqual(post(holder, "setup", user="root", password=PASSWORD)["name"], "ann")
         self.assert_response(holder.send("GET", SIGYN + "setup"), 401)
-        session = basic(self.node, "ann", "ann's own").get(SIGYN + "session")
+        session = basic(self.node, "ann", PASSWORD).get(SIGYN + "session")
         self.assertEqual((session["permissions"], status(self.admin)), (["read"], 200))
 
     def test_each_revocation_ends_a_session(self) -> None:
@@ -218,8 +224,8 @@ class ManagementTests(AccountTest):
         self.assertIn("sign in again with `logq login`", self.logq("users", status=2))
         self.logq(f"login --link {link}", PASSWORD)
         other = sign_in(self.node, "zoë@example.org")
-        self.assertIn("is wrong", self.logq("users password", "wrong\nsomething new\n", 2))
-        self.logq("users password", f"{PASSWORD}\nsomething new\n")
+        self.assertIn("is wrong", self.logq("users password", f"wrong\n{OTHER_PASSWORD}\n", 2))
+        self.logq("users password", f"{PASSWORD}\n{OTHER_PASSWORD}\n")
         self.assertEqual(status(other), 401)
         self.logq("instant-query vector(1)")
         self.logq("logout")

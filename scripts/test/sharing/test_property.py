@@ -145,6 +145,7 @@ CHANGING = [
     SIGYN + "admin/receivers/*",
     SIGYN + "admin/receivers/*/test",
     *(SIGYN + path for path in ("users/*", "users/*/reset", "users/*/sessions", "tokens/*", "tokens/*/rotate", "password")),
+    *(SIGYN + path for path in ("users/*/disable", "users/*/enable", "tokens/*/previous")),
     SIGYN + "queries/*",
     *(SIGYN + "sign-on/" + step for step in ("authorize", "device", "token", "sign-out")),
 ]

@@ -10,10 +10,13 @@ protocol AccountKind: SendableMetatype {
     static var defaultRole: String { get }
     /// What `add` prints.
     static var secret: String { get }
-    /// The name and abstract of the command that replaces the secret.
-    static var renewal: (name: String, abstract: String) { get }
+    static var removal: String { get }
     /// The members of a listing that only this kind has.
     static var columns: [String] { get }
+    /// The members that follow them. A table shows each only if an entry has a value for it.
+    static var details: [String] { get }
+
+    associatedtype Terms: TermOptions
 
     static func printSecret(in response: JSONValue, _ server: ServerOptions) throws
 }
@@ -22,7 +25,7 @@ extension AccountKind {
     static var commands: [any ParsableCommand.Type] {
         [
             ListAccounts<Self>.self, AddAccount<Self>.self, SetAccount<Self>.self,
-            RenewAccount<Self>.self, RemoveAccount<Self>.self,
+            RemoveAccount<Self>.self,
         ]
     }
 
@@ -34,6 +37,11 @@ extension AccountKind {
         // Such a name would select another route.
         guard !["", ".", ".."].contains(name), !name.unicodeScalars.contains("/") else {
             throw CommandFailure(sentence: "invalid name `\(name)`: expected one without slashes")
+        }
+        // A URL ends up in the logs of proxies.
+        if name.contains(/sigyn_(token|session|link)_[0-9a-f]{8}/) {
+            throw CommandFailure(
+                sentence: "invalid name: expected one from `logq \(noun)s list`, not a secret")
         }
         return "\(noun)s/" + URLEscape.escaped(name)
     }
@@ -64,8 +72,10 @@ struct ListAccounts<Kind: AccountKind>: ParsableCommand {
         let entries = try Kind.entries(server)
         let grant = ["role", "rights", "tenants", "selectors", "max_query_lookback"]
         let all = ["name"] + grant + Kind.columns + ["source", "problem"]
-        let columns = all.filter { column in
-            table.output != .table || entries.contains { $0[column] != nil }
+        let columns = (all + Kind.details).filter { column in
+            let empty: [JSONValue?] =
+                Kind.details.contains(column) ? [nil, .boolean(false)] : [nil]
+            return table.output != .table || entries.contains { !empty.contains($0[column]) }
         }
         try table.print(columns, entries.map { entry in columns.map { cell(entry[$0]) } })
     }
@@ -85,11 +95,13 @@ struct AddAccount<Kind: AccountKind>: ParsableCommand {
 
     @Argument(help: "Name of the user or token.") var name: String
     @OptionGroup var options: GrantOptions
+    @OptionGroup var terms: Kind.Terms
     @OptionGroup var server: ServerOptions
 
     func run() throws {
         let grant = options.grant(over: .members([("role", .text(Kind.defaultRole))]))
-        try Kind.printSecret(in: server.changeAccount(Kind.path(name), .post(grant)), server)
+        let request = JSONValue.members(grant + terms.members)
+        try Kind.printSecret(in: server.changeAccount(Kind.path(name), .post(request)), server)
     }
 }
 
@@ -102,39 +114,30 @@ struct SetAccount<Kind: AccountKind>: ParsableCommand {
 
     @Argument(help: "Name of the user or token.") var name: String
     @OptionGroup var options: GrantOptions
+    @OptionGroup var terms: Kind.Terms
     @OptionGroup var server: ServerOptions
 
     func run() throws {
-        if options.isEmpty {
+        let path = try Kind.path(name)
+        if options.isEmpty && terms.members.isEmpty {
             throw ValidationError("nothing to change: pass a flag such as --role")
         }
         guard let entry = try Kind.entries(server).first(where: { $0["name"]?.string == name })
         else { throw CommandFailure(sentence: "there is no \(Kind.noun) `\(name)`") }
-        try server.changeAccount(Kind.path(name), .put(options.grant(over: entry)))
-    }
-}
-
-struct RenewAccount<Kind: AccountKind>: ParsableCommand {
-    static var configuration: CommandConfiguration {
-        CommandConfiguration(commandName: Kind.renewal.name, abstract: Kind.renewal.abstract)
-    }
-
-    @Argument(help: "Name of the user or token.") var name: String
-    @OptionGroup var server: ServerOptions
-
-    func run() throws {
-        let path = try Kind.path(name) + "/" + Kind.renewal.name
-        try Kind.printSecret(in: server.changeAccount(path, .post(.members([]))), server)
+        // The server rejects the edit if somebody changes the entry in between.
+        let revision = entry["revision"].map { [(name: "revision", value: $0)] } ?? []
+        let request = JSONValue.members(options.grant(over: entry) + terms.members + revision)
+        try server.changeAccount(path, .put(request))
     }
 }
 
 struct RemoveAccount<Kind: AccountKind>: ParsableCommand {
     static var configuration: CommandConfiguration {
-        CommandConfiguration(commandName: "remove", abstract: "Remove a \(Kind.noun).")
+        CommandConfiguration(commandName: "remove", abstract: Kind.removal)
     }
 
     @Argument(help: "Name of the user or token.") var name: String
     @OptionGroup var server: ServerOptions
 
-    func run() throws { try server.changeAccount(Kind.path(name), .remove) }
+    func run() throws { try server.changeAccount(Kind.path(name) + "?report=true", .remove) }
 }

@@ -28,10 +28,10 @@ struct GrantOptions: ParsableArguments {
         role == nil && rights == nil && maxQueryLookback == nil && (tenant + selector).isEmpty
     }
 
-    /// Returns the body of a request.
+    /// Returns the members of a request.
     ///
     /// - Parameter base: supplies what no flag sets.
-    func grant(over base: JSONValue) -> JSONValue {
+    func grant(over base: JSONValue) -> [(name: String, value: JSONValue)] {
         var members: [String: JSONValue] = [:]
         members["role"] = role.map { .text($0) }
         members["rights"] = rights.map { texts($0.split(separator: ",").map(String.init)) }
@@ -45,7 +45,7 @@ struct GrantOptions: ParsableArguments {
         }
         let lookback = maxQueryLookback.map(JSONValue.text)
         members["max_query_lookback"] = lookback ?? base["max_query_lookback"]
-        return .members(members.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
+        return members.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 
     private func texts(_ texts: [String]) -> JSONValue { .array(texts.map { .text($0) }) }

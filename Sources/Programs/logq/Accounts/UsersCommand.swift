@@ -7,16 +7,19 @@ import LogqLines
 struct UsersCommand: ParsableCommand, AccountKind {
     static let configuration = CommandConfiguration(
         commandName: "users", abstract: "Manage the people who sign in with a password.",
-        subcommands: commands + [SignOut.self, Password.self],
+        subcommands: commands + [
+            Disable.self, Enable.self, Reset.self, SignOut.self, Password.self,
+        ],
         defaultSubcommand: ListAccounts<Self>.self)
 
     static let noun = "user"
     static let defaultRole = "editor"
     static let secret = "a link at which they choose a password"
-    static let renewal = (
-        name: "reset", abstract: "Revoke a user's password and sessions, and print a new link."
-    )
+    static let removal = "Remove a user with their sessions, personal tokens and invitations."
     static let columns = ["invited", "sessions"]
+    static let details = ["last_used", "expires", "expired", "disabled"]
+
+    typealias Terms = ExpiryOptions
 
     static func printSecret(in response: JSONValue, _ server: ServerOptions) throws {
         guard let fragment = response["link"]?.string, let name = response["name"]?.string else {
@@ -35,6 +38,41 @@ struct UsersCommand: ParsableCommand, AccountKind {
 
     private static func isLoopback(_ url: String) -> Bool {
         url.contains("//127.") || url.contains("//localhost") || url.contains("//[::1]")
+    }
+
+    struct Disable: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "disable",
+            abstract: "End a user's access as `remove` does, but keep the password and rights.")
+
+        @Argument(help: "Name of the user.") var name: String
+        @OptionGroup var server: ServerOptions
+
+        func run() throws { try server.changeAccount(path(name) + "/disable", .post(.members([]))) }
+    }
+
+    struct Enable: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "enable", abstract: "Let a disabled user sign in again.")
+
+        @Argument(help: "Name of the user.") var name: String
+        @OptionGroup var server: ServerOptions
+
+        func run() throws { try server.changeAccount(path(name) + "/enable", .post(.members([]))) }
+    }
+
+    struct Reset: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "reset",
+            abstract: "Revoke a user's password and sessions, and print a new link.")
+
+        @Argument(help: "Name of the user.") var name: String
+        @OptionGroup var server: ServerOptions
+
+        func run() throws {
+            let response = try server.changeAccount(path(name) + "/reset", .post(.members([])))
+            try printSecret(in: response, server)
+        }
     }
 
     struct SignOut: ParsableCommand {
@@ -67,8 +105,7 @@ struct UsersCommand: ParsableCommand, AccountKind {
             guard ServerSettings.identities.allSatisfy({ settings[$0] == nil }),
                 let file = LoginFile(address: try server.client().address)
             else { return }
-            let login = try PasswordLogin.login(in: response)
-            try file.withLock { () throws(CommandFailure) in try file.write(login) }
+            try file.store(PasswordLogin.login(in: response))
         }
     }
 }

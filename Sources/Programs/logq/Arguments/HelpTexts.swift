@@ -149,12 +149,15 @@ enum HelpTexts {
         users set ann --role admin
         users reset ann
         users remove ann
+        users disable ann
+        users enable ann
         users sign-out ann
         users password
         tokens add grafana --role viewer
         tokens list
         tokens set grafana --role viewer
-        tokens rotate grafana
+        tokens rotate grafana --overlap 7d
+        tokens end-overlap grafana
         tokens remove grafana
         searches
         mcp --profile prod

@@ -48,7 +48,7 @@ struct LoginCommand: ParsableCommand {
         api.client.authorization = { ServerHeaders.renamed(Authorization.bearer(login.token.revealed), settings) }
         // A user without a role is told now, and no login is stored.
         let session = try answered { () throws(LokiClientError) in try api.client.json(api.client.get("/sigyn/api/v1/session")) }
-        try file.withLock { () throws(CommandFailure) in try file.write(login) }
+        try file.store(login)
         StandardError.print("Signed in to \(api.client.address) as \(session["name"]?.string ?? "an unnamed user").")
         var later = server
         later.username = nil
@@ -114,10 +114,12 @@ struct LogoutCommand: ParsableCommand {
             server.warn(["no login is stored for \(api.client.address)"])
             throw NothingFound()
         }
-        let login = try file.withLock { () throws(CommandFailure) in
-            let login = try file.read()
-            try file.remove()
-            return login
+        let login = try answered { () throws(LokiClientError) in
+            try file.withLock { () throws(LokiClientError) in
+                let login = try file.read()
+                try file.remove()
+                return login
+            }
         }
         if let session = login?.token.revealed, session.hasPrefix(PasswordLogin.tokenPrefix) {
             do { _ = try api.post("sign-out", ["token": session]) } catch {

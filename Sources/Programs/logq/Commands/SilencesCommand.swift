@@ -27,7 +27,7 @@ struct SilencesCommand: ParsableCommand {
         @Option(help: ArgumentHelp("Why the alerts are silenced.", valueName: "text"))
         var comment: String
 
-        @Option(help: ArgumentHelp("Author of the silence [$USER].", valueName: "name"))
+        @Option(help: ArgumentHelp("Author of the silence [the credential's name, or $USER].", valueName: "name"))
         var author: String?
 
         @OptionGroup var zone: TimezoneOptions
@@ -35,14 +35,16 @@ struct SilencesCommand: ParsableCommand {
 
         func run() throws {
             _ = try TimeArguments.duration(duration, flag: "--for")
+            let client = try server.client()
+            // The server fills in the name that it has authenticated.
+            let isAuthenticated = try author == nil && ServerStatus.optional("/sigyn/api/v1/session", client)?["name"]?.string != nil
             var members = [
                 ("matchers", selector), ("duration", duration), ("comment", comment),
-                ("createdBy", author ?? Environment.value("USER") ?? ""),
+                ("createdBy", author ?? (isAuthenticated ? nil : Environment.value("USER")) ?? ""),
             ]
             if let from {
                 members.append(("startsAt", TimeText.rfc3339(try TimeArguments.time(from, flag: "--from", zone: zone.output()))))
             }
-            let client = try server.client()
             print(try answered { () throws(LokiClientError) in try client.addSilence(.members(members.map { ($0, .text($1)) })) })
         }
     }
@@ -70,7 +72,9 @@ struct SilencesCommand: ParsableCommand {
                 let (state, alerts) = (silence["status"]?["state"]?.string ?? "", silence["matchingAlerts"]?.text ?? "")
                 if state == "expired" && !expired { return nil }
                 let selector = text("selector") + (silence["restricted"] == .boolean(true) ? " in its author's streams" : "")
-                return [text("id"), state, time("startsAt"), time("endsAt"), alerts, selector, text("createdBy"), text("comment")]
+                let isClaimed = !text("author").isEmpty && text("author") != text("createdBy")
+                let author = text("createdBy") + (isClaimed ? " (\(text("author")))" : "")
+                return [text("id"), state, time("startsAt"), time("endsAt"), alerts, selector, author, text("comment")]
             }
             try table.print(["id", "state", "start", "end", "alerts", "selector", "author", "comment"], rows)
         }

@@ -50,6 +50,10 @@ struct PasswordLogin {
         let response = try answered { () throws(LokiClientError) in
             try client.changeAccount("setup", .post(request))
         }
+        let known = link["warnings"]?.array ?? []
+        for warning in response["warnings"]?.array ?? [] where !known.contains(warning) {
+            StandardError.print(warning.string ?? "")
+        }
         return try Self.login(in: response)
     }
 

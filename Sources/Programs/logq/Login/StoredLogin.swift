@@ -1,6 +1,5 @@
 import APIClient
 import LogModel
-import LogqLines
 import LokiAPI
 
 /// Supplies a client with the token of a stored login, and refreshes it when it is about to expire.
@@ -19,30 +18,28 @@ final class StoredLogin {
 
     func authorization() throws(LokiClientError) -> String {
         if let login, WallClock.system.now() < login.refreshAt { return Authorization.bearer(login.token.revealed) }
-        let outcome: Result<Login, LokiClientError>
-        do { outcome = try file.withLock(current) } catch { throw LokiClientError(.badAddress, error.sentence) }
-        let login = try outcome.get()
+        let login = try file.withLock(current)
         self.login = login
         return Authorization.bearer(login.token.revealed)
     }
 
     /// Reads the file again, because another process may have refreshed the token.
-    private func current() throws(CommandFailure) -> Result<Login, LokiClientError> {
-        guard var stored = try file.read() else { return .failure(ended("no login is stored")) }
-        if WallClock.system.now() < stored.refreshAt { return .success(stored) }
+    private func current() throws(LokiClientError) -> Login {
+        guard var stored = try file.read() else { throw ended("no login is stored") }
+        if WallClock.system.now() < stored.refreshAt { return stored }
         var failure = ended("it has no refresh token")
         if !stored.refreshToken.isEmpty {
             switch Result(catching: { () throws(LokiClientError) in try api.redeem(["refresh_token": stored.refreshToken.revealed]) }) {
             case .success(let fresh):
                 try file.write(fresh)
-                return .success(fresh)
+                return fresh
             case .failure(let error): failure = error.kind == .refused(status: 400) ? ended(error.message) : error
             }
         }
         let now = WallClock.system.now()
-        guard now < stored.expires else { return .failure(failure) }
+        guard now < stored.expires else { throw failure }
         stored.refreshAt = min(now + Self.retryInterval, stored.expires)
-        return .success(stored)
+        return stored
     }
 
     private func ended(_ cause: String) -> LokiClientError {

@@ -27,9 +27,10 @@ enum AlertListing {
             let members = ["state", "name", "namespace", "group", "lastError"].map { text(rule[$0]) }
             let meaning = rule["meaning"]
             let condition = meaning?["isSearch"]?.text == "true" ? meaning?["condition"] : nil
-            return members + [text((rule["source"] ?? condition)?["search"]), text(rule["expr"])]
+            let authors = [text(rule["createdBy"]), text(rule["changedBy"])]
+            return members + [text((rule["source"] ?? condition)?["search"]), text(rule["expr"])] + authors
         }
-        return Table(names: ["state", "name", "namespace", "group", "error", "search", "expr"], rows: rows)
+        return Table(names: ["state", "name", "namespace", "group", "error", "search", "expr", "created_by", "changed_by"], rows: rows)
     }
 
     /// The latest changes of state, the newest first.

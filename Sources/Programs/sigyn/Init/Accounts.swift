@@ -7,12 +7,12 @@ import SigynServer
 
 /// Creates the administrator and tokens, with the authority of a user who can write the catalog.
 struct Accounts {
-    private static let passwordBytes = 8...SecretHash.passwordBytesMax
-    private static let passwordRule = "8 to \(SecretHash.passwordBytesMax) bytes"
-
     private let setup: Setup
     private let config: Config
-    private var server: LocalServer
+    /// Has the setup link, and then a session.
+    private(set) var server: LocalServer
+    /// Not nil if this run knows the administrator's password, and so has signed them in.
+    private(set) var login: (user: String, session: Login)?
 
     init(_ setup: Setup, config: Config, server: LocalServer) throws {
         self.setup = setup
@@ -27,21 +27,57 @@ struct Accounts {
     mutating func ensureAdministrator(password given: String?) throws {
         let console = setup.console
         let users = try server.call(.get, "users")["users"]?.array ?? []
-        let administrators = users.filter { $0["rights"]?.array?.contains(.text("admin")) == true }
-            .compactMap { $0["name"]?.string }
+        let administrators = users.filter { user in
+            user["rights"]?.array?.contains(.text("admin")) == true
+                && user["disabled"] != .boolean(true) && user["expired"] != .boolean(true)
+        }.compactMap { $0["name"]?.string }
         let wanted = setup.options.admin
-        if given == nil, let name = administrators.first(where: { wanted == nil || $0 == wanted }) {
+        if given == nil,
+            let name = administrators.first(where: { Self.isSame($0, wanted ?? $0) })
+        {
+            try continueAsHost()
             return console.report("administrator", "\(name), unchanged")
         }
         let name =
             try wanted ?? console.ask("Name of the administrator", default: "admin") ?? "admin"
-        let chosen = given ?? askForPassword()
+        let exists = administrators.contains { Self.isSame($0, name) }
+        if !exists && users.contains(where: { Self.isSame($0["name"]?.string ?? "", name) }) {
+            throw CommandFailure(
+                sentence: "the user \(name) is not an active administrator: pass another --admin")
+        }
+        // The password may be older than today's rules.
+        if exists, let given, let response = try server.signIn(name, password: given) {
+            try revokeCredential()
+            try adopt(response)
+            return console.report("administrator", "\(name), unchanged")
+        }
+        let chosen = given ?? askForPassword(of: name)
         let password = chosen ?? Self.randomPassword()
-        let login = try server.call(
-            .post, "setup", [("user", .text(name)), ("password", .text(password))])
-        server.token = login["token"]?.string
+        try adopt(
+            server.call(.post, "setup", [("user", .text(name)), ("password", .text(password))]))
         console.report("administrator", name)
         if chosen == nil { console.report("password", password) }
+    }
+
+    private static func isSame(_ a: String, _ b: String) -> Bool {
+        a.lowercased() == b.lowercased()
+    }
+
+    private mutating func adopt(_ response: JSONValue) throws {
+        guard let session = Login(response: response, now: WallClock.system.now()),
+            let user = response["name"]?.string
+        else { throw CommandFailure(sentence: "the server has returned no session") }
+        login = (user, session)
+        server.token = session.token.revealed
+    }
+
+    /// Replaces the link, which allows only one change, with a session of the host.
+    private mutating func continueAsHost() throws {
+        let session = try setup.user.acting { try HostAccess(config).newHostSession() }
+        // To verify the link, the server reads the catalog, which has the session now.
+        _ = try server.call(.get, "setup")
+        try revokeCredential()
+        server.token = session.revealed
     }
 
     /// Returns the stored token if the server accepts it, and otherwise issues a new one.
@@ -67,28 +103,36 @@ struct Accounts {
         return token
     }
 
-    /// Revokes the secret or session with which the accounts were changed.
-    func signOut() throws {
-        let form = "token=" + PercentEncoding.encode(server.token ?? "")
-        _ = try server.send(.post, "/sigyn/api/v1/sign-on/sign-out", body: form)
+    /// Revokes the session of the host. An administrator's session stays, because logq has it.
+    ///
+    /// - Parameter reached: the server, which may have restarted at another address.
+    func finish(on reached: LocalServer) throws {
+        if login == nil { try reached.signOut(server.token ?? "") }
     }
 
+    private func revokeCredential() throws { try server.signOut(server.token ?? "") }
+
     /// Returns nil if one should be generated.
-    private func askForPassword() -> String? {
-        while setup.console.isInteractive {
-            StandardError.print("Choose a password of \(Self.passwordRule); Enter generates one.")
-            let password = PasswordPrompt.readNew()
-            if password.isEmpty { break }
-            if Self.passwordBytes.contains(password.utf8.count) { return password }
+    private func askForPassword(of user: String) -> String? {
+        guard setup.console.isInteractive else { return nil }
+        let length = PasswordPolicy.lengthMin
+        StandardError.print(
+            "Choose a password of \(length) characters or more; Enter generates one.")
+        while case let password = PasswordPrompt.readNew(), !password.isEmpty {
+            guard let problem = PasswordPolicy.problem(with: password, of: user) else {
+                return password
+            }
+            StandardError.print("invalid password: \(problem)")
         }
         return nil
     }
 
-    static func readPassword(from path: String) throws -> String {
+    /// - Parameter isNew: no user can have it yet, so it is validated before anything changes.
+    static func readPassword(from path: String, of user: String, isNew: Bool) throws -> String {
         let text = path == "-" ? PasswordPrompt.readNew() : try TextFile.read(path)
         let password = String(text.prefix { !$0.isNewline })
-        guard passwordBytes.contains(password.utf8.count) else {
-            throw CommandFailure(sentence: "invalid password: expected \(passwordRule)")
+        if isNew, let problem = PasswordPolicy.problem(with: password, of: user) {
+            throw CommandFailure(sentence: "invalid password: \(problem)")
         }
         return password
     }

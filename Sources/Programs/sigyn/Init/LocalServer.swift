@@ -128,6 +128,19 @@ struct LocalServer {
         return text
     }
 
+    /// Returns the response with the session, or nil if the password is not accepted.
+    func signIn(_ user: String, password: String) throws -> JSONValue? {
+        let form =
+            "username=\(PercentEncoding.encode(user))&password=\(PercentEncoding.encode(password))"
+        let response = try respond(.post, "/sigyn/api/v1/sign-on/token", body: form)
+        return response.status == 200 ? try JSONValue(parsing: response.body) : nil
+    }
+
+    func signOut(_ secret: String) throws {
+        let form = "token=" + PercentEncoding.encode(secret)
+        _ = try send(.post, "/sigyn/api/v1/sign-on/sign-out", body: form)
+    }
+
     func accepts(_ token: String) throws -> Bool {
         var server = self
         server.token = token

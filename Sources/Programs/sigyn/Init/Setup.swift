@@ -51,7 +51,9 @@ struct Setup {
     }
 
     func run() throws {
-        let password = try options.passwordFile.map(Accounts.readPassword)
+        let password = try options.passwordFile.map { path in
+            try Accounts.readPassword(from: path, of: options.admin ?? "admin", isNew: isOpen())
+        }
         var running = original.config
         // A server that is started by hand may have its address from a flag.
         if !installation.hasServices, !original.isSet("server.listen"), let listen = options.listen
@@ -65,18 +67,23 @@ struct Setup {
 
         try first.save(for: user)
         let server = try LocalServer.reach(running, of: installation)
-        let token = try populate(server, for: final.config, password: password)
+        let accounts = try populate(server, for: final.config, password: password)
         try extendSandbox(for: final.config)
         try final.save(for: user)
 
         if installation.hasServices {
             try installation.systemctl("restart", "sigyn")
             var restarted = LocalServer(final.config)
-            restarted.token = token
+            restarted.token = accounts.server.token
             try restarted.awaitReady()
             try BackupStep(setup: self).awaitFirst(final.config, from: restarted)
+            try accounts.finish(on: restarted)
         }
         try summarize(final, wasRunning: server.child == nil)
+    }
+
+    private func isOpen() throws -> Bool {
+        try user.acting { try !HostAccess(original.config).isClosed() }
     }
 
     /// Returns the configuration for the time before and after the accounts exist. Until then the
@@ -102,24 +109,22 @@ struct Setup {
         return (first, final)
     }
 
-    /// Creates the accounts and rules, stops a temporary server, and returns logq's token.
+    /// Creates the accounts and rules, and stops a temporary server.
     private func populate(_ server: LocalServer, for config: Config, password: String?) throws
-        -> String
+        -> Accounts
     {
         defer { _ = server.child?.finish() }
         let urls = (LocalServer(original.config).url, LocalServer(config).url)
-        let wasOpen = try user.acting { try !HostAccess(original.config).isClosed() }
+        let wasOpen = try isOpen()
         var accounts = try Accounts(self, config: config, server: server)
         try accounts.ensureAdministrator(password: password)
+        // First, so that a later failure leaves the administrator signed in.
+        try LogqStep(setup: self).run(accounts, urls: urls)
         try AgentStep(setup: self).run(accounts, urls: urls)
-        let token = try LogqStep(setup: self).run(accounts, urls: urls)
-        try accounts.signOut()
         if wasOpen { console.report("other clients", "now need a token: `logq tokens add NAME`") }
-
-        var administered = server
-        administered.token = token
-        if !options.noRules { try installRules(on: administered) }
-        return token
+        if !options.noRules { try installRules(on: accounts.server) }
+        if !installation.hasServices { try accounts.finish(on: server) }
+        return accounts
     }
 
     private func installRules(on server: LocalServer) throws {

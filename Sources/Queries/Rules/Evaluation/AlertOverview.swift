@@ -53,7 +53,10 @@ public struct AlertOverview {
     public mutating func addSelfAlerts(_ alerts: [Alert]) { items += alerts.map { item($0) } }
 
     /// - Parameter readOnlyReason: nil if the caller can change these rules.
-    public mutating func addRules(of group: VisibleGroup, namespace: String, interval: Int64, readOnlyReason: String?) {
+    public mutating func addRules(
+        of group: VisibleGroup, namespace: String, interval: Int64, readOnlyReason: String?,
+        authors: [String: RuleAuthors]
+    ) {
         let run = group.run
         for evaluated in group.rules {
             let rule = evaluated.written
@@ -79,6 +82,9 @@ public struct AlertOverview {
             object.string("lastError", evaluated.lastError)
             if let undecided = evaluated.undecided { object.raw("undecided", undecided.json) }
             if evaluated.isPartial { object.bool("partial", true) }
+            let authors = authors[rule.name] ?? RuleAuthors()
+            if !authors.createdBy.isEmpty { object.string("createdBy", authors.createdBy) }
+            if !authors.changedBy.isEmpty { object.string("changedBy", authors.changedBy) }
             if let readOnlyReason { object.string("readOnly", readOnlyReason) }
             rules.append(object.closed)
         }

@@ -16,7 +16,10 @@ public struct Silence: Sendable {
     public var startsAt: Timestamp
     public var endsAt: Timestamp
     public let comment: String
-    public let createdBy: String
+    /// The client chooses it.
+    public private(set) var createdBy: String
+    /// The authenticated name of that client; empty if it is unknown.
+    public private(set) var author = ""
     /// It applies only to alerts whose source this covers. Nil: a release up to 0.7.0 has stored it without its author's grant.
     public private(set) var grant: ReadGrant? = .all
     /// Its names are no aliases. Releases up to 0.7.0 have set this for some restricted authors.
@@ -41,6 +44,7 @@ public struct Silence: Sendable {
         let json = try Self.parse(Array(text.utf8))
         grouping = json["grouping"]?.integer.map { Int($0) } ?? 1
         hasExactNames = json["exact_names"] == .boolean(true)
+        author = json["author"]?.string ?? ""
         grant = nil
         guard let storedGrant = json["grant"] else { return }
         do {
@@ -117,8 +121,11 @@ public struct Silence: Sendable {
         public let editedID: String?
         private let hasStart: Bool
 
-        public init(json bytes: [UInt8], newID: String, now: Timestamp, author: ReadGrant = .all) throws(Invalid) {
-            silence = try Silence(id: newID, json: bytes, now: now).limited(to: author)
+        public init(json bytes: [UInt8], newID: String, now: Timestamp, author: ReadGrant = .all, named name: String = "") throws(Invalid) {
+            var silence = try Silence(id: newID, json: bytes, now: now).limited(to: author)
+            silence.author = name
+            if silence.createdBy.isEmpty { silence.createdBy = name }
+            self.silence = silence
             if silence.state(at: now) == .expired { throw Invalid(description: "invalid endsAt: expected a time in the future") }
             let json = try Silence.parse(bytes)
             hasStart = json["startsAt"] != nil
@@ -197,6 +204,7 @@ public struct Silence: Sendable {
         object.string("endsAt", LokiAPI.TimeText.rfc3339(endsAt))
         object.string("comment", comment)
         object.string("createdBy", createdBy)
+        if !author.isEmpty { object.string("author", author) }
         if hasEarlierGrouping { object.bool("hasEarlierGrouping", true) }
     }
 

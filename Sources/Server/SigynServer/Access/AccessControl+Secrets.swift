@@ -1,16 +1,24 @@
 import Documents
+import LogModel
 import LokiAPI
+import StoreAdmin
 import TenantData
 
 /// Finds the holder of a password, token, session or link. A name in the credentials file hides the
 /// managed entry of that name.
 extension AccessControl {
-    /// An unknown user's password is checked against it, so that timing does not reveal users.
-    private static let nobody = "$2y$10$" + String(repeating: ".", count: 53)
-
     func user(named name: String) -> Credential? {
         let file = fileCredentials
         return (file.names.contains(name) ? file : accounts?.snapshot.credentials)?.users[name]
+    }
+
+    /// Returns the user of that name, or else the only one whose name differs just in case.
+    func user(typedAs name: String) -> Credential? {
+        if let user = user(named: name) { return user }
+        let lowercase = name.lowercased()
+        let sources = [fileCredentials, accounts?.snapshot.credentials]
+        let users = Set(sources.flatMap { $0?.spellings[lowercase] ?? [] }).compactMap(user(named:))
+        return users.count == 1 ? users[0] : nil
     }
 
     func isManagedUser(_ identity: Identity) -> Bool {
@@ -18,32 +26,50 @@ extension AccessControl {
     }
 
     /// - Throws: ``AccessRefusal``, counted.
-    func signIn(_ name: String, password: String) async throws(AccessRefusal) -> Credential {
+    func signIn(_ name: String, password: String, from client: PasswordClient)
+        async throws(AccessRefusal) -> Credential
+    {
         do throws(AccessRefusal) {
             // The password may just have changed on another node.
             if let accounts, accounts.documents.isShared { try await refresh() }
-            guard let user = try await user(named: name, password: password) else { throw .wrong }
-            return user
+            let attempt = PasswordAttempt(.form, name: name, password: password, client: client)
+            let user = user(typedAs: name)
+            guard try await passwords.check(attempt, against: user), let user else { throw .wrong }
+            return try admit(user)
         } catch { throw counted(error) }
     }
 
     /// - Parameter refreshes: a secret that may be newer than this node's copy of the catalog
     ///   causes a reading.
-    func identity(_ header: AuthorizationHeader, refreshes: Bool) async throws(AccessRefusal)
-        -> Identity?
+    func identity(_ header: AuthorizationHeader, from client: () -> PasswordClient, refreshes: Bool)
+        async throws(AccessRefusal) -> Identity?
     {
-        let before = accounts
-        let known = before?.snapshot.credentials.users
-        if let identity = try await knownIdentity(header) { return identity }
-        let isIssued = IssuedSecret(of: header.secret) != nil
-        let isPassword = header != .bearer(header.secret) && (hasAccounts || mayHaveAccounts)
-        guard refreshes, isIssued || isPassword, before?.documents.isShared != false else {
+        let mayBeOutdated = refreshes && accounts?.documents.isShared != false
+        if let identity = try tokenOrSession(header) { return identity }
+        if mayBeOutdated && IssuedSecret(of: header.secret) != nil {
+            try await refresh()
+            if let identity = try tokenOrSession(header) { return identity }
+        }
+        guard case .basic(let name, let password) = header else {
+            try rejectIfRevoked(header.secret)
             return nil
         }
-        try await refresh()
-        // A wrong password is not hashed twice.
-        guard isIssued || accounts?.snapshot.credentials.users != known else { return nil }
-        return try await knownIdentity(header)
+        var user = user(typedAs: name)
+        // An agent with a revoked token is not guessing passwords.
+        if user == nil { try rejectIfRevoked(password) }
+        let attempt = PasswordAttempt(
+            refreshes ? .header : .recheck, name: name, password: password, client: client())
+        var isRight = try await passwords.check(attempt, against: user)
+        if !isRight && mayBeOutdated && (hasAccounts || mayHaveAccounts) {
+            try await refresh()
+            let checked = exchange(&user, with: self.user(typedAs: name))
+            if user?.secret != checked?.secret {
+                isRight = try await passwords.check(attempt, against: user)
+            }
+        }
+        if isRight, let user { return try admit(user).identity }
+        try rejectIfRevoked(password)
+        return nil
     }
 
     /// Returns nil unless the header has the secret of a setup link or an invitation.
@@ -55,10 +81,24 @@ extension AccessControl {
         }
         // Always, because a command on the host may have replaced it.
         if refreshes { try await refresh() }
-        guard let session = accounts?.session(secret) else { throw .invalidLink }
-        if session.purpose == .setup { return .setupLink }
-        guard let user = owner(of: session) else { throw .invalidLink }
-        return Identity(name: user.name, permissions: [], tenants: .every, method: "invitation")
+        return try holder(ofLink: secret).identity
+    }
+
+    func holder(ofLink secret: String) throws(AccessRefusal) -> (identity: Identity, link: Session)
+    {
+        guard let accounts, let link = accounts.session(secret) else { throw .invalidLink }
+        if link.purpose == .setup { return (.setupLink, link) }
+        let now = clock.now()
+        guard let user = owner(of: link), user.isActive(at: now) else { throw .invalidLink }
+        // Whoever issued the link may have kept it, so it ends with their rights.
+        let all = accounts.snapshot.accounts
+        if let issuer = all[user.name].flatMap({ all[$0.stored.issuer] }), issuer.kind == .user {
+            guard let credential = issuer.credential, credential.isActive(at: now),
+                credential.identity.isAdministrator
+            else { throw .invalidLink }
+        }
+        let method = Identity.invitationMethod
+        return (Identity(name: user.name, permissions: [], tenants: .every, method: method), link)
     }
 
     /// Fails with 503, on which agents keep their lines.
@@ -67,39 +107,45 @@ extension AccessControl {
         guard await accounts.refresh() else { throw .noCatalog }
     }
 
-    private func knownIdentity(_ header: AuthorizationHeader) async throws(AccessRefusal)
-        -> Identity?
-    {
+    private func tokenOrSession(_ header: AuthorizationHeader) throws(AccessRefusal) -> Identity? {
         switch header {
-        case .bearer(let secret): return token(secret)?.identity ?? login(secret)
+        case .bearer(let secret):
+            if let token = token(secret) { return try admit(token).identity }
+            return try login(secret)
         case .basic(let name, let password):
             // Many clients can send only a user name and a password.
             let mayBeToken = fileCredentials.users[name] == nil && !password.isEmpty
-            if mayBeToken, let token = token(password) { return token.identity }
-            return try await user(named: name, password: password)?.identity
+            guard mayBeToken, let token = token(password) else { return nil }
+            return try admit(token).identity
         }
     }
 
-    private func user(named name: String, password: String) async throws(AccessRefusal)
-        -> Credential?
-    {
-        let user = user(named: name)
-        var hash = Self.nobody
-        if case .bcrypt(let stored)? = user?.secret { hash = stored }
-        return try await passwords.isPassword(password, ofBcrypt: hash) ? user : nil
+    /// Takes a credential whose secret the client has proven, and notes the use.
+    private func admit(_ credential: Credential) throws(AccessRefusal) -> Credential {
+        let now = clock.now()
+        guard credential.isActive(at: now) else { throw .inactive(credential) }
+        accounts?.uses.noteUse(of: credential, at: now)
+        return credential
+    }
+
+    private func rejectIfRevoked(_ token: String) throws(AccessRefusal) {
+        let id = Credential.Secret(token: token).id
+        if let use = accounts?.uses[id] { throw .revoked(use.name, secretID: id) }
     }
 
     private func token(_ secret: String) -> Credential? {
         let file = fileCredentials
         if let token = file.token(secret) { return token }
         guard let token = accounts?.snapshot.credentials.token(secret) else { return nil }
-        return file.names.contains(token.name) ? nil : token
+        return file.names.isDisjoint(with: [token.name, token.identity.author]) ? token : nil
     }
 
-    private func login(_ secret: String) -> Identity? {
-        guard let session = accounts?.session(secret), session.purpose == .login else { return nil }
-        var identity = owner(of: session)?.identity
-        identity?.expires = session.expires
+    private func login(_ secret: String) throws(AccessRefusal) -> Identity? {
+        guard let session = accounts?.session(secret) else { return nil }
+        if session.purpose == .host { return .host }
+        guard session.purpose == .login, let user = owner(of: session) else { return nil }
+        var identity = try admit(user).identity
+        identity.expires = min(session.expires, identity.expires ?? .max)
         return identity
     }
 
@@ -109,7 +155,14 @@ extension AccessControl {
 }
 
 extension Identity {
+    fileprivate static let invitationMethod = "invitation"
+
     /// Accepted only by the management routes.
     static let setupLink = Identity(
         name: "setup link", permissions: .all, tenants: .every, method: "setup_link")
+    /// A run of `sigyn init` that signs in no user.
+    static let host = Identity(
+        name: "sigyn init", permissions: .all, tenants: .every, method: "host")
+
+    var holdsLink: Bool { self == .setupLink || method == Self.invitationMethod }
 }

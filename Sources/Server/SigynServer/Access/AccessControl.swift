@@ -15,7 +15,8 @@ final class AccessControl: Sendable {
     private let config: Config.Auth
     private let tenantsNeeded: Bool
     private let log: Logger
-    let passwords = PasswordChecks()
+    let clock: WallClock
+    let passwords: PasswordChecks
     private let file: ReloadedFile<(credentials: Credentials, warnings: [String])>
     private let refused = Mutex<[AccessRefusal.Reason: Int]>([:])
     private let attached = Mutex<Accounts?>(nil)
@@ -24,7 +25,9 @@ final class AccessControl: Sendable {
     private let isClustered: Bool
 
     /// - Throws: ``ConfigError`` when the file cannot be read or is wrong.
-    init(_ config: Config, log: Logger) throws(ConfigError) {
+    init(_ config: Config, clock: WallClock = .system, log: Logger) throws(ConfigError) {
+        self.clock = clock
+        passwords = PasswordChecks(clock: clock)
         self.config = config.auth
         self.log = log
         signOn = try SignOn(config, log: log)
@@ -75,6 +78,7 @@ final class AccessControl: Sendable {
     private func reconcileAccounts(replacing previous: Credentials) {
         guard let accounts else { return }
         let current = fileCredentials
+        accounts.uses.register(current.tokens)
         for name in current.names.intersection(accounts.snapshot.accounts.keys).sorted() {
             log.warning(
                 "the credentials file hides a managed credential of the same name",
@@ -126,12 +130,14 @@ final class AccessControl: Sendable {
     ///
     /// - Parameter refreshes: false for a request that has been admitted before, which never waits for the catalog.
     /// - Throws: ``AccessRefusal``, counted.
-    func identity(of request: RouteRequest, for requirement: Requirement, refreshes: Bool)
-        async throws(AccessRefusal) -> Identity
-    {
+    func identity(
+        of request: RouteRequest, from client: () -> PasswordClient, for requirement: Requirement,
+        refreshes: Bool
+    ) async throws(AccessRefusal) -> Identity {
         if isOpen(requirement) { return isOn ? .anonymous : .trusted }
         do throws(AccessRefusal) {
-            let identity = try await identify(request, for: requirement, refreshes: refreshes)
+            let identity = try await identify(
+                request, from: client, for: requirement, refreshes: refreshes)
             guard identity.permissions.isSuperset(of: requirement.rights ?? []) else {
                 throw .right(
                     identity.name, needs: "\(requirement == .management ? .admin : requirement)")
@@ -146,7 +152,7 @@ final class AccessControl: Sendable {
             case .basic(let user, _)? = request.headers[.authorization].flatMap(
                 AuthorizationHeader.init)
         else { return nil }
-        return self.user(named: user)?.name
+        return self.user(typedAs: user)?.name
     }
 
     /// False while the credentials file cannot be reloaded.
@@ -168,9 +174,10 @@ final class AccessControl: Sendable {
     }
 
     /// Static credentials come first, so that they never depend on the identity provider.
-    private func identify(_ request: RouteRequest, for requirement: Requirement, refreshes: Bool)
-        async throws(AccessRefusal) -> Identity
-    {
+    private func identify(
+        _ request: RouteRequest, from client: () -> PasswordClient, for requirement: Requirement,
+        refreshes: Bool
+    ) async throws(AccessRefusal) -> Identity {
         let authorization = request.headers[.authorization]
         let header = authorization.flatMap(AuthorizationHeader.init)
         if requirement == .management || requirement == .link {
@@ -178,7 +185,8 @@ final class AccessControl: Sendable {
             if requirement == .link { throw .invalidLink }
         }
         if !isOn, try await trusts(header, for: requirement) { return .trusted }
-        if let header, let identity = try await identity(header, refreshes: refreshes) {
+        if let header, let identity = try await identity(header, from: client, refreshes: refreshes)
+        {
             return identity
         }
         if let identity = try await signOn.identity(of: request, needing: requirement.rights) {
@@ -221,6 +229,14 @@ final class AccessControl: Sendable {
         page.counter(
             "sigyn_auth_file_failures_total", "Failed reloads of the credentials file.",
             file.health.failures)
+        let warnings = accounts.map { CredentialWarnings($0, at: clock.now()) }
+        page.gauge(
+            "sigyn_auth_credentials_expiring", "Users, tokens and overlaps that expire soon.",
+            Double(warnings?.expiring.count ?? 0))
+        page.gauge(
+            "sigyn_auth_credentials_rejected",
+            "Expired or revoked credentials with a rejected push in the last 10 minutes.",
+            Double(warnings?.rejected.count ?? 0))
         signOn.write(to: &page)
     }
 }

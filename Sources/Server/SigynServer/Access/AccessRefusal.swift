@@ -1,18 +1,23 @@
 import HTTPServer
 import HTTPTypes
+import LogModel
 import LokiAPI
+import TenantData
 
 /// Why a request may not do what it wants: 401 without a good credential, 403 with one that does not allow it.
 struct AccessRefusal: Error, Equatable {
     /// A fixed word, for the metric.
     enum Reason: String, Sendable, CaseIterable {
-        case missing, malformed, wrong, right, tenant, busy
+        case missing, malformed, wrong, right, tenant, busy, throttled
     }
 
     var reason: Reason
     var error: APIError
     /// The authenticated identity that is refused, for the audit log.
     var name = ""
+    /// The ID of a secret that is right, but has expired or is revoked.
+    var endedSecretID: String?
+    var retryAfterSeconds: Int64?
 
     static let missing = AccessRefusal(
         reason: .missing, error: APIError(401, "authentication required: send a user and password, or a bearer token\n"))
@@ -31,6 +36,27 @@ struct AccessRefusal: Error, Equatable {
         error: APIError(403, "the server has no administrator yet: run `sigyn init` or `sigyn setup-link` on its host\n"))
     static let starting = AccessRefusal(reason: .busy, error: APIError(503, "the server is starting\n"))
     static let noCatalog = AccessRefusal(reason: .busy, error: APIError(503, "cannot verify the credential: the catalog is unavailable\n"))
+
+    /// - Parameter wait: nanoseconds.
+    static func throttled(for wait: Int64) -> AccessRefusal {
+        let seconds = max(1, (wait + .nanosecondsPerSecond - 1) / .nanosecondsPerSecond)
+        let error = APIError(429, "too many wrong passwords: try again in \(plural(Int(seconds), "second"))\n")
+        return AccessRefusal(reason: .throttled, error: error, retryAfterSeconds: seconds)
+    }
+
+    static func revoked(_ name: String, secretID: String) -> AccessRefusal {
+        let error = APIError(401, "the token `\(name)` was revoked or rotated: get a new one from an administrator\n")
+        return AccessRefusal(reason: .wrong, error: error, name: name, endedSecretID: secretID)
+    }
+
+    /// Only the holder of the right secret learns that the credential is disabled or has expired.
+    static func inactive(_ credential: Credential) -> AccessRefusal {
+        if credential.isReplaced { return revoked(credential.name, secretID: credential.secretID) }
+        let kind = credential.identity.method == "token" ? "token" : "account"
+        let end = credential.identity.expires.flatMap { credential.isDisabled ? nil : "expired at \(RFC3339.text($0))" }
+        let error = APIError(401, "the \(kind) `\(credential.name)` \(end ?? "is disabled"): contact an administrator\n")
+        return AccessRefusal(reason: .wrong, error: error, name: credential.name, endedSecretID: credential.secretID)
+    }
 
     static func right(_ name: String, needs right: String) -> AccessRefusal {
         AccessRefusal(reason: .right, error: APIError(403, "the credential `\(name)` needs the `\(right)` permission\n"), name: name)
@@ -63,6 +89,7 @@ extension Reply {
     /// - Parameter isForPage: our page asks for passwords itself; offered Basic, the browser would do so before it.
     init(_ refusal: AccessRefusal, isForPage: Bool = false) {
         self.init(refusal.error)
+        if let seconds = refusal.retryAfterSeconds { headers[.retryAfter] = "\(seconds)" }
         if refusal.error.status == 401 {
             if !isForPage { headers.append(HTTPField(name: .wwwAuthenticate, value: "Basic realm=\"sigyn\", charset=\"UTF-8\"")) }
             headers.append(HTTPField(name: .wwwAuthenticate, value: "Bearer realm=\"sigyn\""))

@@ -1,3 +1,5 @@
+import LogModel
+import ServerSupport
 import TenantData
 
 /// A user or token, of the credentials file or the catalog.
@@ -7,11 +9,35 @@ struct Credential: Sendable, Equatable {
         case bcrypt(String)
         /// SHA-256 of a token, 32 bytes: by HTTP's Bearer, or as the password of Basic.
         case sha256([UInt8])
+
+        init(token: String) { self = .sha256(SecretHash.sha256(Array(token.utf8))) }
+
+        /// The key of its ``SecretUse``.
+        var id: String {
+            switch self {
+            case .bcrypt(let hash): Hex.text(Array(SecretHash.sha256(Array(hash.utf8)).prefix(16)))
+            case .sha256(let digest): Hex.text(Array(SecretHash.sha256(digest).prefix(16)))
+            }
+        }
     }
 
-    var secret: Secret
+    let secret: Secret
+    let secretID: String
     var identity: Identity
+    var isDisabled = false
+    /// A rotation has replaced the secret, which works until the identity expires.
+    var isReplaced = false
+
+    init(secret: Secret, identity: Identity) {
+        self.secret = secret
+        self.identity = identity
+        secretID = secret.id
+    }
 
     /// User of Basic; of a token a name for messages.
     var name: String { identity.name }
+
+    func hasExpired(at now: Timestamp) -> Bool { identity.expires.map { $0 <= now } ?? false }
+
+    func isActive(at now: Timestamp) -> Bool { !isDisabled && !hasExpired(at: now) }
 }

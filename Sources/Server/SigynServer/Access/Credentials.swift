@@ -6,18 +6,22 @@ struct Credentials: Sendable, Equatable {
     private(set) var users: [String: Credential] = [:]
     private(set) var tokens: [Credential] = []
     let names: Set<String>
+    /// The names of the users, by their lowercase form.
+    private(set) var spellings: [String: [String]] = [:]
 
     init(_ all: [Credential] = []) {
         names = Set(all.map(\.name))
         for credential in all {
             switch credential.secret {
-            case .bcrypt: users[credential.name] = credential
+            case .bcrypt:
+                users[credential.name] = credential
+                spellings[credential.name.lowercased(), default: []].append(credential.name)
             case .sha256: tokens.append(credential)
             }
         }
     }
 
-    var count: Int { users.count + tokens.count }
+    var count: Int { names.count }
 
     var all: [Credential] { users.values + tokens }
 

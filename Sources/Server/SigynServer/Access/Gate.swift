@@ -23,7 +23,7 @@ struct Gate: Sendable {
 
     func authenticate(refreshes: Bool = true) async throws(AccessRefusal) -> Identity {
         let requirement = namesAuditLog ? .admin : route.requirement(of: request.method)
-        return try await server.access.identity(of: request, for: requirement, refreshes: refreshes)
+        return try await server.access.identity(of: request, from: { passwordClient }, for: requirement, refreshes: refreshes)
     }
 
     /// - Throws: ``AccessRefusal``, or ``APIError`` for an invalid tenant, policy or limits header.
@@ -32,6 +32,9 @@ struct Gate: Sendable {
         let isManagement = route.requirement(of: request.method) == .management
         let isServerWide = isManagement || !route.access.takesTenants && route.requirement ?? .admin == .admin
         if isServerWide && !identity.isUnrestricted { throw server.access.counted(.serverWide(identity.name)) }
+        // Such a change would not use the link up.
+        let changesReceivers = route.auditEvent(of: request.method) == .receiver
+        if changesReceivers && identity == .setupLink && server.access.isOn { throw server.access.counted(.invalidLink) }
         if namesAuditLog && !route.readsAuditLog { throw server.access.counted(.auditLogIsReadOnly(identity.name)) }
         let coversAllTenants = isServerWide || route.requirement == .metrics
         if coversAllTenants && request.headers.contains(Self.policyHeader) { throw LabelPolicyHeader.serverWide }
@@ -56,8 +59,15 @@ struct Gate: Sendable {
     }
 
     var clientAddress: String {
-        server.proxies.client(peer: Connection.current?.address ?? "", forwardedFor: request.header("X-Forwarded-For"))
+        server.proxies.client(peer: Connection.current?.address ?? "", forwardedFor: forwardedFor)
     }
+
+    var passwordClient: PasswordClient {
+        let peer = Connection.current?.address ?? ""
+        return PasswordClient(address: clientAddress, claimed: server.proxies.claimedClient(peer: peer, forwardedFor: forwardedFor))
+    }
+
+    private var forwardedFor: String? { request.header("X-Forwarded-For") }
 
     /// The tenants that the request names, as far as they are valid; for the record of a refusal.
     var claimedTenants: [String] {

@@ -1,4 +1,6 @@
 import Documents
+import HTTPServer
+import HTTPTypes
 import LogCatalog
 import LogModel
 import LokiAPI
@@ -12,9 +14,13 @@ struct AccountEditor: Sendable {
     /// Nil stands for no entry.
     typealias Edit = @Sendable (StoredCredential?) throws(APIError) -> StoredCredential?
 
-    private static let accountsMax = 1000
-    private static let nameBytesMax = 128
-    private static let passwordBytesMin = 8
+    struct Outcome: Sendable {
+        /// Nil if the entry is removed.
+        var account: Account?
+        /// Not nil if a user is removed or disabled.
+        var departure: Departure?
+    }
+
     private static let attemptsMax = 10
 
     let accounts: Accounts
@@ -25,6 +31,9 @@ struct AccountEditor: Sendable {
     private var access: AccessControl { call.server.access }
 
     init(_ call: Call, _ kind: AccessRecords.Kind, named name: String) throws(APIError) {
+        guard IssuedSecret.masked(name) == name else {
+            throw APIError(400, "invalid name: expected the name of a \(kind), not a secret\n")
+        }
         accounts = try call.ready().accounts
         self.call = call
         self.kind = kind
@@ -33,33 +42,30 @@ struct AccountEditor: Sendable {
 
     /// An entry without hash and grant.
     var blank: StoredCredential {
-        StoredCredential(created: accounts.clock.now(), createdBy: call.scope.identity.name)
+        StoredCredential(created: accounts.clock.now(), createdBy: call.scope.identity.author)
     }
 
     var notFound: APIError { APIError(404, "there is no \(kind) \(quoted: name)\n") }
 
-    /// Returns the hash of a new password, or for nil, that of a random one.
-    static func hash(password: JSONValue?) async throws(APIError) -> String {
-        let sizes = passwordBytesMin...SecretHash.passwordBytesMax
-        let text = password.map { $0.string ?? "" } ?? IssuedSecret.randomText()
-        guard sizes.contains(text.utf8.count), !text.utf8.contains(0) else {
-            let expected = "\(sizes.lowerBound) to \(sizes.upperBound) bytes of text"
-            throw APIError(400, "invalid password: expected \(expected)\n")
+    /// Returns the hash of a new password, or for nil, one that no password has.
+    func hash(password: JSONValue?) async throws(APIError) -> String {
+        guard let password else { return "$2y$10$." + IssuedSecret.randomText() + "...." }
+        let text = password.string ?? ""
+        if let problem = PasswordPolicy.problem(with: text, of: name) {
+            throw APIError(400, "invalid password: \(problem)\n")
         }
         let hash = await Blocking.run { () throws(Never) in SecretHash.bcrypt(text) }.get()
         guard let hash else { throw APIError(500, "libcrypt cannot create a bcrypt hash\n") }
         return hash
     }
 
-    func remove() async throws(APIError) { _ = try await apply { _ in nil } }
-
     /// Changes an existing entry.
-    func update(_ change: @escaping @Sendable (inout StoredCredential) -> Void)
+    func update(_ change: @escaping @Sendable (inout StoredCredential) throws(APIError) -> Void)
         async throws(APIError) -> (account: Account, credential: Credential)
     {
         try await store { existing throws(APIError) in
             guard var stored = existing else { throw notFound }
-            change(&stored)
+            try change(&stored)
             return stored
         }
     }
@@ -68,13 +74,12 @@ struct AccountEditor: Sendable {
     func store(_ edit: @escaping @Sendable (StoredCredential?) throws(APIError) -> StoredCredential)
         async throws(APIError) -> (account: Account, credential: Credential)
     {
-        guard let account = try await apply(edit), let credential = account.credential else {
-            preconditionFailure("only a valid entry is stored")
-        }
+        guard let account = try await apply(edit).account, let credential = account.credential
+        else { preconditionFailure("only a valid entry is stored") }
         return (account, credential)
     }
 
-    private func apply(_ edit: @escaping Edit) async throws(APIError) -> Account? {
+    func apply(_ edit: @escaping Edit) async throws(APIError) -> Outcome {
         let conflict = failure(CatalogError.changedConcurrently.message)
         for _ in 0..<Self.attemptsMax {
             guard await accounts.documents.follow() else {
@@ -91,73 +96,61 @@ struct AccountEditor: Sendable {
         throw conflict
     }
 
-    private func commit(_ edit: Edit) throws(APIError) -> Account? {
-        let all = accounts.snapshot.accounts
-        let old = all[name].flatMap { $0.kind == kind ? $0 : nil }
+    private func commit(_ edit: Edit) throws(APIError) -> Outcome {
+        var ended = try usedLink().map { [$0] } ?? []
+        let snapshot = accounts.snapshot
+        let old = snapshot.accounts[name].flatMap { $0.kind == kind ? $0 : nil }
+        let rules = AccountRules(all: snapshot.accounts, access: access)
         let isInFile = access.fileCredentials.names.contains(name)
-        let readOnly = APIError(
-            409, "\(quoted: name) is defined in auth.credentials_file, so it is read-only here\n")
-        if isInFile && old == nil { throw readOnly }
+        if isInFile && old == nil { throw AccountRules.readOnly(name) }
         let new = try edit(old?.stored).map { Account(kind, name, $0, in: accounts.config) }
         guard let subject = new ?? old else { throw notFound }
-        // An entry that the file shadows can only be removed.
-        if isInFile && new != nil { throw readOnly }
-        if old == nil { try checkAddition(to: all) }
-        if let problem = new?.problem { throw APIError(400, problem + "\n") }
-        if !isInFile { try checkAdministrators(from: old, to: new, among: all) }
+        try rules.check(from: old, to: new, isRecovery: call.scope.identity == .setupLink)
+
         // Equal names may differ in their Unicode normalization.
-        let id = kind.id(of: old?.name ?? name)
-        do { try accounts.commit(new?.stored, id: id) } catch { throw failure(error.message) }
-        if let credential = subject.credential {
-            let change = old == nil ? "added" : new == nil ? "removed" : "changed"
-            let hasNewSecret = old.map { $0.stored.hash != subject.stored.hash } ?? false
-            call.account.describe(
-                AccessGrant(credential), change: change, hasNewSecret: hasNewSecret)
+        var entries: [String: StoredCredential?] = [kind.id(of: old?.name ?? name): new?.stored]
+        var departure: Departure?
+        if kind == .user && new?.stored.isDisabled != false {
+            departure = Departure(of: subject.name, among: Array(snapshot.accounts.values))
         }
-        return new
+        let revoked = departure?.personalTokens.compactMap { snapshot.accounts[$0] } ?? []
+        for token in revoked { entries.updateValue(nil, forKey: token.kind.id(of: token.name)) }
+        // A session that began on another node while the user was being disabled must not return.
+        let wasDisabled = old?.stored.isDisabled == true
+        ended += snapshot.sessions.values.filter {
+            departure?.ends($0) == true || wasDisabled && $0.user == name
+        }
+        do { try accounts.commit(entries, ending: ended) } catch { throw failure(error.message) }
+        audit(from: old, to: new, revoking: revoked)
+        return Outcome(account: new, departure: departure)
     }
 
-    private func checkAddition(to all: [String: Account]) throws(APIError) {
-        let invisible: [Unicode.GeneralCategory] = [
-            .control, .format, .lineSeparator, .paragraphSeparator,
-        ]
-        let isPlain = name.unicodeScalars.allSatisfy {
-            $0 != "/" && !invisible.contains($0.properties.generalCategory)
-        }
-        guard isPlain, name.utf8.count <= Self.nameBytesMax, name == name.trimmingSpaces(),
-            !["", ".", ".."].contains(name)
-        else {
-            let rule = "without slashes, control characters or surrounding spaces"
-            throw APIError(400, "invalid name: expected 1 to \(Self.nameBytesMax) bytes \(rule)\n")
-        }
-        if let other = all[name] {
-            throw APIError(409, "a \(other.kind) \(quoted: name) already exists\n")
-        }
-        guard all.count < Self.accountsMax else {
-            throw APIError(409, "the maximum of \(Self.accountsMax) users and tokens is reached\n")
+    /// Returns the link that authorizes the request. It is verified and ended under the same lock
+    /// and in the same commit as the change, so that it works once.
+    private func usedLink() throws(APIError) -> Session? {
+        guard call.scope.identity.holdsLink else { return nil }
+        let header = call.request.headers[.authorization].flatMap(AuthorizationHeader.init)
+        do { return try access.holder(ofLink: header?.secret ?? "").link } catch {
+            throw error.error
         }
     }
 
-    private func checkAdministrators(
-        from old: Account?, to new: Account?, among all: [String: Account]
-    ) throws(APIError) {
-        let isAdministrator = new?.credential?.identity.isAdministrator == true
-        if !access.isOn && !isAdministrator {
-            throw APIError(409, "create the first administrator first: open the setup link\n")
+    private func audit(from old: Account?, to new: Account?, revoking revoked: [Account]) {
+        for token in revoked.compactMap(\.credential) {
+            var record = AuditRecord(.credential, at: call.gate)
+            record.identity = call.scope.identity
+            record.describe(AccessGrant(token), change: "removed", hasNewSecret: false)
+            call.server.audit.add(record)
         }
-        // The setup link is the way back, so it may reset anyone.
-        let isRecovery = isAdministrator && call.scope.identity == .setupLink
-        let isStillInvited = isAdministrator && old?.stored.isInvited == true
-        if isRecovery || isStillInvited || new?.isActiveAdministrator == true { return }
-        guard old?.credential?.identity.isAdministrator == true else { return }
-        let excluded = access.fileCredentials.names.union([name])
-        let hasOther = all.values.contains {
-            $0.isActiveAdministrator && !excluded.contains($0.name)
+        guard let credential = (new ?? old)?.credential else { return }
+        var change = old == nil ? "added" : "removed"
+        var hasNewSecret = false
+        if let old = old?.stored, let new = new?.stored {
+            let switched = new.isDisabled ? "disabled" : "enabled"
+            change = old.isDisabled == new.isDisabled ? "changed" : switched
+            hasNewSecret = old.hash != new.hash
         }
-        guard hasOther || access.grants.contains(where: \.identity.isAdministrator) else {
-            throw APIError(
-                409, "\(quoted: name) is the last administrator: add another one first\n")
-        }
+        call.account.describe(AccessGrant(credential), change: change, hasNewSecret: hasNewSecret)
     }
 
     private func failure(_ cause: String) -> APIError {

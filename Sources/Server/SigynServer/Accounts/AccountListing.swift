@@ -2,14 +2,21 @@ import LogModel
 import LokiAPI
 import ServerConfig
 import StoreAdmin
+import TenantData
 
 /// Describes the users and tokens of the file and the catalog, without their hashes.
 struct AccountListing {
     private let file: Credentials
     private let accounts: [String: Account]
+    private let tokens: [Account]
     /// By user.
     private let logins: [String: [Session]]
+    /// By the secret's ID.
+    private let uses: [String: SecretUse]
+    /// The last rejected push, by name.
+    private let rejections: [String: Timestamp]
     private let tenantsNeeded: Bool
+    private let now: Timestamp
 
     init(_ call: Call) throws(APIError) {
         let services = try call.ready()
@@ -18,8 +25,12 @@ struct AccountListing {
         let current = snapshot.sessions.values.filter { $0.purpose == .login && $0.expires > now }
         file = call.server.access.fileCredentials
         accounts = snapshot.accounts
+        tokens = accounts.values.filter { $0.kind == .token }
         logins = Dictionary(grouping: current, by: \.user)
+        uses = services.accounts.uses.all
+        rejections = Dictionary(uses.values.map { ($0.name, $0.rejected) }, uniquingKeysWith: max)
         tenantsNeeded = services.config.authEnabled
+        self.now = now
     }
 
     /// Sorted by name.
@@ -28,6 +39,8 @@ struct AccountListing {
             var members = head(credential.name, source: "file")
             members += Grant.members(of: credential.identity, tenantsNeeded: tenantsNeeded)
             if kind == .user { members += state(of: credential, isInvited: false) }
+            members += time("last_used", lastUse(of: [credential]))
+            members += time("last_rejected", rejections[credential.name])
             return (credential.name, members)
         }
         entries += accounts.values.filter { $0.kind == kind }.map { ($0.name, members(of: $0)) }
@@ -45,14 +58,45 @@ struct AccountListing {
         }
         if account.kind == .user {
             members += state(of: account.credential, isInvited: stored.isInvited)
+            members.append(("disabled", .boolean(stored.isDisabled)))
+            members += Departure(of: account.name, among: tokens).tokenMembers
+        } else {
+            members += ownerAndRotation(of: account)
         }
         members.append(("created", .text(RFC3339.shortestText(stored.created))))
         members.append(("created_by", .text(stored.createdBy)))
+        let secrets = account.credentials(among: accounts)
+        members += time("last_used", lastUse(of: secrets))
+        let rejected = rejections[account.name].flatMap { $0 > stored.created ? $0 : nil }
+        members += time("last_rejected", rejected)
+        members += time("expires", stored.expires)
+        members.append(("expired", .boolean(secrets.first?.hasExpired(at: now) == true)))
+        members.append(("revision", .text(stored.revision)))
         let shadowed = "auth.credentials_file has an entry of the same name, which applies instead"
         if let problem = file.names.contains(account.name) ? shadowed : account.problem {
             members.append(("problem", .text(problem)))
         }
         return members
+    }
+
+    private func ownerAndRotation(of token: Account) -> Grant.Members {
+        var members: Grant.Members = token.stored.owner.map { [("owner", .text($0))] } ?? []
+        guard let rotated = token.stored.renewed else { return members }
+        members += time("rotated", rotated) + [("rotated_by", .text(token.stored.issuer))]
+        let working = token.replaced.filter { !$0.hasExpired(at: now) }
+        members += time("overlap_until", working.compactMap(\.identity.expires).max())
+        let used = lastUse(of: working).flatMap { $0 > rotated ? $0 : nil }
+        return members + time("overlap_last_used", used)
+    }
+
+    private func lastUse(of secrets: [Credential]) -> Timestamp? {
+        secrets.compactMap { uses[$0.secretID]?.used }.max()
+    }
+
+    /// Returns no member for nil or 0.
+    private func time(_ name: String, _ time: Timestamp?) -> Grant.Members {
+        guard let time, time > 0 else { return [] }
+        return [(name, .text(RFC3339.text(time)))]
     }
 
     private func head(_ name: String, source: String) -> Grant.Members {

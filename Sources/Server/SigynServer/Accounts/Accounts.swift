@@ -34,6 +34,7 @@ final class Accounts: Sendable {
     let documents: DocumentStore
     let config: Config
     let clock: WallClock
+    let uses: SecretUses
     private let log: Logger
     private let credentials: DocumentTable<StoredCredential>
     private let sessions: DocumentTable<Session>
@@ -48,6 +49,7 @@ final class Accounts: Sendable {
         self.log = log
         credentials = DocumentTable(kind: .credential, store: documents, log: log)
         sessions = DocumentTable(kind: .session, store: documents, log: log)
+        uses = SecretUses(documents: documents, clock: clock, log: log)
         documents.subscribe { [weak self] _ in self?.publish() }
     }
 
@@ -90,14 +92,20 @@ final class Accounts: Sendable {
 
     // MARK: Changes
 
-    /// Stores or removes an entry. It must run in ``DocumentStore/exclusively(_:)``.
+    /// Stores and removes entries, by their IDs, and ends sessions in the same commit. It must run
+    /// in ``DocumentStore/exclusively(_:)``.
     ///
     /// - Throws: `changedConcurrently` if another node has changed any entry since the last reading.
-    func commit(_ stored: StoredCredential?, id: String) throws(CatalogError) {
-        let key = DocumentKey("", id)
+    func commit(_ entries: [String: StoredCredential?], ending ended: [Session] = [])
+        throws(CatalogError)
+    {
         var values = [Self.revision: StoredCredential(hash: IssuedSecret.randomText())]
-        values[key] = stored
-        try credentials.commit(values, removing: [key], isConditional: true)
+        for (id, stored) in entries { values[DocumentKey("", id)] = stored }
+        var batch = DocumentBatch()
+        let keys = entries.keys.map { DocumentKey("", $0) }
+        credentials.stage(values, removing: keys, isConditional: true, in: &batch)
+        sessions.stage([:], removing: ended.map(\.key), in: &batch)
+        try documents.commit(batch)
         publish()
     }
 
@@ -106,7 +114,7 @@ final class Accounts: Sendable {
         if isClosed { return }
         log.error("the catalog has no users or tokens: run `sigyn setup-link`")
         do {
-            try documents.exclusively { try commit(StoredCredential(), id: Self.revision.id) }
+            try documents.exclusively { try commit([Self.revision.id: StoredCredential()]) }
         } catch { reportMarkerFailure(error) }
     }
 
@@ -162,7 +170,9 @@ final class Accounts: Sendable {
                 next.accounts[name] = known?.stored == stored ? known : load(kind, name, stored)
             }
         }
-        next.credentials = Credentials(next.accounts.values.compactMap(\.credential))
+        let all = next.accounts
+        next.credentials = Credentials(all.values.flatMap { $0.credentials(among: all) })
+        uses.register(next.credentials.tokens)
         for session in sessions.values(of: "") { next.sessions[session.digest] = session }
         state.withLock { [next] in $0 = next }
         if next.isClosed && !before.isClosed { writeMarkers() }

@@ -3,6 +3,7 @@ import HTTPTypes
 import LogModel
 import LokiAPI
 import NIOCore
+import TenantData
 
 extension Call {
     private static let accountBytesMax = 8 << 10
@@ -20,6 +21,24 @@ extension Call {
             names.count == Set(names).intersection(keys).count
         else { throw invalid }
         return json
+    }
+
+    /// Returns the entry as the listing has it.
+    ///
+    /// - Parameter secret: a new token or invitation, which no other response has.
+    func reply(about account: Account, adding secret: Grant.Members = [], warnings: [String] = [])
+        throws(APIError) -> Reply
+    {
+        var warnings = warnings
+        let applying = account.credentials(among: try ready().accounts.snapshot.accounts).first
+        if let owner = account.stored.owner, var identity = applying?.identity {
+            identity.expires = account.stored.expires
+            if identity != account.credential?.identity {
+                warnings.append("the token allows only what its owner \(owner) may do too")
+            }
+        }
+        let members = try AccountListing(self).members(of: account)
+        return .uncached(members + secret + [("warnings", Grant.texts(warnings))])
     }
 
     /// What a first credential would do to the server's clients.

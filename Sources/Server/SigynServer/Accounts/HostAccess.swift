@@ -45,8 +45,17 @@ public struct HostAccess {
 
     /// Stores a new setup link in place of the last one, and returns its secret.
     public func newSetupSecret() throws -> Secret {
-        let secret = IssuedSecret.link.generate()
-        let session = Session(.setup, secret: secret, of: nil, now: clock.now())
+        try store(IssuedSecret.link.generate(), .setup)
+    }
+
+    /// Stores an administrator's session of one hour that belongs to no user, and returns its
+    /// secret. A single node sees it when it next verifies a link.
+    public func newHostSession() throws -> Secret {
+        try store(IssuedSecret.session.generate(), .host)
+    }
+
+    private func store(_ secret: Secret, _ purpose: Session.Purpose) throws -> Secret {
+        let session = Session(purpose, secret: secret, of: nil, now: clock.now())
         let key = CatalogRecord.Key(.session, tenant: "", id: session.key.id)
         try StoreAdmin.store(CatalogRecord(key: key, body: session.stored), in: config)
         return secret

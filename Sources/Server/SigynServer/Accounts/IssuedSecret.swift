@@ -22,6 +22,12 @@ enum IssuedSecret: String, CaseIterable {
 
     static func digest(_ text: String) -> String { Hex.text(SecretHash.sha256(Array(text.utf8))) }
 
+    /// Returns the text without the random part of any secret in it.
+    static func masked(_ text: String) -> String {
+        guard text.utf8.contains(UInt8(ascii: "_")), text.contains("sigyn_") else { return text }
+        return text.replacing(/(sigyn_(?:token|session|link)_)[0-9a-f]{8,}/) { $0.1 + Secret.mask }
+    }
+
     /// Returns the end of a link's URL. Browsers send a fragment to no server.
     static func fragment(_ link: Secret) -> String { "#setup=" + link.revealed }
 }

@@ -32,13 +32,18 @@ enum PasswordRoutes {
             throw APIError(404, "cannot sign in: the server has no authentication\n")
         }
         let user: Credential
-        do { user = try await access.signIn(name, password: form["password"] ?? "") } catch {
+        do throws(AccessRefusal) {
+            let client = call.gate.passwordClient
+            user = try await access.signIn(name, password: form["password"] ?? "", from: client)
+        } catch {
+            var refusal = error
+            refusal.error = error.failedSignIn
             var record = AuditRecord(.refusal, at: call.gate)
-            record.claimedIdentity = access.user(named: name)?.name ?? ""
-            record.status = error.failedSignIn.status
-            record.reason = error.reason.rawValue
+            record.claimedIdentity = access.user(typedAs: name)?.name ?? ""
+            record.status = refusal.error.status
+            record.reason = refusal.reason.rawValue
             call.server.audit.add(record)
-            throw error.failedSignIn
+            return Reply(refusal)
         }
         let reply = Reply.uncached(try await login(of: user, call))
         audit(user.identity, call)
@@ -84,19 +89,31 @@ enum PasswordRoutes {
         guard call.scope.identity == .setupLink else {
             return try await setOwnPassword(request, call)
         }
-        let editor = try AccountEditor(call, .user, named: request["user"]?.string ?? "")
-        let warnings = call.closingWarnings
-        let hash = try await AccountEditor.hash(password: request["password"])
-        let (account, user) = try await editor.store { existing in
+        let typed = request["user"]?.string ?? ""
+        let name = call.server.access.user(typedAs: typed)?.name ?? typed
+        let editor = try AccountEditor(call, .user, named: name)
+        var warnings = call.closingWarnings
+        let hash = try await editor.hash(password: request["password"])
+        let now = editor.accounts.clock.now()
+        let (account, user) = try await editor.store { existing throws(APIError) in
             var stored = existing ?? editor.blank
+            if existing == nil {
+                stored.grant = .members(Grant.administrator)
+            } else {
+                try UserRoutes.requireActive(stored, named: name, at: now)
+                stored.renewed = now
+                stored.renewedBy = call.scope.identity.author
+            }
             stored.hash = hash
-            stored.grant = .members(Grant.administrator)
             stored.isInvited = request["password"] == nil
             return stored
         }
-        let members = try await login(of: user, call) + invitation(of: account, call)
-        // Last, so that the link can be used again after a failure.
-        try await editor.accounts.endSessions { $0.purpose == .setup }
+        if !account.isAdministrator {
+            warnings.append(
+                "the password of \(name) is reset, and their rights are unchanged: \(name) is not "
+                    + "an administrator. To create one, give a new name to a new setup link")
+        }
+        let members = try await loginAfterChange(of: user, call) + invitation(of: account, call)
         return .uncached(members + [("warnings", Grant.texts(warnings))])
     }
 
@@ -109,22 +126,32 @@ enum PasswordRoutes {
             throw APIError(409, "cannot change the password of this credential: \(remedy)\n")
         }
         let current = request["current_password"]?.string ?? ""
-        do { _ = try await call.server.access.signIn(identity.name, password: current) } catch {
-            throw error == .wrong ? APIError(400, "the current password is wrong\n") : error.error
+        // Strangers at the same address must not keep a signed-in user from changing it.
+        let client = PasswordClient(address: "a signed-in client")
+        do throws(AccessRefusal) {
+            _ = try await call.server.access.signIn(identity.name, password: current, from: client)
+        } catch {
+            if error == .wrong { throw APIError(400, "the current password is wrong\n") }
+            return Reply(error)
         }
         return try await setOwnPassword(request, call)
     }
 
     /// The new hash ends the user's sessions and invitations.
     private static func setOwnPassword(_ request: JSONValue, _ call: Call) async throws -> Reply {
-        let hash = try await AccountEditor.hash(password: request["password"] ?? .null)
         let editor = try AccountEditor(call, .user, named: call.scope.identity.name)
+        let hash = try await editor.hash(password: request["password"] ?? .null)
         let (_, user) = try await editor.update { stored in
             stored.hash = hash
             stored.isInvited = false
         }
-        do { return .uncached(try await login(of: user, call) + [("warnings", .array([]))]) } catch
-        {
+        return .uncached(try await loginAfterChange(of: user, call) + [("warnings", .array([]))])
+    }
+
+    private static func loginAfterChange(of user: Credential, _ call: Call) async throws(APIError)
+        -> Grant.Members
+    {
+        do { return try await login(of: user, call) } catch {
             throw APIError(error.status, "the password is changed, but " + error.message)
         }
     }
@@ -145,7 +172,9 @@ enum PasswordRoutes {
     private static func login(of user: Credential, _ call: Call) async throws(APIError)
         -> Grant.Members
     {
-        let secret = try await call.ready().accounts.startSession(.login, of: user)
+        let accounts = try call.ready().accounts
+        let secret = try await accounts.startSession(.login, of: user)
+        accounts.uses.noteUse(of: user, at: accounts.clock.now())
         let seconds = Session.Purpose.login.lifetime / .nanosecondsPerSecond
         return [
             ("token", .text(secret.revealed)), ("expiresSeconds", .number("\(seconds)")),

@@ -1,23 +1,25 @@
 import Documents
 import LogModel
 
-/// A password login, an invitation or the setup link (docs/format/credentials.md).
+/// A password login, an invitation, the setup link or a run of `sigyn init`
+/// (docs/format/credentials.md).
 struct Session: Document {
     enum Purpose: String {
-        case login, invitation, setup
+        case login, invitation, setup, host
 
         var lifetime: Int64 {
             switch self {
             case .login: 30 * UTCDay.nanoseconds
             case .invitation: 7 * UTCDay.nanoseconds
             case .setup: UTCDay.nanoseconds
+            case .host: UTCDay.nanoseconds / 24
             }
         }
     }
 
     let purpose: Purpose
     let digest: String
-    /// Empty for the setup link.
+    /// Empty for the setup link and the host.
     let user: String
     /// The digest of the user's password hash, so that a new password ends the session.
     let binding: String

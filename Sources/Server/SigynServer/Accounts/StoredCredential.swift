@@ -1,23 +1,61 @@
 import Documents
+import LogCatalog
 import LogModel
 import ServerConfig
 import StoreAdmin
+import TenantData
 
 /// A user or token in the catalog (docs/format/credentials.md).
 struct StoredCredential: Document, Equatable {
+    /// A token's secret that a rotation has replaced, and that still works until `until`.
+    struct Replaced: Equatable {
+        var hash: String
+        var until: Timestamp
+    }
+
     /// bcrypt of a password, or SHA-256 of a token.
     var hash = ""
     var grant = JSONValue.members([])
-    /// The user has not chosen a password yet, and `hash` is that of a random one.
+    /// The user has not chosen a password yet, and no password has that `hash`.
     var isInvited = false
     var created: Timestamp = 0
     var createdBy = ""
+    /// The last rotation of a token, or reset of a password.
+    var renewed: Timestamp?
+    var renewedBy: String?
+    var replaced: [Replaced] = []
+    var expires: Timestamp?
+    var isDisabled = false
+    /// The user of a personal token.
+    var owner: String?
+
+    /// Release 0.7.0 would ignore these members, and so allow too much.
+    var version: Int { expires != nil || isDisabled || owner != nil ? 2 : 1 }
+
+    /// The identity that has seen the current token or invitation.
+    var issuer: String { renewedBy ?? createdBy }
+
+    /// Changes with everything that an edit may have been based on.
+    var revision: String {
+        let rights = StoredCredential(
+            grant: grant, created: created, expires: expires, isDisabled: isDisabled, owner: owner)
+        return String(IssuedSecret.digest(rights.stored).prefix(16))
+    }
 
     var stored: String {
-        JSONValue.members([
-            ("hash", .text(hash)), ("grant", grant), ("invited", .boolean(isInvited)),
-            ("created", .number("\(created)")), ("created_by", .text(createdBy)),
-        ]).text
+        var json = JSONMembers()
+        json.set("hash", .text(hash))
+        json.set("grant", grant)
+        json.set("invited", .boolean(isInvited))
+        json.set("created", created)
+        json.set("created_by", .text(createdBy))
+        if let renewed { json.set("renewed", renewed) }
+        if let renewedBy { json.set("renewed_by", .text(renewedBy)) }
+        json.set("replaced", replaced.map { .array([.text($0.hash), .number("\($0.until)")]) })
+        if let expires { json.set("expires", expires) }
+        if isDisabled { json.set("disabled", .boolean(true)) }
+        if let owner { json.set("owner", .text(owner)) }
+        return json.value.text
     }
 
     /// Reads it as an entry of the credentials file, so that both have one validation.
@@ -28,7 +66,11 @@ struct StoredCredential: Document, Equatable {
         let login: Grant.Members = [(kind.rawValue, .text(name)), (hashKey, .text(hash))]
         let entry = JSONValue.members(login + (grant.object ?? []))
         let node = try ConfigNode(parsing: entry.text, file: "", example: "{}", hasSecrets: true)
-        return try CredentialsFile.credential(node, tenantsNeeded: tenantsNeeded)
+        var credential = try CredentialsFile.credential(node, tenantsNeeded: tenantsNeeded)
+        credential.identity.expires = expires
+        credential.identity.owner = owner
+        credential.isDisabled = isDisabled
+        return credential
     }
 }
 
@@ -39,31 +81,14 @@ extension StoredCredential {
         self.init(
             hash: json["hash"]?.string ?? "", grant: json["grant"] ?? .members([]),
             isInvited: json["invited"] == .boolean(true), created: json["created"]?.integer ?? 0,
-            createdBy: json["created_by"]?.string ?? "")
-    }
-}
-
-/// A stored credential, and what it means under this node's configuration.
-struct Account: Sendable {
-    let kind: AccessRecords.Kind
-    let name: String
-    let stored: StoredCredential
-    /// Nil if there is a problem.
-    private(set) var credential: Credential?
-    private(set) var problem: String?
-
-    init(_ kind: AccessRecords.Kind, _ name: String, _ stored: StoredCredential, in config: Config)
-    {
-        self.kind = kind
-        self.name = name
-        self.stored = stored
-        do {
-            credential = try stored.credential(kind, named: name, tenantsNeeded: config.authEnabled)
-        } catch { problem = error.problem }
-    }
-
-    /// An invitation may never be accepted, so it does not count.
-    var isActiveAdministrator: Bool {
-        credential?.identity.isAdministrator == true && !stored.isInvited
+            createdBy: json["created_by"]?.string ?? "", renewed: json["renewed"]?.integer,
+            renewedBy: json["renewed_by"]?.string)
+        replaced = (json["replaced"]?.array ?? []).map {
+            Replaced(hash: $0[0]?.string ?? "", until: $0[1]?.integer ?? 0)
+        }
+        // An invalid restriction must not read as an absent one.
+        expires = json["expires"].map { $0.integer ?? 0 }
+        isDisabled = json["disabled"] != nil
+        owner = json["owner"].map { $0.string ?? "" }
     }
 }

@@ -73,7 +73,7 @@ struct AuditRecord: Sendable {
         self.event = event
         route = gate.route.path
         method = gate.request.method.rawValue
-        path = gate.request.path
+        path = gate.auditedPath
         address = gate.clientAddress
         claims = ClientClaims(gate.request)
     }
@@ -118,7 +118,7 @@ struct AuditRecord: Sendable {
     func json(redactsFilters: Bool) -> [UInt8] {
         var object = JSONObject(escaping: .minimal)
         func add(_ key: String, _ text: String?, max: Int = Self.fieldMax) {
-            guard let text, !text.isEmpty else { return }
+            guard let text = text.map(IssuedSecret.masked), !text.isEmpty else { return }
             object.string(key, text.utf8.count <= max ? text : String(text.unicodeScalars.prefix(max)))
         }
         object.int("v", Self.version)
@@ -127,6 +127,7 @@ struct AuditRecord: Sendable {
         add("identity", name)
         add("auth", identity?.method)
         add("subject", identity?.subject)
+        add("identity_owner", identity?.owner)
         add("address", address)
         add("claimed_identity", claimedIdentity)
         add("claimed_user", claims.user)
@@ -160,6 +161,8 @@ struct AuditRecord: Sendable {
         if let (subject, change) = grant {
             add("object", subject.key.name, max: Self.queryMax)
             add("change", change)
+            add("owner", subject.identity.owner)
+            add("expires", subject.identity.expires.map { RFC3339.text($0) })
             add("rights", Rights.words.filter { subject.identity.permissions.isSuperset(of: $0.rights) }.map(\.word).joined(separator: ","))
             add("max_query_lookback", subject.identity.lookback > 0 ? DurationText.prometheus(subject.identity.lookback) : nil)
         }
@@ -168,6 +171,18 @@ struct AuditRecord: Sendable {
         add("reason", reason)
         if event == .refusal || event == .dropped { object.int("count", count) }
         return object.closed
+    }
+}
+
+extension Gate {
+    /// The request's path. A name that no user or token has may be a secret that was pasted in its place, so it is masked.
+    fileprivate var auditedPath: String {
+        guard route.auditEvent(of: .post) == .credential, let index = route.parts.firstIndex(of: "*") else { return request.path }
+        let creates = request.method == .post && index == route.parts.count - 1
+        let name = (try? request.pathParts()).flatMap(route.match)?.first ?? ""
+        let exists = server.access.fileCredentials.names.contains(name) || server.access.accounts?.snapshot.accounts[name] != nil
+        let isSecret = server.access.accounts?.uses[Credential.Secret(token: name).id] != nil
+        return exists || creates && !isSecret ? request.path : route.path.replacing("*", with: Secret.mask)
     }
 }
 

@@ -24,6 +24,13 @@ struct TrustedProxies: Sendable {
         return String(client)
     }
 
+    /// Returns the address that a peer has appended to `X-Forwarded-For`, although it is not a trusted proxy.
+    func claimedClient(peer: String, forwardedFor header: String?) -> String? {
+        guard !isTrusted(Self.unmapped(peer[...])), let hop = header?.split(separator: ",").last else { return nil }
+        let address = Self.unmapped(Self.withoutPort(hop.trimmingSpaces()))
+        return IPAddress(parsing: address.utf8) == nil ? nil : String(address)
+    }
+
     private func isTrusted(_ text: Substring) -> Bool {
         guard !networks.isEmpty, let address = IPAddress(parsing: text.utf8) else { return false }
         return networks.contains { $0.contains(address) }

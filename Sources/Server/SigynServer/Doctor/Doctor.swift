@@ -50,6 +50,7 @@ public struct Doctor {
         guard let state = store.state else { return }
         findings += SenderDiagnosis(loaded: loaded, state: state, now: clock.now()).findings
         findings += RuleDiagnosis(config: config, state: state).findings
+        findings += CredentialDiagnosis(config: config, state: state).findings
         findings += ProductionDiagnosis(config: config, state: state, clock: clock).findings
     }
 

@@ -204,9 +204,17 @@ extension HealthAlert {
             "increase(sigyn_oidc_userinfo_failures_total[10m]) > 0",
             "The UserInfo endpoint fails, so users lose roles or get 503."),
         HealthAlert(
-            "SigynPasswordGuessing", .warning, .noLoss,
-            #"increase(sigyn_auth_refused_total{reason="wrong"}[10m]) > 10"#,
+            "SigynPasswordGuessing", .warning, .check(\.passwordGuessing),
+            #"increase(sigyn_auth_refused_total{reason=~"wrong|throttled"}[10m]) > 10"#,
             "Many requests have a wrong password or token."),
+        HealthAlert(
+            "SigynTokenRejected", .warning, .ofCredentials(\.rejectedCredentials),
+            "max by (job) (sigyn_auth_credentials_rejected) > 0",
+            "Pushes with an expired or revoked credential are rejected; Admin names it."),
+        HealthAlert(
+            "SigynCredentialExpiring", .warning, .ofCredentials(\.expiringCredentials),
+            "max by (job) (sigyn_auth_credentials_expiring) > 0",
+            "A user, a token or an old secret that is still in use expires soon."),
         HealthAlert(
             "SigynPermissionDenied", .warning, .noLoss,
             #"increase(sigyn_auth_refused_total{reason=~"right|tenant"}[10m]) > 0"#,

@@ -30,6 +30,8 @@ public struct HealthAlert: Sendable {
         case destruction
         /// One for each agent or source.
         case ofAgents(any KeyPath<HealthReading, [HealthReading.AgentFinding]> & Sendable)
+        /// One for each user or token, with its summary.
+        case ofCredentials(any KeyPath<HealthReading, [String: String]> & Sendable)
         /// The ruler raises it, with this name.
         case ruler(String)
 
@@ -68,7 +70,7 @@ public struct HealthAlert: Sendable {
     /// The `alertname` of its self-alert.
     var selfAlertName: String? {
         switch selfAlert {
-        case .check, .storage, .file, .destruction, .ofAgents: name
+        case .check, .storage, .file, .destruction, .ofAgents, .ofCredentials: name
         case .released(_, let released), .ofTenants(_, let released): released ?? name
         case .ruler(let released): released
         case .heartbeat, .covered, .alertsPage, .noLoss: nil
@@ -113,6 +115,8 @@ public struct HealthAlert: Sendable {
                 }
             }
         case .ofAgents(let check): return reading.conditions(of: reading[keyPath: check], labels)
+        case .ofCredentials(let check):
+            return reading.conditions(ofCredentials: reading[keyPath: check], labels)
         case .destruction: return reading.pendingDestruction(labels)
         case .ruler, .heartbeat, .covered, .alertsPage, .noLoss: return []
         }

@@ -69,19 +69,18 @@ extension HealthReading {
         let announced = Set(firing.map(\.labels))
         return byTenant.flatMap { tenant, found in
             let tiers = Dictionary(grouping: found.values) { $0.labels.has("failure") }.values
-            return tiers.flatMap { Self.limited($0, announced: announced) }.map {
-                ServerCondition($0, tenant: tenant)
-            }
+            return tiers.flatMap { Self.limited($0, to: Self.agentAlertsMax, announced: announced) }
+                .map { ServerCondition($0, tenant: tenant) }
         }
     }
 
-    private static func limited(
-        _ conditions: [SelfAlertCondition], announced: Set<Labels>
+    static func limited(
+        _ conditions: [SelfAlertCondition], to countMax: Int, announced: Set<Labels>
     ) -> [SelfAlertCondition] {
         // An alert that gave way to another would read as resolved.
         let kept = conditions.filter { announced.contains($0.labels) }
         let new = conditions.filter { !announced.contains($0.labels) }
         return kept
-            + new.sorted { $0.labels < $1.labels }.prefix(max(0, agentAlertsMax - kept.count))
+            + new.sorted { $0.labels < $1.labels }.prefix(max(0, countMax - kept.count))
     }
 }

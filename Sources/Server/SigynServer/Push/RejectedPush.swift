@@ -12,6 +12,8 @@ struct PushOrigin {
     let tenant: String
     /// Nil if the sender is unknown.
     let identity: Identity?
+    /// The credential of a sender that was refused, if it is known.
+    var refusedName = ""
     /// Whether this is the part of the push with internal streams.
     var isInternal = false
 

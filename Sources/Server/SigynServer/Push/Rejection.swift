@@ -36,7 +36,8 @@ extension Rejection.Source {
         func header(_ name: String) -> String { String((origin.request.header(name) ?? "").unicodeScalars.prefix(Self.headerLengthMax)) }
         self.init(
             tenant: origin.tenant, reason: reason?.rawValue ?? "", address: Connection.current?.address ?? "",
-            credential: origin.identity?.name ?? "", forwardedFor: header("X-Forwarded-For"), userAgent: header("User-Agent"))
+            credential: origin.identity?.name ?? origin.refusedName, forwardedFor: header("X-Forwarded-For"),
+            userAgent: header("User-Agent"))
     }
 
     /// The fields that identify the client in the server's log, and `details`. Empty ones are omitted.

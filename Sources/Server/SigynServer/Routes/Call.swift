@@ -93,12 +93,11 @@ struct Call: Sendable {
 
     /// The rules and silences of a tenant that the caller may see.
     func ruleView(_ tenant: String) -> RuleView {
-        if scope.seesAll(of: tenant) {
-            var view = RuleView(tenant, restriction: nil)
-            view.showsServer = scope.mayReadAuditLog
-            return view
-        }
-        return RuleView(tenant, restriction: scope.grant(of: tenant))
+        let seesAll = scope.seesAll(of: tenant)
+        var view = RuleView(tenant, restriction: seesAll ? nil : scope.grant(of: tenant))
+        view.showsServer = seesAll && scope.mayReadAuditLog
+        view.author = scope.identity.author
+        return view
     }
 
     /// Parameters of URL and form; a form's come first, as in Go's ParseForm.

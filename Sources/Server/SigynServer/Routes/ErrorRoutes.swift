@@ -52,7 +52,7 @@ enum ErrorRoutes {
     ) { call in
         guard call.server.loaded.config.ruler.enableAPI else { throw APIError.pageNotFound }
         let silences = try call.ready().ruler.silences
-        let author = call.scope.identity.name
+        let author = call.scope.identity.author
         return try await change(call) { (keys, isSet, view) throws(APIError) in
             guard isSet else { return try silences.unmute(keys, in: view) }
             try silences.mute(keys, by: author, in: view)

@@ -84,6 +84,7 @@ struct RouteTable: Sendable {
             let account = RequestAccount(gate, scope: try gate.scope(of: sender))
             return await account.finishing(await run(gate, names: names, account: account))
         } catch let refusal as AccessRefusal {
+            if route.work == .push { server.access.accounts?.uses.noteRejectedPush(refusal) }
             audit(refusal.error, reason: refusal.reason.rawValue, at: gate, identity: identity, name: refusal.name)
             return Reply(refusal, isForPage: request.header("X-Sigyn-Page") == "1")
         } catch {
@@ -95,7 +96,7 @@ struct RouteTable: Sendable {
 
     /// Records a request that has not passed the gate.
     private func audit(_ error: APIError, reason: String, at gate: Gate, identity: Identity? = nil, name: String = "") {
-        if gate.route.work == .push { recordRejection(error, of: gate.request, identity: identity) }
+        if gate.route.work == .push { recordRejection(error, of: gate.request, identity: identity, name: name) }
         guard server.audit.isOn else { return }
         var record = AuditRecord(.refusal, at: gate)
         record.identity = identity
@@ -108,9 +109,11 @@ struct RouteTable: Sendable {
     }
 
     /// Records a push that has not reached the intake.
-    private func recordRejection(_ error: APIError, of request: RouteRequest, tenant: String = "", identity: Identity? = nil) {
+    private func recordRejection(
+        _ error: APIError, of request: RouteRequest, tenant: String = "", identity: Identity? = nil, name: String = ""
+    ) {
         let recorder = server.services?.intake.rejections ?? RejectionRecorder(metrics: server.metrics, log: server.rejections)
-        recorder.record(error, of: PushOrigin(request: request, tenant: tenant, identity: identity))
+        recorder.record(error, of: PushOrigin(request: request, tenant: tenant, identity: identity, refusedName: name))
     }
 
     /// Runs a route as ``Work`` of its class: no handler can be reached any other way.
@@ -181,7 +184,7 @@ struct RouteTable: Sendable {
         case is CancellationError: return APIError(499, "the request was cancelled by the client")
         default:
             let failure = error as? APIError ?? APIError(500, "\(error)")
-            server.log.error("request failed", metadata: ["path": "\(request.path)", "error": "\(failure.message)"])
+            server.log.error("request failed", metadata: ["path": "\(request.loggedPath)", "error": "\(failure.message)"])
             return failure
         }
     }
@@ -193,7 +196,7 @@ struct RouteTable: Sendable {
         server.metrics.answered(route, method: method, status: Int(reply.status.code), seconds: seconds)
         server.log.debug(
             "request",
-            metadata: ["method": "\(method)", "path": "\(request.path)", "status": "\(reply.status.code)", "seconds": "\(seconds)"])
+            metadata: ["method": "\(method)", "path": "\(request.loggedPath)", "status": "\(reply.status.code)", "seconds": "\(seconds)"])
     }
 
     /// The path without empty, `.` and `..` parts; nil when it has none. A slash at the end stays.
@@ -215,4 +218,8 @@ struct RouteTable: Sendable {
     private static func moved(to location: String) -> Reply {
         Reply(.movedPermanently, headers: [.location: location])
     }
+}
+
+extension RouteRequest {
+    fileprivate var loggedPath: String { IssuedSecret.masked(path) }
 }

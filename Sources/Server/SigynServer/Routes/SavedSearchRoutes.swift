@@ -40,7 +40,7 @@ struct SavedSearchRoutes {
         let view = try view(call)
         let services = try await currentServices(call)
         let body = Array(call.body.readableBytesView)
-        let author = call.scope.identity.name
+        let author = call.scope.identity.author
         let search = try await services.documents.change { () throws(APIError) in try services.searches.set(body, author: author, in: view)
         }
         call.trace.update { facts in

@@ -59,7 +59,7 @@ enum VolumeSettingsRoutes {
             throw APIError(400, "a rule may have at most \(selectorBytesMax) bytes\n")
         }
         let rule = VolumeSettings.Rule(
-            settings: Dictionary(given) { $1 }, author: call.scope.identity.name,
+            settings: Dictionary(given) { $1 }, author: call.scope.identity.author,
             updated: try call.ready().clock.now())
         call.trace.update { facts in
             let words = [form["action"], form["rate"]].compactMap(\.self).joined(separator: " ")
@@ -84,7 +84,7 @@ enum VolumeSettingsRoutes {
         }
         let verb = isRemoval ? "remove" : enabled == "true" ? "switch on" : "switch off"
         call.trace.update { $0.object = "\(verb) ingest rule \(name)" }
-        let author = call.scope.identity.name
+        let author = call.scope.identity.author
         let now = try call.ready().clock.now()
         return try await change(call) { (settings, configured) throws(APIError) in
             guard let index = settings.rules.firstIndex(where: { $0.name == name }) else {

@@ -24,6 +24,8 @@ public struct Identity: Sendable, Equatable {
     /// The maximum age of the entries that it reads, in nanoseconds; 0 is no limit.
     public var lookback: Int64
     public var expires: Timestamp?
+    /// The user to whom a personal token belongs.
+    public var owner: String?
 
     public init(
         name: String, permissions: Rights, tenants: Tenants, streams: StreamPolicy = .all, lookback: Int64 = 0, expires: Timestamp? = nil,
@@ -44,6 +46,20 @@ public struct Identity: Sendable, Equatable {
     public static let anonymous = Identity(name: "", permissions: [], tenants: .every, method: "none")
     /// Rules read all streams of their tenant.
     public static let ruler = Identity(name: "ruler", permissions: .read, tenants: .every, method: "server")
+
+    /// The name under which its rules, dashboards, silences and tokens are recorded.
+    public var author: String { owner ?? name }
+
+    /// Returns the identity with only those rights that the other one has too.
+    public func limited(to other: Identity) -> Identity {
+        var limited = self
+        limited.permissions.formIntersection(other.permissions)
+        if case .only(let names) = other.tenants { limited.tenants = .only(names.filter(tenants.contains)) }
+        limited.streams = streams == other.streams ? streams : streams.narrowed(by: other.streams)
+        limited.lookback = [lookback, other.lookback].filter { $0 > 0 }.min() ?? 0
+        limited.expires = [expires, other.expires].compactMap(\.self).min()
+        return limited
+    }
 
     public func streams(of tenant: String) -> StreamPolicy { tenantStreams[tenant] ?? streams }
 

@@ -81,6 +81,8 @@ import Testing
         "/sigyn/api/v1/sign-on/sign-out": .nothing,
         "/sigyn/api/v1/users": .management, "/sigyn/api/v1/users/*": .management, "/sigyn/api/v1/users/*/reset": .management,
         "/sigyn/api/v1/users/*/sessions": .management, "/sigyn/api/v1/tokens": .management, "/sigyn/api/v1/tokens/*": .management,
+        "/sigyn/api/v1/users/*/disable": .management, "/sigyn/api/v1/users/*/enable": .management,
+        "/sigyn/api/v1/tokens/*/previous": .management,
         "/sigyn/api/v1/tokens/*/rotate": .management, "/sigyn/api/v1/setup": .link, "/sigyn/api/v1/password": .credential,
     ]
 

@@ -48,31 +48,4 @@ import Testing
         #expect(SecretHash.isEqual([1, 2, 3], [1, 2, 3]))
         #expect(!SecretHash.isEqual([1, 2, 3], [1, 2, 4]) && !SecretHash.isEqual([1, 2], [1, 2, 3]) && !SecretHash.isEqual([], []))
     }
-
-    @Test func `a good password is remembered, a wrong one is not`() async throws {
-        let hash = try #require(SecretHash.bcrypt("good", cost: 4))
-        let checks = PasswordChecks()
-        #expect(try await checks.isPassword("good", ofBcrypt: hash))
-        #expect(checks.knownCount == 1)
-        #expect(try await checks.isPassword("good", ofBcrypt: hash))
-        #expect(try await !checks.isPassword("bad", ofBcrypt: hash))
-        #expect(checks.knownCount == 1)
-        // Another hash of the same password is another credential.
-        let other = try #require(SecretHash.bcrypt("good", cost: 4))
-        #expect(try await checks.isPassword("good", ofBcrypt: other))
-        #expect(checks.knownCount == 2)
-    }
-
-    @Test func `what would wait for too long is refused`() async throws {
-        let hash = try #require(SecretHash.bcrypt("good", cost: 6))
-        let checks = PasswordChecks()
-        let outcomes = await withTaskGroup(of: Bool?.self) { group in
-            for guess in 0..<400 { group.addTask { try? await checks.isPassword("guess \(guess)", ofBcrypt: hash) } }
-            return await group.reduce(into: [Bool?]()) { $0.append($1) }
-        }
-        #expect(outcomes.contains { $0 == nil })
-        #expect(!outcomes.contains { $0 == true })
-        // The line is empty again.
-        #expect(try await checks.isPassword("good", ofBcrypt: hash))
-    }
 }

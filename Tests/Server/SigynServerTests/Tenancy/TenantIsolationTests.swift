@@ -85,6 +85,7 @@ import Testing
         "/memberlist", "/", "/ui/*", "/ui/*/*", "/explore", "/sigyn/api/v1/session", "/sigyn/api/v1/sign-on",
         "/sigyn/api/v1/users", "/sigyn/api/v1/users/*", "/sigyn/api/v1/users/*/reset",
         "/sigyn/api/v1/users/*/sessions", "/sigyn/api/v1/tokens", "/sigyn/api/v1/tokens/*",
+        "/sigyn/api/v1/users/*/disable", "/sigyn/api/v1/users/*/enable", "/sigyn/api/v1/tokens/*/previous",
         "/sigyn/api/v1/tokens/*/rotate", "/sigyn/api/v1/setup", "/sigyn/api/v1/password",
         "/sigyn/api/v1/sign-on/authorize", "/sigyn/api/v1/sign-on/device", "/sigyn/api/v1/sign-on/token", "/sigyn/api/v1/sign-on/sign-out",
         "/elasticsearch", "/elasticsearch/", "/elasticsearch/*", "/elasticsearch/*/*", "/elasticsearch/*/*/*",

@@ -1,22 +1,24 @@
 import LogModel
 
 /// The tokens of a user who has signed in.
-struct Login: Equatable {
+public struct Login: Equatable, Sendable {
     private static let marginMax: Int64 = 30 * .nanosecondsPerSecond
     private static let lifetimeSecondsMax: Int64 = 366 * 86_400
 
-    var token: Secret
+    public var token: Secret
     /// Empty if the provider has issued none.
-    var refreshToken: Secret
+    public var refreshToken: Secret
     /// When the token should be refreshed, shortly before it expires.
-    var refreshAt: Timestamp
-    var expires: Timestamp
+    public var refreshAt: Timestamp
+    public var expires: Timestamp
 }
 
 extension Login {
     /// Reads a response of the server's token route. Returns nil if it has no token.
-    init?(response: JSONValue, now: Timestamp) {
-        guard let token = response["token"]?.string, let seconds = response["expiresSeconds"]?.integer else { return nil }
+    public init?(response: JSONValue, now: Timestamp) {
+        guard let token = response["token"]?.string,
+            let seconds = response["expiresSeconds"]?.integer
+        else { return nil }
         let lifetime = min(max(seconds, 0), Self.lifetimeSecondsMax) * .nanosecondsPerSecond
         self.token = Secret(token)
         refreshToken = Secret(response["refreshToken"]?.string ?? "")

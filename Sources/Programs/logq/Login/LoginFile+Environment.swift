@@ -1,0 +1,22 @@
+import APIClient
+import LogModel
+import LogqLines
+
+extension LoginFile {
+    /// Returns nil without a home directory.
+    init?(address: Secret) {
+        let home = Environment.value("HOME").map { $0 + "/.local/state" }
+        guard let state = Environment.value("XDG_STATE_HOME") ?? home else { return nil }
+        self.init(address: address, state: state)
+    }
+
+    func read() throws(LokiClientError) -> Login? {
+        try read { StandardError.print("logq: " + $0) }
+    }
+
+    func store(_ login: Login) throws(CommandFailure) {
+        try answered { () throws(LokiClientError) in
+            try withLock { () throws(LokiClientError) in try write(login) }
+        }
+    }
+}

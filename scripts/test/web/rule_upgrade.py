@@ -49,6 +49,6 @@ def outcome_terms_are_completed(web):
         view.page.keyboard.type(typed)
         view.page.get_by_role("option").filter(has_text=choice).first.click()
     view.page.keyboard.press("Enter")
-    expect(view.page.get_by_text("149 lines")).to_be_visible()
+    expect(view.page.locator("#found b")).to_have_text("149 lines")
     expect(view.page.get_by_text("operation_kind=request", exact=True).last).to_be_visible()
     web.picture(view, "outcome-terms")

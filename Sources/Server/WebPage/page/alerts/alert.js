@@ -13,7 +13,7 @@ import { openAlertDialog } from "./newalert.js";
 import { Silencer } from "./silencer.js";
 import { hiddenText, stateOf, status, timeText } from "./status.js";
 import { loadSubject } from "./subject.js";
-import { durationText, labelText, measureText, ruleText, valueText } from "./words.js";
+import { authorsText, durationText, labelText, measureText, ruleText, valueText } from "./words.js";
 
 /**
  * @typedef {import("./subject.js").Subject} Subject
@@ -250,11 +250,13 @@ class AlertPage {
     #ruleSection(rule) {
         const edit = () => openAlertDialog({ rule, done: () => this.#reload() });
         const delay = `It resolves after ${durationText(rule.keepFiringFor)} back to normal.`;
+        const authors = authorsText(rule);
         return section(
             "Rule",
             !rule.readOnly && button("Edit", edit, { class: "quiet" }),
             el("p", { class: "summary" }, ruleText(rule)),
             rule.keepFiringFor !== "0s" && el("p", {}, delay),
+            authors && el("p", {}, `${authors}.`),
         );
     }
 

@@ -22,8 +22,9 @@ import { quote } from "../logql/query.js";
  *     name: string, expr: string, meaning: Meaning, for: string, keepFiringFor: string,
  *     maxLateness: string, groupLabels: Labels, labels: Labels, annotations: Labels, state: string,
  *     lastError: string, undecided?: {since: string, reason: string}, readOnly?: string,
- *     partial?: boolean, definition: string}} Rule `readOnly` is the reason; a partial rule may
- *     have hidden alerts; `definition` is its hash in the history of alerts
+ *     partial?: boolean, definition: string, createdBy?: string, changedBy?: string}} Rule
+ *     `readOnly` is the reason; a partial rule may have hidden alerts;
+ *     `definition` is its hash in the history of alerts
  */
 
 export const styles = loadStyles("alerts/alerts.css");

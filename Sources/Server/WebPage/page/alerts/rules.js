@@ -9,7 +9,7 @@ import {quote} from "../logql/query.js";
 import {openSilence} from "./silences.js";
 import {edited, translate} from "../logql/plain.js";
 import {plural} from "../common/text.js";
-import {labelText, ruleText} from "./words.js";
+import {authorsText, labelText, ruleText} from "./words.js";
 
 /**
  * @typedef {import("./api.js").Rule} Rule
@@ -27,7 +27,7 @@ function describe(rule) {
         rule.partial && "only the results of your streams are shown",
         rule.for !== "0s" && `for ${rule.for}`,
         /^[1-9]/.test(rule.maxLateness) && `lines up to ${rule.maxLateness} late`, labelText(labels),
-        rule.group === rule.name ? rule.namespace : `${rule.namespace} / ${rule.group}`,
+        rule.group === rule.name ? rule.namespace : `${rule.namespace} / ${rule.group}`, authorsText(rule),
     ].filter(Boolean).join(" · ");
 }
 

@@ -6,6 +6,7 @@ import { button, problem } from "../errors/parts.js";
 import { instant, ownLabels, selector } from "./api.js";
 import { expireSilence, openSilence, saveSilence, standardDuration } from "./silences.js";
 import { timeText } from "./status.js";
+import { silenceAuthor } from "./words.js";
 
 /**
  * @typedef {import("./subject.js").Subject} Subject
@@ -127,7 +128,8 @@ export class Silencer {
         this.action.replaceChildren(isOffered ? this.#offer(subject) : "");
         this.banner.replaceChildren(this.#failure && problem(this.#failure));
         if (!until) return;
-        const author = own?.createdBy ? ` by ${own.createdBy}` : "";
+        const name = own && silenceAuthor(own);
+        const author = name ? ` by ${name}` : "";
         const text = el("span", {}, `Silenced until ${timeText(instant(until))}${author}`);
         const link = el("a", { href: linkTo("alerts") }, "Show the silences");
         const controls = own && this.isAllowed ? this.#controls(own, subject) : link;

@@ -7,12 +7,13 @@ import { lasting, second, spoken } from "../common/time.js";
 import { parseDuration } from "../common/timeinput.js";
 import { termName } from "../logql/plain.js";
 import { button, instant, prefix, row } from "./api.js";
+import { silenceAuthor } from "./words.js";
 
 /**
  * @typedef {{name: string, value: string, isRegex: boolean, isEqual: boolean}} Matcher
  * @typedef {{id: string, selector: string, matchers: Matcher[], comment: string, createdBy: string,
  *     startsAt: string, endsAt: string, status: {state: string}, matchingAlerts: number,
- *     restricted?: boolean}} Silence
+ *     restricted?: boolean, author?: string}} Silence
  * @typedef {import("./page.js").Page} Page
  */
 
@@ -117,14 +118,14 @@ function matcherText({ name, value, isRegex, isEqual }) {
 
 /** @type {(silence: Silence, page: Page) => HTMLElement} */
 export function silenceRow(silence, page) {
-    const { id, selector, matchers, comment, createdBy, status, matchingAlerts } = silence;
+    const { id, selector, matchers, comment, status, matchingAlerts } = silence;
     const [from, until] = [silence.startsAt, silence.endsAt].map((time) =>
         spoken(instant(time), page.zone),
     );
     const start = status.state === "pending" ? `from ${from} ` : "";
     const content = [
         el("b", { title: selector }, matchers.map(matcherText).filter(Boolean).join(" · ")),
-        el("p", {}, [comment, createdBy].filter(Boolean).join(" – ")),
+        el("p", {}, [comment, silenceAuthor(silence)].filter(Boolean).join(" – ")),
         el("small", {}, `${start}until ${until}, matches ${plural(matchingAlerts, "alert")}`),
         silence.restricted && el("small", {}, "Only for alerts of its author's streams."),
     ];

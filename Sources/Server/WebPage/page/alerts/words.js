@@ -61,6 +61,22 @@ export function reading({ value }, rule) {
     return limit ? `${text} (${limit})` : `value ${text}`;
 }
 
+/** @param {Rule} rule "Created by ann, last changed by bob", or empty if neither is known */
+export function authorsText({ createdBy, changedBy }) {
+    if (!createdBy) return changedBy ? `Last changed by ${changedBy}` : "";
+    const change = changedBy && changedBy !== createdBy ? `, last changed by ${changedBy}` : "";
+    return `Created by ${createdBy}${change}`;
+}
+
+/**
+ * The client chooses `createdBy`, so the authenticated name follows it if the two differ.
+ * @param {import("./silences.js").Silence} silence
+ */
+export const silenceAuthor = ({ createdBy, author }) =>
+    createdBy && author && author !== createdBy
+        ? `${createdBy} (signed in as ${author})`
+        : createdBy || author;
+
 /** @param {string} text */
 const code = (text) => el("code", { class: "search-text" }, text);
 

@@ -56,8 +56,9 @@ function head(board, context) {
         { text: "Wall view", action: () => go(setting("wall", "1")) },
     ];
     const list = el("a", { href: linkTo("dashboards", rangeState()) }, "Dashboards");
+    const author = board.author && el("small", {}, `saved by ${board.author}`);
     return [
-        el("div", { class: "board-name" }, list, el("h2", {}, board.name)),
+        el("div", { class: "board-name" }, list, el("h2", {}, board.name), author),
         filter,
         board.editable && button("Add panel", () => addPanel(board, context), "strong"),
         !board.editable && hasBoards() && button("Make a copy", () => copyBoard(board)),

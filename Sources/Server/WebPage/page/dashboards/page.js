@@ -12,15 +12,16 @@ import { hasBoards, listBoards } from "./stored.js";
 const titlesNamed = 4;
 
 /** @param {Board & {hasData?: boolean}} board */
-function item({ id, name, description, panels, hasData = true }) {
+function item({ id, name, description, panels, author, hasData = true }) {
     const href = linkTo("dashboards", { dashboard: id, ...rangeState() });
     const titles = panels.slice(0, titlesNamed).map(({ title }) => title);
+    const size = hasData ? plural(panels.length, "panel") : "no data in this range";
     return el(
         "li",
         {},
         el("a", { id: `board-${id}`, href }, name),
         el("p", {}, description ?? titles.join(", ")),
-        el("small", {}, hasData ? plural(panels.length, "panel") : "no data in this range"),
+        el("small", {}, size, author && ` · saved by ${author}`),
     );
 }
 

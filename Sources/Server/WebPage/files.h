@@ -20,6 +20,9 @@
 {"admin/grants.js", (const unsigned char[]){
 #embed "page/admin/grants.js" suffix(, 0)
 }},
+{"admin/lifetime.js", (const unsigned char[]){
+#embed "page/admin/lifetime.js" suffix(, 0)
+}},
 {"admin/overview.js", (const unsigned char[]){
 #embed "page/admin/overview.js" suffix(, 0)
 }},

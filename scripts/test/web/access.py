@@ -1,6 +1,7 @@
 """Who may read: passwords, tokens, rights, tenants; the page below a path, and switched off."""
 import subprocess
 
+from accounts import PASSWORD
 from browser import address, push, shared, test
 from proxy import HTTPProxy, Reply
 
@@ -14,7 +15,7 @@ def hashed(web, *arguments, password=""):
 @shared
 def guarded(web):
     """A server that asks: ann may read, a token may only push."""
-    secret = hashed(web, "--cost", "4", password="naïve pässword")[-1]
+    secret = hashed(web, "--cost", "4", password=PASSWORD)[-1]
     words = hashed(web, "--new-token")
     digest = next(word for word in reversed(words) if len(word) == 64 and set(word) <= set("0123456789abcdef"))
     token = next(word for word in words if len(word) > 20 and word != digest)
@@ -46,7 +47,7 @@ def sign_in(web):
     with page.expect_request("**/sigyn/api/v1/sign-on"):
         page.get_by_role("button", name="Sign in as another user").click()
     page.fill("#user", "ann")
-    page.fill("#password", "naïve pässword")
+    page.fill("#password", PASSWORD)
     view.until(lambda: held, "the request is held")
     held[0].continue_()
     page.locator("#state .wrong", has_text="needs the `read` permission").wait_for()

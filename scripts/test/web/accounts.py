@@ -10,7 +10,8 @@ from browser import test
 from listener import Receiver
 from server_process import LOOPBACK, ROOT, ServerProcess, free_port, isolated_environment, until
 
-PASSWORD = "naïve pässword"
+PASSWORD = "naïve öcelot juggles quinces"
+OTHER_PASSWORD = "seven herons mend a kettle"
 STATUSES = {400, 401, 403, 409}
 
 
@@ -172,7 +173,7 @@ def sessions(web):
     laptop.click("#more")
     press(laptop, "Change password")
     laptop.get_by_label("Current password").fill(PASSWORD)
-    choose_password(laptop, "another password")
+    choose_password(laptop, OTHER_PASSWORD)
     expect_signed_out(phone)
     laptop.reload()
     laptop.get_by_text("No logs yet").wait_for()
@@ -181,7 +182,7 @@ def sessions(web):
     confirm(ann, "End sessions", "bob")
     expect_signed_out(laptop)
     laptop.get_by_label("Stay signed in").uncheck()
-    sign_in(laptop, "bob", "another password")
+    sign_in(laptop, "bob", OTHER_PASSWORD)
     laptop.get_by_text("No logs yet").wait_for()
     assert "Bearer" not in laptop.evaluate("JSON.stringify(localStorage)")
     confirm(ann, "Reset password", "bob")
@@ -217,7 +218,11 @@ def tokens(web):
     press(page, "Save")
     page.locator(".records", has_text='{app="shop"}').wait_for()
     assert read_with(first) == 200
-    confirm(page, "Rotate", "grafana")
+    press(page, "Rotate: grafana")
+    page.get_by_label("if it has leaked").check()
+    assert view.violations() == []
+    press(page, "Rotate")
+    page.get_by_role("dialog", name="Rotate: grafana").wait_for(state="detached")
     second = shown_secret(page)
     assert view.violations() == []
     assert (read_with(first), read_with(second)) == (401, 200)

@@ -11,9 +11,12 @@ export function newPassword(label) {
     const attributes = { type: "password", autocomplete: "new-password", required: true };
     const oninput = () =>
         second.setCustomValidity(first.value === second.value ? "" : "The passwords differ.");
-    const first = input("password", { ...attributes, minlength: 8, oninput });
+    const first = input("password", { ...attributes, minlength: 15, oninput });
     const second = input("repeated", { ...attributes, oninput });
-    return [field(label, first, "At least 8 characters."), field("Repeat it", second)];
+    const hint =
+        "Use at least 15 characters and at most 72 bytes, such as four unrelated words. " +
+        "Common and predictable passwords are rejected.";
+    return [field(label, first, hint), field("Repeat it", second)];
 }
 
 /** @param {string} user */

@@ -1,6 +1,6 @@
 // The building blocks of Admin's sections.
 import { send } from "../common/api.js";
-import { byId, copy, el, notice } from "../common/dom.js";
+import { byId, copy, el, notice, withCode } from "../common/dom.js";
 import { loadStyles } from "../common/styles.js";
 import { lasting, nowNanoseconds, second, spoken } from "../common/time.js";
 
@@ -49,8 +49,9 @@ export function section(title, { note, actions }, ...content) {
 /**
  * @param {string[]} heads an empty one marks the column of buttons
  * @param {unknown[][]} rows
+ * @param {string} [kind] "wide" stacks the cells also in a window of medium width
  */
-export function table(heads, rows) {
+export function table(heads, rows, kind = "") {
     /** @type {(content: unknown, column: number) => HTMLElement} */
     const cell = (content, column) => {
         if (column === 0) return el("th", { scope: "row" }, content);
@@ -60,7 +61,7 @@ export function table(heads, rows) {
     const titles = heads.map((text) => (text ? el("th", { scope: "col" }, text) : el("td", {})));
     const head = el("thead", {}, el("tr", {}, titles));
     const body = rows.map((cells) => el("tr", {}, cells.map(cell)));
-    return el("table", { class: "records" }, head, el("tbody", {}, body));
+    return el("table", { class: `records ${kind}` }, head, el("tbody", {}, body));
 }
 
 /** @type {(text: unknown, ...nextSteps: unknown[]) => HTMLElement} */
@@ -72,6 +73,9 @@ export const badge = (text, tone = "") => el("span", { class: `tag ${tone}` }, t
 
 /** @type {(texts?: string[]) => HTMLElement[]} */
 export const warnings = (texts = []) => texts.map((text) => el("p", { class: "wrong" }, text));
+
+/** @param {string} text a warning of the server; a name at its start must keep its case */
+export const sentence = (text) => withCode(text.replace(/^the/, "The").replace(/[^.]$/, "$&."));
 
 /**
  * A button that is disabled while it works, and reports a failure above the page.

@@ -1,8 +1,11 @@
 // The users who sign in with a password, and their sessions.
+import { el } from "../common/dom.js";
 import { isLocal, manualLink } from "../common/links.js";
+import { plural } from "../common/text.js";
 import { openPassword } from "./account.js";
 import { Credentials } from "./credentials.js";
-import { action, api, badge, empty, section, table, warnings } from "./parts.js";
+import { expiry, lastUse } from "./lifetime.js";
+import { action, api, empty, section, table, warnings } from "./parts.js";
 
 /** @typedef {import("./credentials.js").Entry} Entry */
 
@@ -18,11 +21,45 @@ const reset = {
     suffix: "/reset",
 };
 const invite = { ...reset, title: "New link", effect: "The earlier invitation stops working." };
+const departure =
+    "Their sessions and the invitations that they issued end. " +
+    "Their rules, dashboards and silences stay.";
+const disable = {
+    title: "Disable",
+    effect: `This person cannot sign in until you enable the account again. ${departure}`,
+    suffix: "/disable",
+    report: "Disabled",
+};
+const enable = {
+    title: "Enable",
+    effect: "This person can sign in again. Their earlier sessions and tokens do not return.",
+    suffix: "/enable",
+    isSafe: true,
+};
 const remove = {
     title: "Remove",
-    effect: "They lose access. Their alerts and dashboards stay, and so do tokens that they created.",
+    effect: `This person loses access permanently. ${departure}`,
     method: "DELETE",
+    suffix: "?report=true",
+    report: "Removed",
+    isFinal: true,
 };
+
+/** @type {(caption: string, names?: string[]) => unknown} */
+function tokenList(caption, names = []) {
+    const items = names.map((name) => el("li", {}, name));
+    const list = el("ul", { class: "names", "aria-label": caption }, items);
+    return names.length > 0 && el("div", {}, el("p", {}, caption), list);
+}
+
+/** @param {Entry} user returns what happens to tokens when the user is disabled or removed */
+const affectedTokens = (user) => [
+    tokenList("These personal tokens are revoked:", user.personal_tokens),
+    tokenList(
+        "These service tokens keep working. Rotate them if this person may have kept their secrets:",
+        user.service_tokens,
+    ),
+];
 
 /** @param {Entry} user */
 const invitation = ({ name, link = "" }) => ({
@@ -46,11 +83,21 @@ function row(user, users) {
         user.name === name && changesPassword
             ? action("Change password", () => openPassword(name))
             : users.changeButton(user, user.invited ? invite : reset);
-    const changes = [password, users.editButton(user), users.changeButton(user, remove)];
-    const sessions = user.sessions ? `${user.sessions} active` : "None";
+    const toggle = user.disabled
+        ? users.changeButton(user, enable)
+        : user.name !== name && users.changeButton(user, disable, affectedTokens(user));
+    const changes = [
+        !user.disabled && password,
+        users.editButton(user),
+        toggle,
+        users.changeButton(user, remove, affectedTokens(user)),
+    ];
+    const { zone } = users.context;
+    const sessions = user.sessions ? el("small", {}, plural(user.sessions, "session")) : null;
     return [
         ...users.cells(user),
-        user.invited ? badge("invited", "warn") : sessions,
+        [lastUse(user, zone), sessions],
+        expiry(user, zone),
         [
             Boolean(user.sessions) && users.changeButton(user, signOut),
             user.source !== "file" && changes,
@@ -71,7 +118,7 @@ export async function render(context) {
     ];
     const rows = listing.users.map((user) => row(user, users));
     const content = rows.length
-        ? table(["Name", "Role", "Added", "Sessions", ""], rows)
+        ? table(["Name", "Role", "Added", "Last use", users.expiryLabel, ""], rows, "wide")
         : empty("Nobody has a password yet.", add);
     const actions = rows.length > 0 && add;
     return section("People", { note, actions }, warnings(listing.warnings), content);

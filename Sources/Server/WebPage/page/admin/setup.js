@@ -1,4 +1,4 @@
-// The page of a setup link, which makes an administrator, and of a user's invitation.
+// The page of a setup link, which makes an administrator or resets a password, and of an invitation.
 import { Refusal, request } from "../common/api.js";
 import { el } from "../common/dom.js";
 import { keepSession } from "../shell/session.js";
@@ -6,7 +6,7 @@ import { alone } from "../shell/states.js";
 import { newPassword } from "./account.js";
 import { startGuide } from "./checklist.js";
 import { field, form, input } from "./forms.js";
-import { action, messageOf, styles } from "./parts.js";
+import { action, api, messageOf, sentence, styles } from "./parts.js";
 
 /** @typedef {{user: string | null, open: boolean, warnings: string[]}} Link */
 
@@ -19,8 +19,23 @@ async function call(secret, options) {
 /** @param {Link} link */
 function introduction({ user, open }) {
     if (user) return "Choose a password for your account.";
-    if (!open) return "Create an administrator, or name an existing one to reset their password.";
-    return "Create your account. As the administrator, you then connect logs and invite others.";
+    if (open)
+        return "Create your account. As the administrator, you then connect logs and invite others.";
+    return (
+        "Enter an existing user's name to reset their password; their role does not change. " +
+        "A new name creates an administrator. This link works once."
+    );
+}
+
+/** @param {string} text */
+const caution = (text) => el("p", { class: "caution" }, sentence(text));
+
+/** @type {(warnings: string[], begin: () => Promise<void>) => void} */
+function showWarnings(warnings, begin) {
+    const proceed = action("Continue to Sigyn", begin, { kind: "strong" });
+    const buttons = el("div", { class: "buttons" }, proceed);
+    alone("The password is set", el("div", { class: "form" }, warnings.map(caution), buttons));
+    proceed.focus();
 }
 
 /** @type {(secret: string, link: Link, begin: () => Promise<void>) => void} */
@@ -34,14 +49,21 @@ function showForm(secret, link, begin) {
         const login = await call(secret, { method: "POST", body, type: "application/json" });
         keepSession(login);
         if (link.open) startGuide();
-        history.replaceState(null, "", isInvited ? "#" : "#/admin");
-        await begin();
+        // The link is used up, so a failure here must not return to the form.
+        const session = isInvited ? null : await api("session").catch(() => null);
+        history.replaceState(null, "", session?.manages ? "#/admin" : "#");
+        /** @type {string[]} */
+        const warnings = login.warnings ?? [];
+        const unread = warnings.filter((text) => !link.warnings.includes(text));
+        if (unread.length) showWarnings(unread, begin);
+        else await begin();
     };
-    const cautions = link.warnings.map((text) => el("p", { class: "caution" }, text));
+    const cautions = link.warnings.map(caution);
     const fields = [field("User name", user), newPassword("Password"), cautions];
-    const submit = isInvited ? "Set password" : "Create administrator";
+    const submit = link.open && !isInvited ? "Create administrator" : "Set password";
     const content = form(fields, { submit, run });
-    alone("Welcome to Sigyn", el("p", {}, introduction(link)), content);
+    const title = link.open || isInvited ? "Welcome to Sigyn" : "Recover access";
+    alone(title, el("p", {}, introduction(link)), content);
     content.querySelectorAll("input")[isInvited ? 1 : 0].focus();
 }
 

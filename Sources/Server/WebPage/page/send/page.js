@@ -61,9 +61,9 @@ function navigation(current) {
 /** @param {string} wanted gets a number if it is taken */
 async function createToken(wanted) {
     const [{ tokens }, { users }] = await Promise.all([api("tokens"), api("users")]);
-    const taken = new Set([...tokens, ...users].map(({ name }) => name));
+    const taken = new Set([...tokens, ...users].map(({ name }) => name.toLowerCase()));
     let name = wanted;
-    for (let count = 2; taken.has(name); count += 1) name = `${wanted}-${count}`;
+    for (let count = 2; taken.has(name.toLowerCase()); count += 1) name = `${wanted}-${count}`;
     const json = { role: "sender", tenants: entered.tenant ? [entered.tenant] : undefined };
     return api(`tokens/${encodeURIComponent(name)}`, { json });
 }

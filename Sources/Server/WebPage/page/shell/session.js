@@ -19,7 +19,7 @@ function keep(authorization, lifetime) {
 export const keepSession = ({ token }, isLasting = true) =>
     keep(`Bearer ${token}`, isLasting ? "browser" : "tab");
 
-/** @type {(token: string, isLasting: boolean) => void} it never expires, so it stays in its tab */
+/** @type {(token: string, isLasting: boolean) => void} it may never expire, so it stays in its tab */
 export const useToken = (token, isLasting) => keep(`Bearer ${token}`, isLasting ? "tab" : "page");
 
 /** @type {(username: string, password: string, isLasting: boolean) => Promise<void>} */

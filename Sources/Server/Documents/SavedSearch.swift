@@ -28,7 +28,10 @@ public struct SavedSearch: Document {
     let panels: [JSONValue]?
     /// The client's settings, such as columns: an object of strings.
     let view: JSONValue
+    /// The identity that saved it last.
     let author: String
+    /// The identity that saved it first, if that is another one.
+    var creator: String?
     /// Identifies the label policy of its author; empty if there was none.
     let policy: String
     let updated: Timestamp
@@ -98,7 +101,10 @@ public struct SavedSearch: Document {
         self.policy = policy
         self.updated = updated
         panels = json["panels"]?.array
+        creator = json["createdBy"]?.string
     }
+
+    private var creatorMembers: [(name: String, value: JSONValue)] { creator.map { [(name: "createdBy", value: .text($0))] } ?? [] }
 
     private var panelMembers: [(name: String, value: JSONValue)] { panels.map { [(name: "panels", value: JSONValue.array($0))] } ?? [] }
 
@@ -107,7 +113,7 @@ public struct SavedSearch: Document {
             ("v", .number("\(Self.version)")), ("name", .text(name)), ("query", .text(query)), ("view", view), ("author", .text(author)),
             ("policy", .text(policy)), ("updated", .number("\(updated)")),
         ]
-        return String(decoding: ChecksummedJSON.encode(.members(members + panelMembers)), as: UTF8.self)
+        return String(decoding: ChecksummedJSON.encode(.members(members + panelMembers + creatorMembers)), as: UTF8.self)
     }
 
     /// As the API shows it.
@@ -117,6 +123,6 @@ public struct SavedSearch: Document {
         let rest: [(name: String, value: JSONValue)] = [
             ("view", view), ("author", .text(author)), ("updated", .text(updatedText)), ("editable", .boolean(isEditable)),
         ]
-        return .members(first + content + rest)
+        return .members(first + content + rest + creatorMembers)
     }
 }

@@ -114,6 +114,10 @@ public struct SavedSearchTable: Sendable {
         }
         // A row that cannot be read is replaced by saving its name again.
         search.id = replaced?.id ?? namesake ?? search.firstID { existing[$0]??.id == nil }
+        if let earlier = existing[search.id] ?? nil {
+            let creator = earlier.creator ?? earlier.author
+            if creator != author && !creator.isEmpty { search.creator = creator }
+        }
         return search
     }
 

@@ -130,11 +130,13 @@ class InBothShapes:
         current = self.entry("users", "ann")
         self.assertEqual((current["selectors"], current["expires"]), (SHOP, seen["expires"]))
 
-    def test_rules_and_silences_keep_their_author(self):
+    def test_rules_dashboards_and_silences_keep_their_author(self):
         ann = self.add_user("ann", "editor")
         for client, limit in (ann, "2"), (through(self.peer, self.admin), "3"):
             group = GROUP.replace("LIMIT", limit).encode()
             client.send("POST", LOKI + "rules/n", group).checked("the group")
+            board = post(client, "dashboards", name="Shop", panels=[])
+        self.assertEqual((board["createdBy"], board["author"]), ("ann", "root"))
         post(ann, "silences", matchers='{a="b"}', duration="1h", comment="x", createdBy="root")
         self.admin.send("DELETE", SIGYN + "users/ann").checked("the removal")
         rules = self.admin.get(SIGYN + "alerts")["rules"]

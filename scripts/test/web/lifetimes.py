@@ -231,9 +231,9 @@ def offboarding(web):
     expect(row(page, "Silences", "app=shop")).to_contain_text("<b> (signed in as bob)")
     web.picture(view, "authors")
     page.evaluate("location.hash = '#/dashboards'")
-    expect(page.locator(".board-list li", has_text="Shop")).to_contain_text("saved by bob")
+    expect(page.locator(".board-list li", has_text="Shop")).to_contain_text("created by bob")
     page.get_by_role("link", name="Shop", exact=True).click()
-    expect(page.locator(".board-name")).to_contain_text("saved by bob")
+    expect(page.locator(".board-name")).to_contain_text("created by bob")
     web.picture(view, "dashboard-author")
 
 

@@ -4,7 +4,7 @@ import { copyLink, linkTo, moved, rangeState, states } from "../common/state.js"
 import { addPanel, boardMenu, copyBoard, makeMovable, panelMenu } from "./edit.js";
 import { fillPanel, widthOf } from "./panels.js";
 import { orderOf } from "./resolve.js";
-import { hasBoards } from "./stored.js";
+import { authorsOf, hasBoards } from "./stored.js";
 
 /**
  * @typedef {import("./stored.js").Board} Board
@@ -56,7 +56,7 @@ function head(board, context) {
         { text: "Wall view", action: () => go(setting("wall", "1")) },
     ];
     const list = el("a", { href: linkTo("dashboards", rangeState()) }, "Dashboards");
-    const author = board.author && el("small", {}, `saved by ${board.author}`);
+    const author = board.author && el("small", {}, authorsOf(board));
     return [
         el("div", { class: "board-name" }, list, el("h2", {}, board.name), author),
         filter,

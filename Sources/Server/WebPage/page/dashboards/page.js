@@ -5,14 +5,14 @@ import { plural } from "../common/text.js";
 import { showBoard, variable } from "./board.js";
 import { createBoard } from "./dialogs.js";
 import { shippedBoards } from "./shipped.js";
-import { hasBoards, listBoards } from "./stored.js";
+import { authorsOf, hasBoards, listBoards } from "./stored.js";
 
 /** @typedef {import("./stored.js").Board} Board */
 
 const titlesNamed = 4;
 
 /** @param {Board & {hasData?: boolean}} board */
-function item({ id, name, description, panels, author, hasData = true }) {
+function item({ id, name, description, panels, author, createdBy, hasData = true }) {
     const href = linkTo("dashboards", { dashboard: id, ...rangeState() });
     const titles = panels.slice(0, titlesNamed).map(({ title }) => title);
     const size = hasData ? plural(panels.length, "panel") : "no data in this range";
@@ -21,7 +21,7 @@ function item({ id, name, description, panels, author, hasData = true }) {
         {},
         el("a", { id: `board-${id}`, href }, name),
         el("p", {}, description ?? titles.join(", ")),
-        el("small", {}, size, author && ` · saved by ${author}`),
+        el("small", {}, size, author && ` · ${authorsOf({ author, createdBy })}`),
     );
 }
 

@@ -6,11 +6,17 @@ import { auditTenant, scope } from "../common/state.js";
  * @typedef {{title: string, query: string, width?: string, unit?: string, order?: string,
  *     columns?: string}} Panel `query` as typed
  * @typedef {{id: string, name: string, panels: Panel[], editable: boolean, updated?: string,
- *     author?: string, description?: string, note?: unknown}} Board
+ *     author?: string, createdBy?: string, description?: string, note?: unknown}} Board
  *     one that comes with Sigyn has a `description`
  */
 
 const path = "sigyn/api/v1/dashboards";
+
+/** @type {(board: {author?: string, createdBy?: string}) => string} */
+export function authorsOf({ author, createdBy }) {
+    if (createdBy) return `created by ${createdBy}, last changed by ${author}`;
+    return author ? `created by ${author}` : "";
+}
 
 /** Dashboards belong to one tenant. */
 export const hasBoards = () => scope.tenant !== auditTenant && !scope.tenant.includes("|");

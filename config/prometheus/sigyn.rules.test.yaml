@@ -395,6 +395,28 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'sigyn_auth_credentials_rejected{job="sigyn", instance="a"}', values: 0x19 1x20}
+    alert_rule_test:
+      - {alertname: SigynTokenRejected, eval_time: 19m, exp_alerts: []}
+      - alertname: SigynTokenRejected
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn}
+            exp_annotations: {summary: "Pushes with an expired or revoked credential are rejected; Admin names it."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'sigyn_auth_credentials_expiring{job="sigyn", instance="a"}', values: 0x19 1x20}
+    alert_rule_test:
+      - {alertname: SigynCredentialExpiring, eval_time: 19m, exp_alerts: []}
+      - alertname: SigynCredentialExpiring
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sigyn}
+            exp_annotations: {summary: "A user, a token or an old secret that is still in use expires soon."}
+
+  - interval: 1m
+    input_series:
       - {series: 'sigyn_audit_failures_total{job="sigyn", instance="a"}', values: 3x19 4x20}
     alert_rule_test:
       - {alertname: SigynAuditLogFailing, eval_time: 19m, exp_alerts: []}

@@ -31,8 +31,8 @@ class PassiveTests(ProcessTest):
         original = self.serve(name="original", settings=old)
         link = self.shell("sigyn setup-link --config original.yaml").strip()
         self.environment["LOKI_ADDR"] = original.url
-        self.shell(f"echo long-enough | logq login --username ann --link '{link}'")
-        original.headers["Authorization"] = "Basic YW5uOmxvbmctZW5vdWdo"
+        self.shell(f"echo walnut-harbor-violin | logq login --username ann --link '{link}'")
+        original.headers |= basic(original, "ann", "walnut-harbor-violin").headers
         self.add_receivers(original, receiver)
         original.push_line("old", age=3 * DAY, app="shop").checked("the push")
         original.push_line("requested", age=DAY // 2, app="shop").checked("the push")

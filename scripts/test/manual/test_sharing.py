@@ -26,7 +26,7 @@ class SharingTests(test_tasks.ManualTest):
     def test_manage_people_and_tokens(self):
         self.start()
         self.create_administrator()
-        expected = ["#setup=", "expires at", "works until", "", "#setup=", "revoked: ann-scripts"]
+        expected = ["#setup=", "sigyn_token_", "works until", "", "#setup=", "revoked: ann-scripts"]
         for command, text in zip(blocks("how-to/manage-access.md", "sh"), expected, strict=True):
             self.assertIn(text, self.shell(command))
         self.assertNotRegex(self.shell("logq tokens list"), "OVERLAP|ann-scripts")

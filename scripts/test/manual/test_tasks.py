@@ -42,7 +42,7 @@ class ManualTest(ProcessTest):
         """Closes the running server, and signs logq in."""
         serve = block("reference/operating.md", "sh").splitlines()[1]
         link = self.shell(serve.replace("sigyn serve", "sigyn setup-link")).strip()
-        self.shell(f"echo long-enough | logq login --username operator --link '{link}'")
+        self.shell(f"echo walnut-harbor-violin | logq login --username operator --link '{link}'")
 
     def push_lines(self, count=10, line="level=warn method=GET error", **labels):
         now = time.time_ns() - 5 * 10**9
@@ -99,13 +99,8 @@ class TaskTests(ManualTest):
         self.expect_output(command, "retention_period: 90d")
         self.assertIn("retention_period: 30d", self.shell(command.replace("team-a", "team-b")))
 
-    def test_add_a_user_and_a_token(self):
-        self.start()
-        self.create_administrator()
-        self.assertRegex(self.shell(block("reference/security.md", "sh", "users add")), "(?s)#setup=.*sigyn_token_")
-
     def test_enable_authentication_and_tls(self):
-        password, token = self.shell("echo secret | sigyn hash-password"), self.shell("sigyn hash-password --new-token")
+        password, token = self.shell("echo secret | sigyn hash-password 2>/dev/null"), self.shell("sigyn hash-password --new-token")
         example = block("reference/security.md", "yaml", "rights")
         self.write("credentials.yaml", example.replace("password_bcrypt: $2y$10$…", password.strip())
                    .replace("token_sha256: 9f86d081…", re.search("token_sha256: .*", token)[0]))

@@ -166,6 +166,17 @@ class NodeTests(InBothShapes, CredentialTest):
         unowned = self.admin.send("POST", SIGYN + "tokens/x", {"role": "viewer", "owner": "laptop"})
         self.assert_response(unowned, 400, "invalid owner")
 
+    def test_a_removal_names_all_that_the_leaver_may_have_kept(self):
+        leaver = self.add_user("ann", "admin")
+        add_token(leaver, "for-root", "admin", owner="root")
+        post(leaver, "users/friend", role="admin", password=PASSWORD)
+        add_token(self.admin, "agent")
+        for client in leaver, self.admin:
+            post(client, "tokens/agent/rotate", overlap="1h")
+        report = post(self.admin, "users/ann/disable")
+        named = [report[key] for key in ("service_tokens", "other_tokens", "administrators")]
+        self.assertEqual(named, [["agent"], ["for-root"], ["friend"]])
+
     def test_an_end_is_announced_and_enforced(self):
         contractor = self.add_user("ann", "viewer")
         personal = add_token(self.admin, "laptop", "viewer", owner="ann")
@@ -176,7 +187,7 @@ class NodeTests(InBothShapes, CredentialTest):
         self.until(lambda: sender.push_line("x").status, equals=401)
         self.assertIn("has expired", self.await_alert("SigynTokenRejected", ["agent"]))
         self.assert_response(self.admin.send("POST", SIGYN + "tokens/agent/rotate"), 409, "expired")
-        self.assertIn("expires at", self.await_alert("SigynCredentialExpiring", ["ann"]))
+        self.assertRegex(self.await_alert("SigynCredentialExpiring", ["ann"]), "expire[sd] at")
         self.await_statuses([contractor, personal], [401, 401])
         self.until(tail.ended.is_set)
         self.assert_response(self.edit("tokens/agent", role="sender", expires=None), 200)

@@ -94,7 +94,7 @@ def write_accounts(node: Member) -> Facts:
         "session": sign_in(node, "ann").headers["Authorization"].split()[1],
         "invitation": post(root, "users/bob", role="viewer", tenants=["shop"])["link"],
     }
-    return {"secrets": secrets}
+    return {"secrets": secrets, "password": PASSWORD}
 
 
 def write_alerts(admin: Client, receiver: Receiver, now: int) -> Facts:
@@ -133,7 +133,9 @@ def _listings(admin: Client) -> dict[str, Any]:
 def check_accounts(node: Member, facts: Facts, has_sessions: bool) -> None:
     clients = {name: bearer(node, secret) for name, secret in facts["secrets"].items()}
     invitation = clients.pop("invitation")
-    clients |= {"anonymous": Client(node.url), "root": sign_in(node, "root")}
+    # The fixtures of 0.7.0 have a password that is too short to be chosen today.
+    password = facts.get("password", "correct horse")
+    clients |= {"anonymous": Client(node.url), "root": sign_in(node, "root", password)}
     rejected = {"anonymous", "revoked"} | (set() if has_sessions else {"session"})
     found = {name: status(client) for name, client in clients.items()}
     expect("the credentials", found, {name: 401 if name in rejected else 200 for name in clients})

@@ -16,7 +16,8 @@ struct TokensCommand: ParsableCommand, AccountKind {
     static let removal = "Revoke a token."
     static let columns: [String] = []
     static let details = [
-        "owner", "created_by", "last_used", "expires", "expired", "overlap_until",
+        "owner", "limited_by_owner", "created_by", "last_used", "expires", "expired",
+        "overlap_until",
         "overlap_last_used", "last_rejected",
     ]
 

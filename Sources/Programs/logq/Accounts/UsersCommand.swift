@@ -17,7 +17,7 @@ struct UsersCommand: ParsableCommand, AccountKind {
     static let secret = "a link at which they choose a password"
     static let removal = "Remove a user with their sessions, personal tokens and invitations."
     static let columns = ["invited", "sessions"]
-    static let details = ["last_used", "expires", "expired", "disabled"]
+    static let details = ["created_by", "last_used", "expires", "expired", "disabled"]
 
     typealias Terms = ExpiryOptions
 

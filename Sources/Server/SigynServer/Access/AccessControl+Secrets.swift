@@ -162,7 +162,7 @@ extension Identity {
         name: "setup link", permissions: .all, tenants: .every, method: "setup_link")
     /// A run of `sigyn init` that signs in no user.
     static let host = Identity(
-        name: "sigyn init", permissions: .all, tenants: .every, method: "host")
+        name: "host setup", permissions: .all, tenants: .every, method: "host")
 
     var holdsLink: Bool { self == .setupLink || method == Self.invitationMethod }
 }

@@ -231,7 +231,8 @@ final class AccessControl: Sendable {
             file.health.failures)
         let warnings = accounts.map { CredentialWarnings($0, at: clock.now()) }
         page.gauge(
-            "sigyn_auth_credentials_expiring", "Users, tokens and overlaps that expire soon.",
+            "sigyn_auth_credentials_expiring",
+            "Users, tokens and overlaps that end soon or have just ended.",
             Double(warnings?.expiring.count ?? 0))
         page.gauge(
             "sigyn_auth_credentials_rejected",

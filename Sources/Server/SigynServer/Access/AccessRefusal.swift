@@ -19,6 +19,8 @@ struct AccessRefusal: Error, Equatable {
     var endedSecretID: String?
     var retryAfterSeconds: Int64?
 
+    var auditReason: String { endedSecretID == nil ? reason.rawValue : "ended" }
+
     static let missing = AccessRefusal(
         reason: .missing, error: APIError(401, "authentication required: send a user and password, or a bearer token\n"))
     static let malformed = AccessRefusal(

@@ -47,6 +47,11 @@ struct Account: Sendable {
         kind == .token && isLastingAdministrator && name.hasPrefix("logq-") && name.contains("@")
     }
 
+    /// Whether a personal token allows less, or ends earlier, than its own entry says.
+    func isLimitedByOwner(among all: [String: Account]) -> Bool {
+        credentials(among: all).first?.identity != credential?.identity
+    }
+
     /// Returns its secrets with the rights that apply, which never exceed those of an owner.
     func credentials(among all: [String: Account]) -> [Credential] {
         guard let credential else { return [] }

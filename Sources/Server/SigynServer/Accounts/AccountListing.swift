@@ -80,7 +80,11 @@ struct AccountListing {
     }
 
     private func ownerAndRotation(of token: Account) -> Grant.Members {
-        var members: Grant.Members = token.stored.owner.map { [("owner", .text($0))] } ?? []
+        var members: Grant.Members = []
+        if let owner = token.stored.owner {
+            let isLimited = token.isLimitedByOwner(among: accounts)
+            members = [("owner", .text(owner)), ("limited_by_owner", .boolean(isLimited))]
+        }
         guard let rotated = token.stored.renewed else { return members }
         members += time("rotated", rotated) + [("rotated_by", .text(token.stored.issuer))]
         let working = token.replaced.filter { !$0.hasExpired(at: now) }

@@ -3,6 +3,7 @@ import HTTPTypes
 import LogModel
 import LokiAPI
 import NIOCore
+import StoreAdmin
 import TenantData
 
 extension Call {
@@ -30,12 +31,12 @@ extension Call {
         throws(APIError) -> Reply
     {
         var warnings = warnings
-        let applying = account.credentials(among: try ready().accounts.snapshot.accounts).first
-        if let owner = account.stored.owner, var identity = applying?.identity {
-            identity.expires = account.stored.expires
-            if identity != account.credential?.identity {
-                warnings.append("the token allows only what its owner \(owner) may do too")
-            }
+        let all = try ready().accounts.snapshot.accounts
+        if let owner = account.stored.owner, account.isLimitedByOwner(among: all) {
+            warnings.append("the token is limited to the rights and the end date of \(owner)")
+        }
+        if account.kind == .user && account.isAdministrator && account.stored.expires != nil {
+            warnings.append("an administrator can change their own end date, and create tokens")
         }
         let members = try AccountListing(self).members(of: account)
         return .uncached(members + secret + [("warnings", Grant.texts(warnings))])

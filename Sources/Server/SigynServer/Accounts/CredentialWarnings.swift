@@ -33,13 +33,14 @@ struct CredentialWarnings {
         }
     }
 
+    /// It lasts as long after the end as before it, because a resolution would read as a renewal.
     private static func expiryNotice(of account: Account, at now: Timestamp) -> String? {
-        let stored = account.stored
-        guard let end = stored.expires,
-            (noticeStart(from: stored.renewed ?? stored.created, to: end)..<end).contains(now)
-        else { return nil }
-        return "The \(account.kind) \(quoted: account.name) expires at \(RFC3339.text(end)). "
-            + "To extend it, edit it in Admin, or run `logq \(account.kind)s set` with --expires"
+        guard let end = account.stored.expires else { return nil }
+        let start = noticeStart(from: account.stored.renewed ?? account.stored.created, to: end)
+        guard start <= now, now < end.saturatingAdd(end - start) else { return nil }
+        let verb = now < end ? "expires" : "has expired"
+        return "The \(account.kind) \(quoted: account.name) \(verb) at \(RFC3339.text(end)). "
+            + "In Admin, extend its end date, or remove it when it is no longer needed"
     }
 
     private static func overlapNotice(

@@ -10,29 +10,38 @@ struct Departure: Sendable {
     let invitations: [String]
     /// These stay, although the leaver may know their secrets.
     let serviceTokens: [String]
+    /// The personal tokens of other users, which stay as well.
+    let otherTokens: [String]
+    /// The administrators whom the leaver has added, or whose password they have reset.
+    let administrators: [String]
     private let legacyTokens: [String]
 
     init(of user: String, among all: [Account]) {
         let tokens = all.filter { $0.kind == .token }
-        let personal = tokens.filter { $0.stored.owner == user }.map(\.name)
-        // The leaver may also have acted through a token that they created.
+        let others = all.filter { $0.kind == .user && $0.name != user }
+        // The leaver may also have acted through a service token that they created.
         var names: Set<String> = [user]
-        var known: [String] = []
-        repeat {
-            known = tokens.filter { token in
-                let creators = [token.stored.createdBy, token.stored.issuer]
-                return token.stored.owner == nil && !names.contains(token.name)
-                    && !names.isDisjoint(with: creators)
-            }.map(\.name)
-            names.formUnion(known)
-        } while !known.isEmpty
+        func isIssued(_ account: Account) -> Bool {
+            !names.isDisjoint(with: account.stored.issuers)
+        }
+        var count = 0
+        while exchange(&count, with: names.count) != names.count {
+            let found = tokens.filter { $0.stored.owner == nil && isIssued($0) }
+            names.formUnion(found.map(\.name))
+        }
+        func list(_ accounts: [Account], where matches: (Account) -> Bool) -> [String] {
+            accounts.filter(matches).map(\.name).sorted()
+        }
         self.user = user
-        personalTokens = personal.sorted()
         serviceTokens = names.subtracting([user]).sorted()
-        invitations = all.filter { $0.stored.isInvited && $0.name != user }
-            .filter { $0.stored.issuer == user }.map(\.name).sorted()
-        legacyTokens = tokens.filter { $0.isLegacyInitToken && !names.contains($0.name) }
-            .map(\.name).sorted()
+        personalTokens = list(tokens) { $0.stored.owner == user }
+        otherTokens = list(tokens) { $0.stored.owner ?? user != user && isIssued($0) }
+        let ended = list(others) { $0.stored.isInvited && $0.stored.issuer == user }
+        invitations = ended
+        administrators = list(others) {
+            $0.isAdministrator && !$0.stored.isDisabled && isIssued($0) && !ended.contains($0.name)
+        }
+        legacyTokens = list(tokens) { $0.isLegacyInitToken && !names.contains($0.name) }
     }
 
     func ends(_ session: Session) -> Bool {
@@ -56,6 +65,12 @@ struct Departure: Sendable {
                 "the service tokens that \(user) created or rotated still work; "
                     + "rotate or remove them if \(user) may have kept their secrets"
             ),
+            (
+                otherTokens,
+                "\(user) also created or rotated personal tokens of other users, which still work; "
+                    + "rotate or remove them too"
+            ),
+            (administrators, "\(user) added or reset these administrators, who keep their access"),
             (
                 legacyTokens,
                 "these administrator's tokens from an earlier `sigyn init` belong to nobody, "

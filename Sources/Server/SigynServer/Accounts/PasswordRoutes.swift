@@ -41,7 +41,7 @@ enum PasswordRoutes {
             var record = AuditRecord(.refusal, at: call.gate)
             record.claimedIdentity = access.user(typedAs: name)?.name ?? ""
             record.status = refusal.error.status
-            record.reason = refusal.reason.rawValue
+            record.reason = refusal.auditReason
             call.server.audit.add(record)
             return Reply(refusal)
         }

@@ -11,6 +11,7 @@ struct StoredCredential: Document, Equatable {
     struct Replaced: Equatable {
         var hash: String
         var until: Timestamp
+        var issuer: String
     }
 
     /// bcrypt of a password, or SHA-256 of a token.
@@ -35,6 +36,9 @@ struct StoredCredential: Document, Equatable {
     /// The identity that has seen the current token or invitation.
     var issuer: String { renewedBy ?? createdBy }
 
+    /// The identities that may know a secret, or may have chosen who does.
+    var issuers: [String] { [createdBy, issuer] + replaced.map(\.issuer) }
+
     /// Changes with everything that an edit may have been based on.
     var revision: String {
         let rights = StoredCredential(
@@ -51,7 +55,9 @@ struct StoredCredential: Document, Equatable {
         json.set("created_by", .text(createdBy))
         if let renewed { json.set("renewed", renewed) }
         if let renewedBy { json.set("renewed_by", .text(renewedBy)) }
-        json.set("replaced", replaced.map { .array([.text($0.hash), .number("\($0.until)")]) })
+        json.set(
+            "replaced",
+            replaced.map { .array([.text($0.hash), .number("\($0.until)"), .text($0.issuer)]) })
         if let expires { json.set("expires", expires) }
         if isDisabled { json.set("disabled", .boolean(true)) }
         if let owner { json.set("owner", .text(owner)) }
@@ -84,7 +90,8 @@ extension StoredCredential {
             createdBy: json["created_by"]?.string ?? "", renewed: json["renewed"]?.integer,
             renewedBy: json["renewed_by"]?.string)
         replaced = (json["replaced"]?.array ?? []).map {
-            Replaced(hash: $0[0]?.string ?? "", until: $0[1]?.integer ?? 0)
+            Replaced(
+                hash: $0[0]?.string ?? "", until: $0[1]?.integer ?? 0, issuer: $0[2]?.string ?? "")
         }
         // An invalid restriction must not read as an absent one.
         expires = json["expires"].map { $0.integer ?? 0 }

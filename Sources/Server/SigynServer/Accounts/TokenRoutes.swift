@@ -32,7 +32,9 @@ enum TokenRoutes {
         let (account, _) = try await editor.update { stored throws(APIError) in
             // A new end date does not revive or extend the old secret.
             let end = min(now.saturatingAdd(terms.overlap), stored.expires ?? .max)
-            let old = stored.replaced + [StoredCredential.Replaced(hash: stored.hash, until: end)]
+            let last = StoredCredential.Replaced(
+                hash: stored.hash, until: end, issuer: stored.issuer)
+            let old = stored.replaced + [last]
             stored.replaced = terms.overlap == 0 ? [] : old.filter { $0.until > now }
             guard stored.replaced.count <= replacedMax else {
                 let remedy = "end their overlap first"
@@ -41,7 +43,7 @@ enum TokenRoutes {
             }
             try terms.apply(to: &stored)
             guard stored.expires ?? .max > now else {
-                throw APIError(409, "the token has expired: rotate it with a new `expires`\n")
+                throw APIError(409, "the token has expired: give it a new end, with --expires\n")
             }
             stored.hash = IssuedSecret.digest(token.revealed)
             stored.renewed = now

@@ -21,6 +21,8 @@ enum UserRoutes {
         .uncached(
             departure.tokenMembers + [
                 ("invitations", Grant.texts(departure.invitations)),
+                ("other_tokens", Grant.texts(departure.otherTokens)),
+                ("administrators", Grant.texts(departure.administrators)),
                 ("warnings", Grant.texts(departure.warnings)),
             ])
     }

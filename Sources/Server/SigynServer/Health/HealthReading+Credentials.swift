@@ -6,7 +6,11 @@ extension HealthReading {
     /// For each alert name. Admin lists all.
     private static let credentialAlertsMax = 50
 
-    var passwordGuessing: HealthStatus { HealthStatus(context.access.passwords.failureSummary) }
+    var passwordGuessing: HealthStatus {
+        let passwords = context.access.passwords
+        return HealthStatus(passwords.failureSummary)
+            .or(passwords.mayHaveForgottenRun ? .unknown : .passing)
+    }
 
     var expiringCredentials: [String: String] {
         CredentialWarnings(services.accounts, at: now).expiring

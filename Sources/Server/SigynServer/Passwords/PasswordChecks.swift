@@ -60,8 +60,15 @@ final class PasswordChecks: Sendable {
     private let key = (0..<32).map { _ in UInt8.random(in: .min ... .max) }
     private let pool = WorkerPool(threads: 1)
     private let clock: WallClock
+    private let started: Int64
 
-    init(clock: WallClock) { self.clock = clock }
+    init(clock: WallClock) {
+        self.clock = clock
+        started = clock.monotonic()
+    }
+
+    /// Whether a run of failures from before a restart may not have ended yet.
+    var mayHaveForgottenRun: Bool { clock.monotonic() - started < PasswordThrottle.memory }
 
     /// The text of the self-alert about a run of failures.
     var failureSummary: String? { state.withLock { $0.run.summary(at: clock.monotonic()) } }

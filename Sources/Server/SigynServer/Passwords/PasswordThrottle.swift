@@ -48,6 +48,7 @@ struct PasswordThrottle {
     private static let blockMax: Int64 = 5 * 60 * .nanosecondsPerSecond
     private static let pace: Int64 = 5 * .nanosecondsPerSecond
     private static let waitMax: Int64 = 10 * .nanosecondsPerSecond
+    private static let failuresToWaitMax = 3
 
     private var failures: [Key: Failures] = [:]
 
@@ -63,7 +64,9 @@ struct PasswordThrottle {
         let paced = pacedKeys(of: pair, at: now)
         guard let next = paced.compactMap({ failures[$0]?.next }).max() else { return .check }
         let start = max(next, now)
-        if start - now > Self.waitMax { return .reject(retryAfter: start - now) }
+        // Clients that keep failing must not take the turns for which others wait.
+        let mayWait = recent(.client(pair.client), at: now)?.count ?? 0 < Self.failuresToWaitMax
+        if start - now > (mayWait ? Self.waitMax : 0) { return .reject(retryAfter: start - now) }
         for key in paced { failures[key]?.next = start + Self.pace }
         return .turn(after: start - now)
     }

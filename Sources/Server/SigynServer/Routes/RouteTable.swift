@@ -85,7 +85,7 @@ struct RouteTable: Sendable {
             return await account.finishing(await run(gate, names: names, account: account))
         } catch let refusal as AccessRefusal {
             if route.work == .push { server.access.accounts?.uses.noteRejectedPush(refusal) }
-            audit(refusal.error, reason: refusal.reason.rawValue, at: gate, identity: identity, name: refusal.name)
+            audit(refusal.error, reason: refusal.auditReason, at: gate, identity: identity, name: refusal.name)
             return Reply(refusal, isForPage: request.header("X-Sigyn-Page") == "1")
         } catch {
             let error = failure(error, request)

@@ -44,6 +44,22 @@ private let second = Int64.nanosecondsPerSecond
         #expect(throttle.admit(pair(0, 0, claimed: 1), at: PasswordThrottle.memory) == .check)
     }
 
+    @Test func `persistent guessers leave a turn for the user`() {
+        var throttle = PasswordThrottle()
+        for tick in 0..<6000 {
+            let now = Int64(tick) * second / 10
+            let guesser = pair(0, 0, claimed: tick % 4)
+            switch throttle.admit(guesser, at: now) {
+            case .check, .turn: throttle.recordFailure(of: guesser, at: now)
+            case .reject: break
+            }
+            var copy = throttle
+            if tick > 300, case .reject = copy.admit(pair(0, 0, claimed: 9), at: now) {
+                Issue.record("the user is rejected at tick \(tick)")
+            }
+        }
+    }
+
     @Test func `a flood of clients is bounded, and lifts no block`() {
         var throttle = PasswordThrottle()
         for _ in 0..<30 { throttle.recordFailure(of: pair(0, 0), at: 0) }

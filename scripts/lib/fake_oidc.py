@@ -3,7 +3,8 @@
 The subclasses behave as real providers do according to these sources:
 
 - Okta: its guides of August 2026, API reference of 2024, and bug reports.
-- Google: its discovery document, parts of its guides, Dex's connector and bug reports. Token rotation and PKCE in the device flow are not checked.
+- Google: its discovery document, parts of its guides, Dex's connector and bug reports.
+  Token rotation and PKCE in the device flow are not checked.
 - Dex: the source of 2.45.1. Keycloak: parts of its source. Entra ID: parts of its documentation.
 - Cognito: parts of its guide. The absence of a device flow is not checked.
 """

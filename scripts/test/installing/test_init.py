@@ -219,6 +219,15 @@ class SetupTests(InitTest):
         self.assertIn("no size limit, unchanged", self.init("--backup", "s3://logs/backups"))
         self.until(self.missing, equals={"TLS", "retention", "receivers"})
 
+    def test_a_cluster_that_has_never_run(self):
+        self.fake_aws()
+        self.environment["AWS_REGION"] = "us-east-1"
+        self.node.environment = self.environment
+        shared = f"storage.store: s3://logs/a\ncatalog.store: s3\ncluster.listen: {LOOPBACK}:0\n"
+        self.config.write_text(self.base + shared)
+        self.init("--password-file", self.write("p", PASSWORD))
+        self.shell("logq users list")
+
     def test_tenants(self):
         self.config.write_text(self.base + "auth_enabled: true\n")
         self.node.start()

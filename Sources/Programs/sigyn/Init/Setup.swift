@@ -52,7 +52,9 @@ struct Setup {
 
     func run() throws {
         let password = try options.passwordFile.map { path in
-            try Accounts.readPassword(from: path, of: options.admin ?? "admin", isNew: isOpen())
+            // A cluster's catalog may not exist yet.
+            let isNew = try original.config.catalog.store.isEmpty && isOpen()
+            return try Accounts.readPassword(from: path, of: options.admin ?? "admin", isNew: isNew)
         }
         var running = original.config
         // A server that is started by hand may have its address from a flag.

@@ -30,8 +30,8 @@ struct StoredCredential: Document, Equatable {
     /// The user of a personal token.
     var owner: String?
 
-    /// Release 0.7.0 would ignore these members, and so allow too much.
-    var version: Int { expires != nil || isDisabled || owner != nil ? 2 : 1 }
+    /// Release 0.7.0 would ignore these members, and so allow too much or break an overlap.
+    var version: Int { expires != nil || isDisabled || owner != nil || !replaced.isEmpty ? 2 : 1 }
 
     /// The identity that has seen the current token or invitation.
     var issuer: String { renewedBy ?? createdBy }

@@ -218,6 +218,11 @@ class View:
         self.wait("""document.getElementById('progress').hidden
             && !document.querySelector('#result.stale, #over-time:not([hidden]) #plot.loading')""")
 
+    def edited(self, query):
+        """Waits for the query that a click produces, which the server may write, and for its end."""
+        self.wait("query => document.getElementById('query').value === query", query)
+        self.settled()
+
     def scroll_to_end(self):
         """Loads all lines. Only a scroll that makes no progress can time out."""
         scroll = """() => {

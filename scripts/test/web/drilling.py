@@ -102,8 +102,7 @@ def saved_and_refreshed(web):
     view.rows()
     page.click("#history")
     page.locator(".saved .query", has_text="mine").click()
-    view.settled()
-    assert page.input_value("#query") == '{service="test"} != "x"'
+    view.edited('{service="test"} != "x"')
 
 
 @test

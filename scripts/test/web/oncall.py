@@ -303,8 +303,7 @@ def trace(web):
     assert view.texts("#lines .column") == ["java-json", "otel-pay", "gateway"]
     view.ask(f'{{service_name="otel-pay"}} | trace_id="{TRACE}"')
     page.get_by_role("button", name="Remove: service_name").click()
-    view.settled()
-    assert page.input_value("#query") == f'{{service_name=~".+"}} | trace_id="{TRACE}"'
+    view.edited(f'{{service_name=~".+"}} | trace_id="{TRACE}"')
     counted(view, 1)
 
 

@@ -56,12 +56,10 @@ def walk_by_mouse(web):
     details = page.locator(".details")
     details.locator(".field", has=page.get_by_text("path", exact=True)).first.hover()
     details.get_by_role("button", name="Include this path").first.click()
-    view.settled()
-    assert page.input_value("#query") == shop + ' | json | path="/api/cart"', page.input_value("#query")
+    view.edited(shop + ' | json | path="/api/cart"')
     assert view.texts("#lines .line") and all("/api/cart" in text for text in view.texts("#lines .line"))
     page.get_by_role("button", name='Remove: path="/api/cart"').click()
-    view.settled()
-    assert page.input_value("#query") == shop + " | json"
+    view.edited(shop + " | json")
     page.go_back()
     view.settled()
     assert page.input_value("#query") == shop + ' | json | path="/api/cart"'
@@ -328,13 +326,11 @@ def fields(web):
     page.locator("#fields p", has_text="In the whole range").nth(1).wait_for()
     count = checkout.locator("b").inner_text()
     checkout.locator("button").first.click()
-    view.settled()
-    assert page.input_value("#query") == '{service_name="checkout"}'
+    view.edited('{service_name="checkout"}')
     view.wait("count => document.querySelector('#found b').textContent === `${count} lines`", count)
     page.click("#tab-patterns")
     page.locator("#patterns").get_by_role("button", name="Exclude").first.click()
-    view.settled()
-    assert ' | headline not "' in page.input_value("#query")
+    until(lambda: ' | headline not "' in page.input_value("#query"), "the pattern is excluded")
 
 
 @test
@@ -504,5 +500,4 @@ def what_changed(web):
     assert host.count() == 1, page.inner_text(".changes")
     assert "upstream gave no answer" in page.inner_text(".changes")
     host.get_by_role("button").click()
-    view.settled()
-    assert page.input_value("#query") == '{service="shop", host="web-3"}'
+    view.edited('{service="shop", host="web-3"}')

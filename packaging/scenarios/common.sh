@@ -91,7 +91,7 @@ settings() {
 # What a purge must leave as it was: all files except Debian's own records.
 files() {
     find / -xdev -regextype posix-extended \
-        -regex '/(packages|tmp|var/(log|cache|tmp|lib/(apt|dpkg|systemd)))' -prune -o -print |
+        -regex '/(packages|tmp|root/.local|var/(log|cache|tmp|lib/(apt|dpkg|systemd)))' -prune -o -print |
         grep -vE '^/(etc|var)(/.*)?/(passwd|group|shadow|gshadow|subuid|subgid)-?$' | sort
     cut -d: -f1 /etc/passwd /etc/group
 }

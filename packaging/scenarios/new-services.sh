@@ -30,7 +30,7 @@ check_init() {
     check "init" sigyn init --yes
     echo after-init | systemd-cat
     check "limits the new store" grep -q '^retention.size_max' /etc/sigyn/sigyn.yaml
-    check "closes the server" fails_with '401|credential|token' env LOGQ_CONFIG=/dev/null logq labels
+    check "closes the server" fails_with '401|credential|token' env XDG_STATE_HOME=/nonexistent logq labels
     await "and the agent loses no line" prints 2 count_in_journal '^(before|after)-init'
     await "the service writes a backup" compgen -G '/var/backups/sigyn/states/*/catalog.sqlite'
     check "also in another directory" sigyn init --yes --backup /srv/backups

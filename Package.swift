@@ -17,12 +17,20 @@ enum Heat {
     /// Works at startup, in a command or on a schedule, and leaves the work on lines to other modules: never optimized.
     case cold
 
-    private static let optimization = Context.environment["SIGYN_BUILD"] == "dev" ? "-Osize" : "-O"
+    /// LLVM repeats much of the work of these passes, so the development build saves their time.
+    private static let repeatedPasses = [
+        "loop-invariant-code-motion", "redundant-load-elimination", "early-redundant-load-elimination",
+        "dead-store-elimination", "bcopts",
+    ]
+
+    private static let optimization =
+        Context.environment["SIGYN_BUILD"] == "dev"
+        ? ["-Osize", "-Xllvm", "-fast-isel", "-Xllvm", "-sil-disable-pass=" + repeatedPasses.joined(separator: ",")] : ["-O"]
 
     var settings: [SwiftSetting] {
         switch self {
         // The development build passes -Onone for all modules; a frontend flag takes precedence over it.
-        case .hot: [.unsafeFlags(["-Xfrontend", Self.optimization], .when(configuration: .release))]
+        case .hot: [.unsafeFlags(Self.optimization.flatMap { ["-Xfrontend", $0] }, .when(configuration: .release))]
         case .warm: []
         case .cold: [.unsafeFlags(["-Onone"], .when(configuration: .release))]
         }

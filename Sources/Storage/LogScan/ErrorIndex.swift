@@ -67,7 +67,7 @@ public struct ErrorIndex: Sendable, Equatable {
     }
 
     public static let levelName = "detected_level"
-    /// A segment whose index would take more memory has none.
+    /// A segment whose index would take more memory has none. A small server has a lower limit.
     public static let memoryBytesMax = 48 << 20
 
     public var groups: [Group] = []

@@ -14,6 +14,9 @@ public enum ErrorIndexObject {
     public static let edition = 5
     private static let rowsMin = 256
     private static let varintsBeforeTimes = 6
+    /// The memory of a group without its texts, and of an entry while it is decoded.
+    private static let groupBytes = 160
+    private static let entryBytes = 144
 
     /// A small segment is read as quickly as its index. In a bucket, a flush of many small tenants
     /// must not cost a request for each.
@@ -70,10 +73,10 @@ public enum ErrorIndexObject {
     }
 
     public static func decode(
-        _ bytes: [UInt8], of record: SegmentRecord
-    ) throws(FormatError) -> ErrorIndex? {
+        _ bytes: [UInt8], of record: SegmentRecord, memory: Reservation
+    ) throws -> ErrorIndex? {
         guard bytes.starts(with: magic) else { throw FormatError(.badMagic, at: 0) }
-        return try bytes.withBytes { (buffer) throws(FormatError) in
+        return try bytes.withUnsafeBytes { buffer in
             var reader = ByteReader(buffer)
             try reader.skip(magic.count)
             let version = try reader.uint32()
@@ -90,15 +93,17 @@ public enum ErrorIndexObject {
             guard try reader.bytes(count: identity.count).elementsEqual(identity) else {
                 throw FormatError(.invalid("the error index of another segment"), at: 16)
             }
-            return reader.atEnd ? nil : try index(&reader, of: record)
+            return reader.atEnd ? nil : try index(&reader, of: record, memory: memory)
         }
     }
 
     private static func index(
-        _ reader: inout ByteReader, of record: SegmentRecord
-    ) throws(FormatError) -> ErrorIndex {
+        _ reader: inout ByteReader, of record: SegmentRecord, memory: Reservation
+    ) throws -> ErrorIndex {
         var index = ErrorIndex()
-        for _ in 0..<(try reader.elementCount()) {
+        let groupCount = try reader.elementCount()
+        try memory.reserve(reader.left + groupBytes * groupCount)
+        for _ in 0..<groupCount {
             index.groups.append(
                 ErrorIndex.Group(fingerprint: try reader.string(), title: try reader.string()))
         }
@@ -107,6 +112,8 @@ public enum ErrorIndexObject {
         let entryCount = try reader.elementCount()
         // The entries share one array. A cache keeps it, so it gets no spare capacity.
         let timeCount = try varintsLeft(in: reader) - varintsBeforeTimes * entryCount
+        try memory.reserve(entryBytes * entryCount + 8 * max(0, timeCount))
+        entries.reserveCapacity(entryCount)
         var times = [Timestamp](repeating: 0, count: max(0, timeCount))
         for _ in 0..<entryCount {
             let variant = try reader.varint()

@@ -8,7 +8,12 @@ import Synchronization
 ///
 /// Every segment object is read back when it is finished, so that no commit can replace intact data with an object that was stored wrongly.
 public final class SegmentStore: ObjectStore {
-    /// Bounds the memory of `copies`. What does not fit is cached when it is read.
+    private struct Copy {
+        var bytes: [UInt8] = []
+        let memory = Budget.reservation()
+    }
+
+    /// Bounds `copies`, as the writer's memory pool does. What does not fit is cached when it is read.
     private static let copyBytesMax = 32 << 20
 
     private let store: any ObjectStore
@@ -17,7 +22,7 @@ public final class SegmentStore: ObjectStore {
     /// By object, what this process has written and neither committed nor retired.
     private let uncommitted = Mutex<[UInt64: ObjectChecksum]>([:])
     /// The bytes of some of them, which enter the disk cache once the catalog has given them an identity.
-    private let copies = Mutex<[UInt64: [UInt8]]>([:])
+    private let copies = Mutex<[UInt64: Copy]>([:])
 
     /// - Parameter local: the plan of the disk that holds the objects, if any.
     public init(_ store: any ObjectStore, local: DiskPlan? = nil) { (self.store, self.local) = (store, local) }
@@ -35,7 +40,7 @@ public final class SegmentStore: ObjectStore {
     func write(_ name: String, isCached: Bool) throws(ObjectStoreError) -> any ObjectWriter {
         let writer = try store.write(name)
         guard let id = SegmentRecord.id(ofObject: name) else { return writer }
-        let room = Self.copyBytesMax - copies.withLock { $0.values.reduce(0) { $0 + $1.count } }
+        let room = Self.copyBytesMax - copies.withLock { $0.values.reduce(0) { $0 + $1.bytes.count } }
         return Writer(writer, id: id, store: self, copyBytesMax: isCached && store is CachedStore ? room : 0)
     }
 
@@ -76,7 +81,7 @@ public final class SegmentStore: ObjectStore {
         }
         for object in objects {
             guard let copy = copies.withLock({ $0.removeValue(forKey: object) }) else { continue }
-            (store as? CachedStore)?.keep(copy, of: SegmentRecord.objectName(object))
+            (store as? CachedStore)?.keep(copy.bytes, of: SegmentRecord.objectName(object))
         }
     }
 
@@ -86,8 +91,8 @@ public final class SegmentStore: ObjectStore {
         private let id: UInt64
         private let store: SegmentStore
         private var written = ObjectChecksum(size: 0, crc: 0)
-        /// Empty once the object is too large.
-        private var copy: [UInt8] = []
+        /// Nil once the object is too large.
+        private var copy: Copy? = Copy()
         private let copyBytesMax: Int
 
         init(_ writer: any ObjectWriter, id: UInt64, store: SegmentStore, copyBytesMax: Int) {
@@ -98,7 +103,12 @@ public final class SegmentStore: ObjectStore {
         func append(_ bytes: [UInt8]) throws(ObjectStoreError) {
             try writer.append(bytes)
             written.add(bytes)
-            if written.size <= copyBytesMax { copy += bytes } else { copy = [] }
+            // The array has up to twice the capacity that it uses.
+            if written.size <= copyBytesMax && copy?.memory.reserveIfPossible(2 * bytes.count) == true {
+                copy?.bytes += bytes
+            } else {
+                copy = nil
+            }
         }
 
         func abandon() { writer.abandon() }
@@ -108,7 +118,7 @@ public final class SegmentStore: ObjectStore {
             do throws(ObjectStoreError) {
                 try writer.finish()
                 try store.verify(SegmentRecord.objectName(id), matches: written)
-                if !copy.isEmpty { store.copies.withLock { [id, copy] in $0[id] = copy } }
+                if let copy = copy.take() { store.copies.withLock { [id] in $0[id] = copy } }
             } catch {
                 if error.isConflict { store.forget([id]) } else { store.abandon([id]) }
                 throw error

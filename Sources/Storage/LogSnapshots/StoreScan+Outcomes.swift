@@ -13,16 +13,22 @@ extension StoreScan {
         try cache.derived.forEach(.outcomeSummary, of: sources.map { plan.segments[$0] }) {
             (number, contents) throws(StorageError) in
             guard case .outcomeSummary(let summary) = contents else { return }
-            if 2 * indexMemory.bytes > request.directoryBytesMax { throw .sliceTooLarge }
             let source = sources[number]
             let covered = coveredStreams(of: source, where: wanted.accepts)
             let (served, unserved) = wanted.divide(summary, streams: covered)
+            let bytes = unserved.values.reduce(served.memoryBytes) { $0 + 64 + 16 * $1.count }
+            if indexMemory.bytes + bytes > TimeSlicing.memoryBytesDefault {
+                if request.directoryBytesMax < .max && indexMemory.bytes > 0 {
+                    throw .sliceTooLarge
+                }
+                // The slice cannot be shorter, and the rows themselves need less memory.
+                return
+            }
             for local in covered.indices where covered[local] != nil && unserved[local] == nil {
                 leaveOut(local, of: source)
             }
             summarizedOutcomes.append(served)
             if !unserved.isEmpty { unsummarizedTimes[source] = unserved }
-            let bytes = unserved.values.reduce(served.memoryBytes) { $0 + 64 + 16 * $1.count }
             try StorageError.underBudget { [indexMemory] () throws(BudgetError) in
                 try indexMemory.reserve(bytes)
             }

@@ -79,7 +79,7 @@ struct LineSampler: Sendable {
     }
 
     private func sampleBytes(within budget: Budget) -> Int {
-        let memory = budget.memoryLimit == 0 ? Self.fullSampleMemory : min(budget.memoryLimit, Self.fullSampleMemory)
+        let memory = budget.memoryShare(1, atMost: Self.fullSampleMemory)
         let scaled = bytesMax * memory / Self.fullSampleMemory
         return budget.overhead.root.share(1.0 / 32, atMost: scaled)
     }

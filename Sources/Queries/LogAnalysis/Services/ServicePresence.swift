@@ -22,9 +22,22 @@ public struct ServicePresence: Sendable {
         self.lines += lines
         lastLine = max(lastLine, last)
         isFromAWS = isFromAWS || stream["job"]?.hasPrefix("aws_") == true
-        periods.append(TimeRange(first: first, last: last))
+        let period = TimeRange(first: first, last: last)
+        if let previous = periods.last, Self.areClose(previous, period) {
+            periods[periods.count - 1].start = min(previous.start, period.start)
+            periods[periods.count - 1].end = max(previous.end, period.end)
+            return
+        }
+        periods.append(period)
         if periods.count > Self.periodsMax { periods = Array(joined.suffix(Self.periodsMax / 2)) }
     }
+
+    /// The many streams of a service mostly log at the same time. A pause of a minute is no silence.
+    private static func areClose(_ a: TimeRange, _ b: TimeRange) -> Bool {
+        max(a.start, b.start).saturatingSubtract(min(a.end, b.end)) <= minute
+    }
+
+    public var memoryBytes: Int { 512 + 2 * periods.count * MemoryLayout<TimeRange>.stride }
 
     private var joined: [TimeRange] {
         periods.sorted { $0.start < $1.start }.reduce(into: []) { all, period in

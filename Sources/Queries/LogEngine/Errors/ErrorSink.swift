@@ -87,7 +87,9 @@ struct ErrorSink: RowSink {
 
 extension ErrorIndex {
     /// Reads all errors of a snapshot on the calling thread. Returns nil if they are too many.
-    public static func build(from snapshot: any LogSnapshot) throws -> ErrorIndex? {
+    public static func build(
+        from snapshot: any LogSnapshot, bytesMax: Int = memoryBytesMax
+    ) throws -> ErrorIndex? {
         var plan = try PipelinePlan(
             LogQuery(matchers: []).errorVariants, for: ErrorSink.demand,
             passes: PlanPass.passes(plain: false))
@@ -96,8 +98,8 @@ extension ErrorIndex {
         var pipeline = RowPipeline(plan)
         try snapshot.forEachBatch(plan.request(.all), plan.scanHints) { batch, streams in
             try pipeline.run(batch, streams: streams, into: &sink)
-            return sink.builder.memoryBytes <= memoryBytesMax
+            return sink.builder.memoryBytes <= bytesMax
         }
-        return sink.builder.memoryBytes <= memoryBytesMax ? sink.builder.finish() : nil
+        return sink.builder.memoryBytes <= bytesMax ? sink.builder.finish() : nil
     }
 }

@@ -24,7 +24,7 @@ struct ErrorTableReader {
     }
 
     /// The memory for the tables of one ``tables(of:)``.
-    var batchBytesMax: Int { min(32 << 20, context.limits.memoryBytes / 8) }
+    var batchBytesMax: Int { context.budget.memoryShare(1.0 / 8, atMost: 32 << 20) }
 
     /// Visits the periods within the times that storage has summarized.
     func forEachSummarized(

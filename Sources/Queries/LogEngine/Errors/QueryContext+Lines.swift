@@ -24,8 +24,8 @@ extension QueryContext {
         of requests: [LogQueryRequest], _ body: (_ request: Int, [TailLine]) -> Void
     ) async throws(QueryError) {
         typealias Outcome = (request: Int, lines: Result<[TailLine], QueryError>)
-        let affordable = max(1, limits.memoryBytes / Self.concurrentQueryBytes)
-        let width = min(Self.concurrentQueriesMax, affordable)
+        let bytesMax = Self.concurrentQueriesMax * Self.concurrentQueryBytes
+        let width = max(1, budget.memoryShare(1, atMost: bytesMax) / Self.concurrentQueryBytes)
         let reserved = budget.memory.bytes
         for start in stride(from: 0, to: requests.count, by: width) {
             let outcomes = await withTaskGroup(of: Outcome.self) { group in

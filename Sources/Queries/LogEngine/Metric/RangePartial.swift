@@ -80,8 +80,5 @@ extension QueryContext {
     }
 
     /// The memory for the groups of one pass. The rest is for the workers' tables, and for what the groups are reduced to.
-    var groupBytesMax: Int {
-        let bytesMax = 1 << 30
-        return budget.memoryLimit == 0 ? bytesMax : min(bytesMax, budget.memoryLimit / 2)
-    }
+    var groupBytesMax: Int { budget.memoryShare(0.5, atMost: 1 << 30) }
 }

@@ -3,7 +3,9 @@ import LogScan
 
 extension OutcomeSummary {
     /// Reads all outcomes and starts of a snapshot on the calling thread. Returns nil if they take too much memory.
-    public static func build(from snapshot: any LogSnapshot) throws -> OutcomeSummary? {
+    public static func build(
+        from snapshot: any LogSnapshot, bytesMax: Int = memoryBytesMax
+    ) throws -> OutcomeSummary? {
         var hints = ScanHints()
         hints.metadataNames = OutcomeCollector.metadataNames
         var collector = OutcomeCollector()
@@ -11,8 +13,8 @@ extension OutcomeSummary {
         try snapshot.forEachBatch(request, hints) { batch, streams in
             collector.add(batch, streams)
             try Budget.check()
-            return collector.builder.memoryBytes <= memoryBytesMax
+            return collector.builder.memoryBytes <= bytesMax
         }
-        return collector.builder.memoryBytes <= memoryBytesMax ? collector.builder.finish() : nil
+        return collector.builder.memoryBytes <= bytesMax ? collector.builder.finish() : nil
     }
 }

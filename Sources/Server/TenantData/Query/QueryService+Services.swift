@@ -8,9 +8,6 @@ import LokiAPI
 import WorkScheduling
 
 extension QueryData {
-    private static let serviceBytes = 512
-    private static let periodBytes = 16
-
     /// Returns the services with lines in a range of whole UTC days, without reading a line.
     public func services(in days: TimeRange) throws(APIError) -> [ServiceID: ServicePresence] {
         var all: [ServiceID: ServicePresence] = [:]
@@ -19,9 +16,10 @@ extension QueryData {
             for tenant in tenants {
                 try tenant.forEachActivity(in: days) { (part) throws(BudgetError) in
                     let id = ServiceID(ofStream: part.labels)
-                    try meter.reserve(all[id] == nil ? Self.serviceBytes : Self.periodBytes)
+                    let before = all[id]?.memoryBytes ?? 0
                     all[id, default: ServicePresence()].add(
                         lines: part.lines, first: part.first, last: part.last, of: part.labels)
+                    try meter.reserve(max(0, (all[id]?.memoryBytes ?? 0) - before))
                 }
             }
         } catch let error as StorageError { throw APIError(error) } catch {

@@ -1,12 +1,19 @@
 import LogEngine
 import LogScan
+import LogSegments
 import LogSnapshots
 import LogStorage
 
 extension StorageOptions {
     /// Lets the store build error indexes and outcome summaries with the engine.
     public mutating func enableDerivedObjects() {
-        indexErrors = { try ErrorIndex.build(from: StoreSnapshot($0)) }
-        summarizeOutcomes = { try OutcomeSummary.build(from: StoreSnapshot($0)) }
+        indexErrors = { view in
+            let bytesMax = view.cache.memory.derivedBytesMax(atMost: ErrorIndex.memoryBytesMax)
+            return try ErrorIndex.build(from: StoreSnapshot(view), bytesMax: bytesMax)
+        }
+        summarizeOutcomes = { view in
+            let bytesMax = view.cache.memory.derivedBytesMax(atMost: OutcomeSummary.memoryBytesMax)
+            return try OutcomeSummary.build(from: StoreSnapshot(view), bytesMax: bytesMax)
+        }
     }
 }

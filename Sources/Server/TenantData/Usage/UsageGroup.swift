@@ -37,8 +37,8 @@ extension QueryData {
 }
 
 extension QueryData.Tenant {
-    /// A group, its key and its place in a dictionary; and a stream's hash in a set.
-    private static let groupBytes = 256
+    /// A group, its key and its place in a dictionary while that grows; and a stream's hash in a set.
+    private static let groupBytes = 448
     private static let streamBytes = 24
 
     /// Visits the parts of streams that the reader may see.

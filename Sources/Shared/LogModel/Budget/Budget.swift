@@ -85,6 +85,9 @@ public final class Budget: Sendable {
     /// The most that ``memory`` can ever hold: the least limit of its pool and of those above; 0 is no limit.
     public var memoryLimit: Int { sequence(first: own, next: \.parent).map(\.limit).filter { $0 > 0 }.min() ?? 0 }
 
+    /// Returns a fraction of ``memoryLimit``, or the cap if there is no limit.
+    public func memoryShare(_ fraction: Double, atMost cap: Int) -> Int { MemoryPool(limit: memoryLimit).share(fraction, atMost: cap) }
+
     /// Nil without a deadline.
     public var nanosecondsLeft: Int64? {
         let expiry = expiry.load(ordering: .relaxed)

@@ -48,7 +48,7 @@ public struct OutcomeSummary: Sendable, Equatable {
         }
     }
 
-    /// A segment whose summary would take more memory has none.
+    /// A segment whose summary would take more memory has none. A small server has a lower limit.
     public static let memoryBytesMax = 64 << 20
 
     /// Those of one stream are adjacent.

@@ -41,7 +41,7 @@ extension DerivedObject {
 
     public func decode(_ bytes: [UInt8], memory: Reservation) throws -> Contents {
         if kind == .errorIndex {
-            let index = try ErrorIndexObject.decode(bytes, of: records[0])
+            let index = try ErrorIndexObject.decode(bytes, of: records[0], memory: memory)
             return index.map(Contents.errorIndex) ?? .omitted
         }
         return try Self.decompress(bytes, memory: memory).withUnsafeBytes { buffer in

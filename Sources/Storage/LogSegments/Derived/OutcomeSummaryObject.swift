@@ -69,7 +69,7 @@ public enum OutcomeSummaryObject {
     public static func decode(
         _ reader: inout ByteReader, of record: SegmentRecord, memory: Reservation
     ) throws -> OutcomeSummary {
-        var summary = try series(&reader, of: record)
+        var summary = try series(&reader, of: record, memory: memory)
         func column() throws(FormatError) -> UnsafeRawBufferPointer {
             try reader.bytes(count: reader.varintCount())
         }
@@ -89,11 +89,14 @@ public enum OutcomeSummaryObject {
     }
 
     private static func series(
-        _ reader: inout ByteReader, of record: SegmentRecord
-    ) throws(FormatError) -> OutcomeSummary {
+        _ reader: inout ByteReader, of record: SegmentRecord, memory: Reservation
+    ) throws -> OutcomeSummary {
         var summary = OutcomeSummary()
         var end = 0
-        for _ in 0..<(try reader.elementCount()) {
+        let seriesCount = try reader.elementCount()
+        try memory.reserve(seriesCount * (MemoryLayout<OutcomeSummary.Series>.stride + 16))
+        summary.series.reserveCapacity(seriesCount)
+        for _ in 0..<seriesCount {
             let stream = try reader.wholeNumber()
             let flags = try reader.uint8()
             let name = try reader.bytes(count: reader.varintCount())

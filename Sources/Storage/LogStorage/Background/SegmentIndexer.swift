@@ -65,13 +65,17 @@ final class SegmentIndexer: Sendable {
         try cache.derived.forEach(Contents.kind, of: sources) { number, contents in
             guard let part = Contents(contents) else { return }
             bytes += part.memoryBytes
-            if bytes <= Contents.memoryBytesMax { parts[number] = part }
+            if bytes <= bytesMax(of: Contents.self) { parts[number] = part }
         }
         try write(Contents.self, to: successor, parts: sources.count) { number in
             guard let part = parts.removeValue(forKey: number) else { return nil }
             let streams = try catalog.cache.reader(sources[number]).directory.streams
             return (part, { streams.labels($0) })
         }
+    }
+
+    private func bytesMax(of type: (some SegmentContents).Type) -> Int {
+        options.readMemory.derivedBytesMax(atMost: type.memoryBytesMax)
     }
 
     private func meteringOutcomes(_ body: () throws -> Void) rethrows {
@@ -127,7 +131,7 @@ final class SegmentIndexer: Sendable {
                 numbers[stream] = own
             }
             builder.add(contents.selecting { numbers[$0].map { ($0, .all) } })
-            if builder.memoryBytes > Contents.memoryBytesMax {
+            if builder.memoryBytes > bytesMax(of: Contents.self) {
                 return try derived.write(.omitted, as: object)
             }
         }

@@ -91,7 +91,7 @@ struct DerivedBuilder {
 
     /// Uses the summaries of single days where they exist.
     private func errors(in period: TimeRange, days: Int64) throws(StorageError) -> ErrorSummary? {
-        var builder = ErrorSummaryBuilder()
+        var builder = ErrorSummaryBuilder(readMemory: options.readMemory)
         var covered: [TimeRange] = []
         let parts = DerivedObject.errorSummaries(of: segments.days, length: 1) {
             days > 1 && [period].cover($0)
@@ -104,12 +104,7 @@ struct DerivedBuilder {
         for time in period.gaps(between: covered) {
             var rest = segments.days.records(in: time).sorted { $0.firstTime < $1.firstTime }[...]
             while !rest.isEmpty && !builder.hasFailed {
-                // The indexes of a batch are in memory together.
-                var rows = 0
-                let batch = rest.prefix(Self.segmentsMax).prefix { record in
-                    defer { rows += record.rows }
-                    return rows < 8 << 20
-                }
+                let batch = rest.prefix(Self.segmentsMax)
                 try addErrors(of: batch.map(segments.live), in: time, to: &builder)
                 rest.removeFirst(batch.count)
             }
@@ -121,10 +116,17 @@ struct DerivedBuilder {
         of batch: [LiveSegment], in time: TimeRange, to builder: inout ErrorSummaryBuilder
     ) throws(StorageError) {
         var indexes: [Int: ErrorIndex] = [:]
-        try cache.derived.forEachErrorIndex(of: batch) { indexes[$0] = $1 }
+        var room = options.readMemory.derivedBytesMax(atMost: ErrorIndex.memoryBytesMax)
+        try cache.derived.forEachErrorIndex(of: batch) { number, index in
+            room -= index.memoryBytes
+            if room >= 0 { indexes[number] = index }
+        }
         try cache.forEachReader(of: batch) { (number, reader, _) throws(StorageError) in
             if builder.hasFailed { return }
             var index = indexes.removeValue(forKey: number)
+            if index == nil && room < 0 {
+                try cache.derived.forEachErrorIndex(of: [batch[number]]) { index = $1 }
+            }
             if index == nil { index = try errorIndex(of: batch[number].record) }
             guard let index else { return builder.fail() }
             builder.add(index, of: reader, in: time)

@@ -7,8 +7,7 @@ import LogSegments
 /// Exact duplicates change no first or last time. But a masked entry hides its original, which may
 /// be another error, so segments that could hold such a pair get no summary.
 struct ErrorSummaryBuilder {
-    private static let memoryBytesMax = 32 << 20
-
+    private let memoryBytesMax: Int
     private var summary = ErrorSummary()
     private var streams: [Labels: Int] = [:]
     private var texts: [[UInt8]: Int] = [:]
@@ -18,9 +17,14 @@ struct ErrorSummaryBuilder {
     private var memoryBytes = 0
     private var hasTitles = true
 
-    var hasFailed: Bool { memoryBytes + 48 * ends.count > Self.memoryBytesMax }
+    /// - Parameter readMemory: the pool of the queries that will read the summary.
+    init(readMemory: MemoryPool) {
+        memoryBytesMax = readMemory.derivedBytesMax(atMost: 32 << 20)
+    }
 
-    mutating func fail() { memoryBytes += Self.memoryBytesMax + 1 }
+    var hasFailed: Bool { memoryBytes + 48 * ends.count > memoryBytesMax }
+
+    mutating func fail() { memoryBytes += memoryBytesMax + 1 }
 
     mutating func add(_ part: ErrorSummary) {
         if hasFailed { return }

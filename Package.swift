@@ -25,7 +25,7 @@ enum Heat {
 
     private static let optimization =
         Context.environment["SIGYN_BUILD"] == "dev"
-        ? ["-Osize", "-Xllvm", "-fast-isel", "-Xllvm", "-sil-disable-pass=" + repeatedPasses.joined(separator: ",")] : ["-O"]
+        ? ["-Osize", "-Xllvm", "-sil-disable-pass=" + repeatedPasses.joined(separator: ",")] : ["-O"]
 
     var settings: [SwiftSetting] {
         switch self {

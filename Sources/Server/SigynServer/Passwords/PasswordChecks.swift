@@ -30,27 +30,29 @@ final class PasswordChecks: Sendable {
         var throttle = PasswordThrottle()
         var run = FailureRun()
         /// These two are apart, so that guesses cannot displace what is right.
-        var right = RecentValues<Mark, Bool>()
-        var wrong = RecentValues<Mark, Bool>()
+        var right = RecentlyUsed<Mark, Bool>(bytesMax: resultsMax)
+        var wrong = RecentlyUsed<Mark, Bool>(bytesMax: resultsMax)
         /// The right password of each client that has sent it with Basic authentication.
-        var agents = RecentValues<PasswordThrottle.Pair, Mark>()
+        var agents = RecentlyUsed<PasswordThrottle.Pair, Mark>(bytesMax: resultsMax)
         var running: [Mark: [PasswordClient: Check]] = [:]
 
         mutating func fail(_ job: Job, isGuess: Bool, at now: Int64) {
             run.add(user: job.user, client: job.attempt.client, at: now)
             guard isGuess else { return }
-            wrong[job.mark] = true
+            wrong.keep(true, for: job.mark, bytes: 1)
             throttle.recordFailure(of: job.pair, at: now)
         }
 
         /// An agent that repeats an old password does not guess.
-        func isRepetition(_ job: Job) -> Bool {
-            job.attempt.origin == .header && wrong[job.mark] != nil
+        mutating func isRepetition(_ job: Job) -> Bool {
+            job.attempt.origin == .header && wrong.value(job.mark) != nil
         }
     }
 
     /// Each costs tens of milliseconds of a thread, so more would wait longer than clients do.
     private static let passwordsMax = 64
+    /// The size of each cache, in which a result counts as one byte.
+    private static let resultsMax = 4096
     private static let clientsPerPasswordMax = 256
     private static let agentDelay: Int64 = .nanosecondsPerSecond
     /// An unknown user's password is checked against it, so that timing does not reveal users.
@@ -96,12 +98,12 @@ final class PasswordChecks: Sendable {
     private func begin(_ job: Job, _ state: inout State) -> Step {
         let now = clock.monotonic()
         let origin = job.attempt.origin
-        if origin == .recheck && state.right[job.mark] != nil { return .done(.success(true)) }
+        if origin == .recheck && state.right.value(job.mark) != nil { return .done(.success(true)) }
         if state.isRepetition(job) {
             state.fail(job, isGuess: false, at: now)
             return .done(.success(false))
         }
-        if origin == .header, let known = state.agents[job.pair] {
+        if origin == .header, let known = state.agents.value(job.pair) {
             return compare(job, with: known, &state)
         }
         // Many connections of one agent that come at once cost one check.
@@ -147,7 +149,10 @@ final class PasswordChecks: Sendable {
         let (wait, isKnown, isRepetition) = state.withLock { state in
             let wait = state.throttle.objection(
                 to: job.pair, hasTurn: hasTurn, at: clock.monotonic())
-            return (isThrottled ? wait : nil, state.right[job.mark] != nil, state.isRepetition(job))
+            return (
+                isThrottled ? wait : nil, state.right.value(job.mark) != nil,
+                state.isRepetition(job)
+            )
         }
         let isChecked = wait == nil && !isRepetition
         let isRight =
@@ -158,9 +163,11 @@ final class PasswordChecks: Sendable {
             state.running[job.mark]?[job.attempt.client] = nil
             if state.running[job.mark]?.isEmpty == true { state.running[job.mark] = nil }
             if isRight {
-                state.right[job.mark] = true
+                state.right.keep(true, for: job.mark, bytes: 1)
                 state.throttle.recordSuccess(of: job.pair, hadTurn: hasTurn, at: now)
-                if job.attempt.origin == .header { state.agents[job.pair] = job.mark }
+                if job.attempt.origin == .header {
+                    state.agents.keep(job.mark, for: job.pair, bytes: 1)
+                }
             } else if isThrottled {
                 state.fail(job, isGuess: isChecked, at: now)
             }
@@ -171,26 +178,5 @@ final class PasswordChecks: Sendable {
     /// A client that disconnects cannot shorten the pause.
     private static func pause(_ nanoseconds: Int64) async {
         _ = await Task { try await Task.sleep(for: .nanoseconds(nanoseconds)) }.result
-    }
-}
-
-/// A dictionary that forgets its oldest key when it is full.
-private struct RecentValues<Key: Hashable, Value> {
-    private static var countMax: Int { 4096 }
-
-    private var values: [Key: Value] = [:]
-    /// In the order of their arrival, the oldest at `oldest`.
-    private var order: [Key] = []
-    private var oldest = 0
-
-    subscript(key: Key) -> Value? {
-        get { values[key] }
-        set {
-            guard let newValue, values.updateValue(newValue, forKey: key) == nil else { return }
-            if order.count < Self.countMax { return order.append(key) }
-            values[order[oldest]] = nil
-            order[oldest] = key
-            oldest = (oldest + 1) % order.count
-        }
     }
 }

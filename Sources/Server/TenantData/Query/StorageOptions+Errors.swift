@@ -1,6 +1,5 @@
 import LogEngine
 import LogScan
-import LogSegments
 import LogSnapshots
 import LogStorage
 
@@ -8,11 +7,11 @@ extension StorageOptions {
     /// Lets the store build error indexes and outcome summaries with the engine.
     public mutating func enableDerivedObjects() {
         indexErrors = { view in
-            let bytesMax = view.cache.memory.derivedBytesMax(atMost: ErrorIndex.memoryBytesMax)
+            let bytesMax = view.readMemory.derivedBytesMax(atMost: ErrorIndex.memoryBytesMax)
             return try ErrorIndex.build(from: StoreSnapshot(view), bytesMax: bytesMax)
         }
         summarizeOutcomes = { view in
-            let bytesMax = view.cache.memory.derivedBytesMax(atMost: OutcomeSummary.memoryBytesMax)
+            let bytesMax = view.readMemory.derivedBytesMax(atMost: OutcomeSummary.memoryBytesMax)
             return try OutcomeSummary.build(from: StoreSnapshot(view), bytesMax: bytesMax)
         }
     }

@@ -24,6 +24,9 @@ public struct TenantView: Sendable {
     /// Holds the reservations of `heads`.
     private var peerLogs: [PeerLog] = []
 
+    /// The pool in which queries reserve memory.
+    public var readMemory: MemoryPool { cache.memory }
+
     /// - Parameter follower: gets what is committed after this view.
     public init(
         _ store: LogStore, tenant: String, peers: PeerRows = PeerRows(), lacking: String? = nil, follower: BatchFeed? = nil

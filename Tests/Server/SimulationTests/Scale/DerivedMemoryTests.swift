@@ -32,7 +32,10 @@ import Testing
                 (day + Int64(2 * number + 2), OutcomeStore.request("/\(word)")),
             ]
         }
-        try await node.push(rows)
+        let errors = stride(from: 0, to: rows.count, by: 2).map {
+            ($0, [Label(ErrorIndex.levelName, "error")])
+        }
+        try await node.push(rows, metadata: Dictionary(uniqueKeysWithValues: errors))
         try await node.flush()
     }
 

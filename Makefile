@@ -46,7 +46,7 @@ PYTEST = env SIGYN_BINARIES=$(BINARIES) scripts/setup/python -m pytest --no-skip
 # pytest's workers. Process tests wait for more than half of their time.
 JOBS ?= $(shell cores=$$(nproc); echo $$((cores < 6 ? 2 * cores + 1 : 12)))
 # Runs targets at once, and prints the output of each when it ends.
-TOGETHER = --jobs=3 --keep-going --output-sync=target BUILD=$(BUILD)
+TOGETHER = --jobs=4 --keep-going --output-sync=target BUILD=$(BUILD)
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all run test build quick lint format server build-tests test-all test-rest test-long web-test shipping-test kubernetes-test stack-test
@@ -80,9 +80,9 @@ test: build-tests ## run the Swift tests, and test released stores, logship and 
 	@$(BUILD_IF_RELEASE)
 	@$(TIMED) "system packages" scripts/setup/system-packages python web
 	@scripts/setup/venv .venv requirements-web.txt >/dev/null
-	@$(TIMED) "library tests" $(SWIFT_TEST) --skip '^(EndToEnd|LogShipping)Tests\.'
-	@echo '-- running the agent, end-to-end and Python tests'
-	@$(MAKE) $(TOGETHER) swift-agent swift-end-to-end pytest JOBS=$(JOBS) PYTEST_ARGS='-m core'
+	@$(TIMED) "library tests" $(SWIFT_TEST) --skip '^(EndToEnd|LogShipping|Simulation)Tests\.'
+	@echo '-- running the agent, end-to-end, simulation and Python tests'
+	@$(MAKE) $(TOGETHER) swift-agent swift-end-to-end swift-simulations pytest JOBS=$(JOBS) PYTEST_ARGS='-m core'
 
 build:            ## build sigyn, logq and logship for release, into .build/release
 	@scripts/setup/system-packages build
@@ -136,8 +136,9 @@ swift-libraries:
 # Part of swift-libraries. `make test` runs them apart, because they block the threads of other tests while they wait.
 swift-agent:
 	@$(SWIFT_TEST) --filter '^LogShippingTests\.'
+# They only compute, so they take the time that other tests leave.
 swift-simulations:
-	@$(SWIFT_TEST) --filter '^SimulationTests\.'
+	@nice -n 19 $(SWIFT_TEST) --filter '^SimulationTests\.'
 swift-end-to-end:
 	@$(SWIFT_TEST) --filter '^EndToEndTests\.'
 pytest:

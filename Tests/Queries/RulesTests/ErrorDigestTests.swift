@@ -102,7 +102,9 @@ extension Notification {
         var alerts = digest
         for index in alerts.notices.indices {
             alerts.notices[index].event = nil
-            alerts.notices[index].silenceURL = "http://x/" + String(repeating: "q", count: 600_000)
+            // The first link exceeds PagerDuty's limit alone, and the others do so together.
+            let length = index == 0 ? 600_000 : 2000
+            alerts.notices[index].silenceURL = "http://x/" + String(repeating: "q", count: length)
         }
         func member(_ name: String, of body: [UInt8]) throws -> String {
             try #require(try JSONValue(parsing: body)[name]?.string)

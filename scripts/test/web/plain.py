@@ -62,6 +62,7 @@ def times(web):
     }""", fixture)
     wrong = ["%s instead of %s" % (got, row) for row, got in zip(fixture["ranges"], found) if got != row]
     assert not wrong, "\n".join(wrong)
+    assert values(view, "common/time", "lasting", [239_600_000_000]) == "4 min"
 
 
 @test

@@ -73,9 +73,10 @@ export function spoken(instant, zone, {seconds = false, day = true} = {}) {
 export function lasting(nanoseconds) {
     let left = Number(nanoseconds) / 1e9;
     if (left < 1) return `${Math.round(left * 1000)} ms`;
+    left = Math.round(left);
     const parts = [];
     for (const [name, size] of [["d", 86400], ["h", 3600], ["min", 60], ["s", 1]]) {
-        const count = name === "s" ? Math.round(left) : Math.floor(left / size);
+        const count = Math.floor(left / size);
         if (count && parts.length < 2) parts.push(`${count} ${name}`);
         left -= count * size;
     }

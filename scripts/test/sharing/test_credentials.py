@@ -163,6 +163,7 @@ class NodeTests(InBothShapes, CredentialTest):
         self.assertEqual(token.lines('{app=~".+"}'), ["shop"])
         self.assert_response(token.send("GET", SIGYN + "users"), 403)
         self.assert_response(link.send("GET", SIGYN + "setup"), 401)
+        self.assertFalse(self.entry("users", "friend")["link_works"])
         unowned = self.admin.send("POST", SIGYN + "tokens/x", {"role": "viewer", "owner": "laptop"})
         self.assert_response(unowned, 400, "invalid owner")
 
@@ -170,12 +171,38 @@ class NodeTests(InBothShapes, CredentialTest):
         leaver = self.add_user("ann", "admin")
         add_token(leaver, "for-root", "admin", owner="root")
         post(leaver, "users/friend", role="admin", password=PASSWORD)
+        self.add_user("eve", "viewer")
+        for client in leaver, self.admin:
+            client.send("PUT", SIGYN + "users/eve", {"role": "admin"}).checked("the promotion")
         add_token(self.admin, "agent")
         for client in leaver, self.admin:
             post(client, "tokens/agent/rotate", overlap="1h")
-        report = post(self.admin, "users/ann/disable")
-        named = [report[key] for key in ("service_tokens", "other_tokens", "administrators")]
-        self.assertEqual(named, [["agent"], ["for-root"], ["friend"]])
+        post(leaver, "users/guest", role="viewer")
+        self.assertTrue(self.entry("users", "guest")["link_works"])
+        for report in self.entry("users", "ann"), post(self.admin, "users/ann/disable"):
+            keys = "service_tokens", "other_tokens", "administrators", "invitations"
+            named = [report[key] for key in keys]
+            self.assertEqual(named, [["agent"], ["for-root"], ["eve", "friend"], ["guest"]])
+        self.assertFalse(self.entry("users", "guest")["link_works"])
+
+    def test_the_end_of_a_second_overlap_holds_for_both_old_secrets(self):
+        first = add_token(self.admin, "agent")
+        self.assert_response(first.push_line("x"), 204)
+        long = post(self.admin, "tokens/agent/rotate", overlap="30d")
+        short = post(self.admin, "tokens/agent/rotate", overlap="2s")
+        self.assertLess(short["overlap_until"], long["overlap_until"])
+        self.assertIn(short["overlap_until"], short["warnings"][0])
+        self.await_statuses([first, bearer(self.node, long["token"])], [401, 401])
+        used = self.entry("tokens", "agent")["last_used"]
+        self.assertEqual(post(self.admin, "tokens/agent/rotate")["last_used"], used)
+
+    def test_a_new_link_does_not_replace_a_password_that_was_just_chosen(self):
+        path = SIGYN + "users/ann/reset?if_invited=true"
+        post(self.admin, "users/ann", role="viewer")
+        link = json.loads(self.admin.send("POST", path).checked("the new link"))["link"]
+        post(bearer(self.node, link), "setup", password=PASSWORD)
+        self.assert_response(self.admin.send("POST", path), 409, "has already chosen a password")
+        self.assertEqual(status(sign_in(self.node, "ann")), 200)
 
     def test_an_end_is_announced_and_enforced(self):
         contractor = self.add_user("ann", "viewer")

@@ -193,6 +193,7 @@ def offboarding(web):
     bob = signed_in(server, other)
     laptop = client_of(server, create(bob, "tokens/laptop", role="viewer", owner="bob")["token"])
     create(bob, "tokens/agent", role="sender")
+    create(bob, "users/guest", role="viewer")
     load(bob, {"alert": "Down", "expr": "vector(1)"})
     load(ann, {"alert": "Down", "expr": "vector(2)"})
     create(bob, "silences", matchers='{app="shop"}', duration="1h", comment="x", createdBy="<b>")
@@ -204,6 +205,7 @@ def offboarding(web):
     press(page, "Disable: bob")
     expect(page.get_by_role("list", name="personal tokens are revoked")).to_have_text("laptop")
     expect(page.get_by_role("list", name="service tokens keep working")).to_have_text("agent")
+    expect(page.get_by_role("list", name="need a new invitation")).to_have_text("guest")
     assert view.violations() == []
     web.picture(view, "disable-person")
     submit(page, "Disable")
@@ -213,6 +215,7 @@ def offboarding(web):
     web.picture(view, "disabled-person")
     press(report, "Done")
     expect(record(page, "bob").get_by_role("rowheader")).to_have_text("bob disabled")
+    expect(record(page, "guest").get_by_role("rowheader")).to_have_text("guest needs a new link")
     assert laptop.send("GET", "/loki/api/v1/labels").status == 401
     other.reload()
     sign_in(other, "bob")
@@ -275,3 +278,5 @@ def sign_in_is_delayed(web):
     responses = (attempt() for _ in range(50))
     delayed = next(response for response in responses if response.status == 429)
     expect(page.locator("#state .wrong")).to_have_text(delayed.text().strip())
+    sign_in(page, "", "a password of several words")
+    expect(page.locator("#state .wrong")).to_contain_text("Enter your user name")

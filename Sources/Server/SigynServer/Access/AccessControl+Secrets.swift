@@ -90,13 +90,8 @@ extension AccessControl {
         if link.purpose == .setup { return (.setupLink, link) }
         let now = clock.now()
         guard let user = owner(of: link), user.isActive(at: now) else { throw .invalidLink }
-        // Whoever issued the link may have kept it, so it ends with their rights.
         let all = accounts.snapshot.accounts
-        if let issuer = all[user.name].flatMap({ all[$0.stored.issuer] }), issuer.kind == .user {
-            guard let credential = issuer.credential, credential.isActive(at: now),
-                credential.identity.isAdministrator
-            else { throw .invalidLink }
-        }
+        if all[user.name]?.hasIssuerLostRights(among: all, at: now) == true { throw .invalidLink }
         let method = Identity.invitationMethod
         return (Identity(name: user.name, permissions: [], tenants: .every, method: method), link)
     }

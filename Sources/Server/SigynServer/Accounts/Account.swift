@@ -47,6 +47,12 @@ struct Account: Sendable {
         kind == .token && isLastingAdministrator && name.hasPrefix("logq-") && name.contains("@")
     }
 
+    /// Whoever issued an invitation may have kept its link, so it ends with their rights.
+    func hasIssuerLostRights(among all: [String: Account], at now: Timestamp) -> Bool {
+        guard let issuer = all[stored.issuer], issuer.kind == .user else { return false }
+        return !issuer.isAdministrator || issuer.credential?.isActive(at: now) != true
+    }
+
     /// Whether a personal token allows less, or ends earlier, than its own entry says.
     func isLimitedByOwner(among all: [String: Account]) -> Bool {
         credentials(among: all).first?.identity != credential?.identity

@@ -8,12 +8,14 @@ import TenantData
 struct AccountListing {
     private let file: Credentials
     private let accounts: [String: Account]
-    private let tokens: [Account]
     /// By user.
     private let logins: [String: [Session]]
+    /// The users whose invitation has neither expired nor been revoked.
+    private let invitees: Set<String>
     /// By the secret's ID.
     private let uses: [String: SecretUse]
-    /// The last rejected push, by name.
+    /// The last use and the last rejected push of any secret, by name.
+    private let lastUses: [String: Timestamp]
     private let rejections: [String: Timestamp]
     private let tenantsNeeded: Bool
     private let now: Timestamp
@@ -22,12 +24,13 @@ struct AccountListing {
         let services = try call.ready()
         let snapshot = services.accounts.snapshot
         let now = services.clock.now()
-        let current = snapshot.sessions.values.filter { $0.purpose == .login && $0.expires > now }
+        let current = snapshot.sessions.values.filter { $0.expires > now }
         file = call.server.access.fileCredentials
         accounts = snapshot.accounts
-        tokens = accounts.values.filter { $0.kind == .token }
-        logins = Dictionary(grouping: current, by: \.user)
+        logins = Dictionary(grouping: current.filter { $0.purpose == .login }, by: \.user)
+        invitees = Set(current.filter { $0.purpose == .invitation }.map(\.user))
         uses = services.accounts.uses.all
+        lastUses = Dictionary(uses.values.map { ($0.name, $0.used) }, uniquingKeysWith: max)
         rejections = Dictionary(uses.values.map { ($0.name, $0.rejected) }, uniquingKeysWith: max)
         tenantsNeeded = services.config.authEnabled
         self.now = now
@@ -58,17 +61,22 @@ struct AccountListing {
         }
         if account.kind == .user {
             members += state(of: account.credential, isInvited: stored.isInvited)
+            let hasLink =
+                stored.isInvited && invitees.contains(account.name)
+                && !account.hasIssuerLostRights(among: accounts, at: now)
+            members.append(("link_works", .boolean(hasLink)))
             members.append(("disabled", .boolean(stored.isDisabled)))
-            members += Departure(of: account.name, among: tokens).tokenMembers
+            members += Departure(of: account.name, among: Array(accounts.values)).members
         } else {
             members += ownerAndRotation(of: account)
         }
         members.append(("created", .text(RFC3339.shortestText(stored.created))))
         members.append(("created_by", .text(stored.createdBy)))
         let secrets = account.credentials(among: accounts)
-        members += time("last_used", lastUse(of: secrets))
-        let rejected = rejections[account.name].flatMap { $0 > stored.created ? $0 : nil }
-        members += time("last_rejected", rejected)
+        // A removed credential may have had the same name.
+        for (member, times) in [("last_used", lastUses), ("last_rejected", rejections)] {
+            members += time(member, times[account.name].flatMap { $0 >= stored.created ? $0 : nil })
+        }
         members += time("expires", stored.expires)
         members.append(("expired", .boolean(secrets.first?.hasExpired(at: now) == true)))
         members.append(("revision", .text(stored.revision)))

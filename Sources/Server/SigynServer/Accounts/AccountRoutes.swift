@@ -79,7 +79,12 @@ struct AccountRoutes {
         let editor = try AccountEditor(call, kind, named: call.name)
         let (account, _) = try await editor.update { stored throws(APIError) in
             try terms.apply(to: &stored)
+            let before = Account(kind, call.name, stored, in: editor.accounts.config)
             stored.grant = grant
+            let after = Account(kind, call.name, stored, in: editor.accounts.config)
+            if kind == .user && after.isAdministrator && !before.isAdministrator {
+                stored.promotedBy = call.scope.identity.author
+            }
         }
         return try call.reply(about: account, warnings: Grant.warnings(of: grant))
     }

@@ -12,7 +12,7 @@ struct Departure: Sendable {
     let serviceTokens: [String]
     /// The personal tokens of other users, which stay as well.
     let otherTokens: [String]
-    /// The administrators whom the leaver has added, or whose password they have reset.
+    /// The administrators whom the leaver has added or promoted, or whose password they have reset.
     let administrators: [String]
     private let legacyTokens: [String]
 
@@ -48,10 +48,13 @@ struct Departure: Sendable {
         session.user == user || session.purpose == .invitation && invitations.contains(session.user)
     }
 
-    var tokenMembers: Grant.Members {
+    var members: Grant.Members {
         [
             ("personal_tokens", Grant.texts(personalTokens)),
             ("service_tokens", Grant.texts(serviceTokens)),
+            ("other_tokens", Grant.texts(otherTokens)),
+            ("invitations", Grant.texts(invitations)),
+            ("administrators", Grant.texts(administrators)),
         ]
     }
 
@@ -63,14 +66,19 @@ struct Departure: Sendable {
             (
                 serviceTokens,
                 "the service tokens that \(user) created or rotated still work; "
-                    + "rotate or remove them if \(user) may have kept their secrets"
+                    + "if \(user) may have kept their secrets, revoke them, "
+                    + "or rotate them without an overlap"
             ),
             (
                 otherTokens,
                 "\(user) also created or rotated personal tokens of other users, which still work; "
-                    + "rotate or remove them too"
+                    + "revoke or rotate them too"
             ),
-            (administrators, "\(user) added or reset these administrators, who keep their access"),
+            (
+                administrators,
+                "\(user) added, promoted or reset these administrators, who keep their access; "
+                    + "check that you know each of them"
+            ),
             (
                 legacyTokens,
                 "these administrator's tokens from an earlier `sigyn init` belong to nobody, "

@@ -24,6 +24,8 @@ struct StoredCredential: Document, Equatable {
     /// The last rotation of a token, or reset of a password.
     var renewed: Timestamp?
     var renewedBy: String?
+    /// The identity that has last made an existing user an administrator.
+    var promotedBy: String?
     var replaced: [Replaced] = []
     var expires: Timestamp?
     var isDisabled = false
@@ -37,7 +39,7 @@ struct StoredCredential: Document, Equatable {
     var issuer: String { renewedBy ?? createdBy }
 
     /// The identities that may know a secret, or may have chosen who does.
-    var issuers: [String] { [createdBy, issuer] + replaced.map(\.issuer) }
+    var issuers: [String] { [createdBy, issuer, promotedBy ?? createdBy] + replaced.map(\.issuer) }
 
     /// Changes with everything that an edit may have been based on.
     var revision: String {
@@ -55,6 +57,7 @@ struct StoredCredential: Document, Equatable {
         json.set("created_by", .text(createdBy))
         if let renewed { json.set("renewed", renewed) }
         if let renewedBy { json.set("renewed_by", .text(renewedBy)) }
+        if let promotedBy { json.set("promoted_by", .text(promotedBy)) }
         json.set(
             "replaced",
             replaced.map { .array([.text($0.hash), .number("\($0.until)"), .text($0.issuer)]) })
@@ -88,7 +91,7 @@ extension StoredCredential {
             hash: json["hash"]?.string ?? "", grant: json["grant"] ?? .members([]),
             isInvited: json["invited"] == .boolean(true), created: json["created"]?.integer ?? 0,
             createdBy: json["created_by"]?.string ?? "", renewed: json["renewed"]?.integer,
-            renewedBy: json["renewed_by"]?.string)
+            renewedBy: json["renewed_by"]?.string, promotedBy: json["promoted_by"]?.string)
         replaced = (json["replaced"]?.array ?? []).map {
             Replaced(
                 hash: $0[0]?.string ?? "", until: $0[1]?.integer ?? 0, issuer: $0[2]?.string ?? "")

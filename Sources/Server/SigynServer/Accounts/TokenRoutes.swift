@@ -20,7 +20,7 @@ enum TokenRoutes {
         },
     ]
 
-    /// Without an overlap, all earlier secrets end at once.
+    /// All earlier secrets end with the overlap at the latest, so that its end holds for each.
     private static func rotate(_ call: Call) async throws -> Reply {
         let hasBody = call.body.readableBytes > 0
         let request =
@@ -34,8 +34,11 @@ enum TokenRoutes {
             let end = min(now.saturatingAdd(terms.overlap), stored.expires ?? .max)
             let last = StoredCredential.Replaced(
                 hash: stored.hash, until: end, issuer: stored.issuer)
-            let old = stored.replaced + [last]
-            stored.replaced = terms.overlap == 0 ? [] : old.filter { $0.until > now }
+            let earlier = stored.replaced.map {
+                StoredCredential.Replaced(
+                    hash: $0.hash, until: min($0.until, end), issuer: $0.issuer)
+            }
+            stored.replaced = (earlier + [last]).filter { $0.until > now }
             guard stored.replaced.count <= replacedMax else {
                 let remedy = "end their overlap first"
                 throw APIError(
@@ -49,6 +52,10 @@ enum TokenRoutes {
             stored.renewed = now
             stored.renewedBy = call.scope.identity.author
         }
-        return try call.reply(about: account, adding: [("token", .text(token.revealed))])
+        let warnings = account.stored.replaced.dropLast().map {
+            "the secret of an earlier rotation works until \(RFC3339.text($0.until))"
+        }
+        return try call.reply(
+            about: account, adding: [("token", .text(token.revealed))], warnings: warnings)
     }
 }

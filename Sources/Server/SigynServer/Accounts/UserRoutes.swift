@@ -18,22 +18,20 @@ enum UserRoutes {
     ]
 
     static func report(_ departure: Departure) -> Reply {
-        .uncached(
-            departure.tokenMembers + [
-                ("invitations", Grant.texts(departure.invitations)),
-                ("other_tokens", Grant.texts(departure.otherTokens)),
-                ("administrators", Grant.texts(departure.administrators)),
-                ("warnings", Grant.texts(departure.warnings)),
-            ])
+        .uncached(departure.members + [("warnings", Grant.texts(departure.warnings))])
     }
 
     /// Replaces the password with an invitation.
     private static func reset(_ call: Call) async throws -> Reply {
         let editor = try AccountEditor(call, .user, named: call.name)
+        let isOnlyForInvited = try call.form()["if_invited"] == "true"
         let hash = try await editor.hash(password: nil)
         let now = editor.accounts.clock.now()
         let (account, _) = try await editor.update { stored throws(APIError) in
             try requireActive(stored, named: call.name, at: now)
+            if isOnlyForInvited && !stored.isInvited {
+                throw APIError(409, "the user \(quoted: call.name) has already chosen a password\n")
+            }
             stored.hash = hash
             stored.isInvited = true
             stored.renewed = now

@@ -11,9 +11,11 @@ import { action, api, badge, copyable, sentence, warnings } from "./parts.js";
  *     created_by?: string, problem?: string, revision?: string, last_used?: string,
  *     expires?: string, expired?: boolean, warnings?: string[]} & UserState & TokenState} Entry
  * @typedef {{invited?: boolean, sessions?: number, disabled?: boolean, link?: string,
- *     personal_tokens?: string[], service_tokens?: string[]}} UserState
+ *     personal_tokens?: string[], service_tokens?: string[], other_tokens?: string[],
+ *     invitations?: string[], administrators?: string[], link_works?: boolean}} UserState
  * @typedef {{owner?: string, rotated?: string, rotated_by?: string, last_rejected?: string,
- *     overlap_until?: string, overlap_last_used?: string, token?: string}} TokenState
+ *     overlap_until?: string, overlap_last_used?: string, token?: string,
+ *     limited_by_owner?: boolean}} TokenState
  * @typedef {{title: string, note: unknown, label: string, secret: string}} Disclosure
  * @typedef {{method?: string, suffix?: string, json?: object, report?: string}} Change
  *     with a `report`, the response's warnings appear in a dialog of that title
@@ -142,7 +144,7 @@ export class Credentials {
         const { session, zone } = this.context;
         const tags = [
             entry.name === session.name && badge("you"),
-            entry.invited && badge("invited", "warn"),
+            entry.invited && badge(entry.link_works ? "invited" : "needs a new link", "warn"),
             entry.disabled && badge("disabled", "bad"),
             entry.expired && badge("expired", "bad"),
         ];

@@ -20,7 +20,11 @@ const reset = {
     effect: "Their password and sessions stop working. You get a link for choosing a new password.",
     suffix: "/reset",
 };
-const invite = { ...reset, title: "New link", effect: "The earlier invitation stops working." };
+const invite = {
+    title: "New link",
+    effect: "The earlier invitation stops working.",
+    suffix: "/reset?if_invited=true",
+};
 const departure =
     "Their sessions and the invitations that they issued end. " +
     "Their rules, dashboards and silences stay.";
@@ -46,18 +50,25 @@ const remove = {
 };
 
 /** @type {(caption: string, names?: string[]) => unknown} */
-function tokenList(caption, names = []) {
+function nameList(caption, names = []) {
     const items = names.map((name) => el("li", {}, name));
     const list = el("ul", { class: "names", "aria-label": caption }, items);
     return names.length > 0 && el("div", {}, el("p", {}, caption), list);
 }
 
-/** @param {Entry} user returns what happens to tokens when the user is disabled or removed */
-const affectedTokens = (user) => [
-    tokenList("These personal tokens are revoked:", user.personal_tokens),
-    tokenList(
-        "These service tokens keep working. Rotate them if this person may have kept their secrets:",
+/** @param {Entry} user returns what ends and what stays when the user is disabled or removed */
+const consequences = (user) => [
+    nameList("These personal tokens are revoked:", user.personal_tokens),
+    nameList(
+        "These service tokens keep working. If this person may have kept their secrets, " +
+            "revoke them, or rotate them with “Stops working now”:",
         user.service_tokens,
+    ),
+    nameList("The same holds for these tokens of other people:", user.other_tokens),
+    nameList("These people need a new invitation:", user.invitations),
+    nameList(
+        "This person added, promoted or reset these administrators, who keep their access:",
+        user.administrators,
     ),
 ];
 
@@ -85,12 +96,12 @@ function row(user, users) {
             : users.changeButton(user, user.invited ? invite : reset);
     const toggle = user.disabled
         ? users.changeButton(user, enable)
-        : user.name !== name && users.changeButton(user, disable, affectedTokens(user));
+        : user.name !== name && users.changeButton(user, disable, consequences(user));
     const changes = [
         !user.disabled && password,
         users.editButton(user),
         toggle,
-        users.changeButton(user, remove, affectedTokens(user)),
+        users.changeButton(user, remove, consequences(user)),
     ];
     const { zone } = users.context;
     const sessions = user.sessions ? el("small", {}, plural(user.sessions, "session")) : null;

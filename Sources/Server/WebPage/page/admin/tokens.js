@@ -39,7 +39,7 @@ const disclose = ({ name, token = "", overlap_until: until }, zone) => ({
 });
 
 /** @param {Entry} entry */
-function rotationFields({ expired, expires }) {
+function rotationFields({ expired, expires, overlap_until: until }) {
     if (expired) {
         const text = "This token has expired. You get a new secret, which needs a new expiry.";
         return [el("p", {}, text), expiryField("Expires")];
@@ -51,6 +51,8 @@ function rotationFields({ expired, expires }) {
     return [
         el("p", {}, "You get a new secret. Update everything that uses the current one."),
         el("fieldset", {}, el("legend", {}, "The current secret"), choices),
+        until &&
+            el("p", {}, "An earlier secret still works. It stops with this one at the latest."),
         expires && expiryField("Expires", expires),
     ];
 }
@@ -93,7 +95,10 @@ function row(entry, tokens) {
         rotateButton(entry, tokens),
         tokens.changeButton(entry, revoke),
     ];
-    return [name, role, owner, origin, usage(entry, tokens), expiry(entry, zone), buttons];
+    const limit =
+        entry.limited_by_owner &&
+        el("small", { class: "caution" }, `Limited to the rights and end date of ${entry.owner}`);
+    return [name, [role, limit], owner, origin, usage(entry, tokens), expiry(entry, zone), buttons];
 }
 
 /** @param {import("./parts.js").Context} context */

@@ -16,6 +16,7 @@ function passwordForm(done) {
         button.disabled = true;
         try {
             if (user.value.trim()) await usePassword(user.value.trim(), password.value, keep.checked);
+            else if (/\s/.test(password.value.trim())) throw new Error("Enter your user name: this is not a token.");
             else useToken(password.value.trim(), keep.checked);
             user.value = password.value = "";
             done();

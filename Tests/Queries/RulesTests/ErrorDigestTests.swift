@@ -102,14 +102,14 @@ extension Notification {
         var alerts = digest
         for index in alerts.notices.indices {
             alerts.notices[index].event = nil
-            // The first link exceeds PagerDuty's limit alone, and the others do so together.
-            let length = index == 0 ? 600_000 : 2000
+            // The first link exceeds the limit of each chat service.
+            let length = index == 0 ? 30_000 : 2000
             alerts.notices[index].silenceURL = "http://x/" + String(repeating: "q", count: length)
         }
         func member(_ name: String, of body: [UInt8]) throws -> String {
             try #require(try JSONValue(parsing: body)[name]?.string)
         }
-        for notification in [digest, alerts] {
+        for var notification in [digest, alerts] {
             let message = ChatMessage(notification)
             let sns = Dictionary(uniqueKeysWithValues: message.sns.map { ($0.name, $0.value) })
             let texts = try [
@@ -124,6 +124,8 @@ extension Notification {
                 #expect(count == 1 || text.contains("http://x/#/errors"), "\(text)")
             }
             #expect(sns["Subject", default: ""].utf8.count < 100)
+            notification.notices[0].silenceURL =
+                "http://x/" + String(repeating: "q", count: 600_000)
             let event = PagerDutyEvent.json(
                 notification, routingKey: "k", tenant: "t", externalURL: "", isBrief: false)
             let summary = try #require(try JSONValue(parsing: event)["payload"]?["summary"]?.string)

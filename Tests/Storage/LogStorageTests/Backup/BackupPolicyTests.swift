@@ -25,7 +25,7 @@ import Testing
         try repository.put(manifest.bytes, as: repository.path(name, BackupRepository.manifestFile))
     }
 
-    @Test(arguments: SeededRandom.seeds(3))
+    @Test(.slow, arguments: SeededRandom.seeds(3))
     func `backups by hand never change which scheduled ones are kept`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         try StoreTests.open(folder).close()

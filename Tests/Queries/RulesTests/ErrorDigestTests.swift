@@ -95,21 +95,19 @@ extension Notification {
         #expect(message.teams.count <= 20_000)
     }
 
-    @Test(arguments: ["a", "&", "\u{1F525}", "\u{4E2D}\"", "`*"], [1, 20, 300])
+    @Test(.slow, arguments: ["a", "&", "\u{1F525}", "\u{4E2D}\"", "`*"], [1, 20, 300])
     func `every receiver's limit holds, and the rest is linked`(letter: String, count: Int) throws {
         let long = String(repeating: letter, count: 2000)
         let digest = try digest((0..<count).map { event("\($0)" + long, long) })
         var alerts = digest
         for index in alerts.notices.indices {
             alerts.notices[index].event = nil
-            // The first link exceeds the limit of each chat service.
-            let length = index == 0 ? 30_000 : 2000
-            alerts.notices[index].silenceURL = "http://x/" + String(repeating: "q", count: length)
+            alerts.notices[index].silenceURL = "http://x/" + String(repeating: "q", count: 600_000)
         }
         func member(_ name: String, of body: [UInt8]) throws -> String {
             try #require(try JSONValue(parsing: body)[name]?.string)
         }
-        for var notification in [digest, alerts] {
+        for notification in [digest, alerts] {
             let message = ChatMessage(notification)
             let sns = Dictionary(uniqueKeysWithValues: message.sns.map { ($0.name, $0.value) })
             let texts = try [
@@ -124,8 +122,6 @@ extension Notification {
                 #expect(count == 1 || text.contains("http://x/#/errors"), "\(text)")
             }
             #expect(sns["Subject", default: ""].utf8.count < 100)
-            notification.notices[0].silenceURL =
-                "http://x/" + String(repeating: "q", count: 600_000)
             let event = PagerDutyEvent.json(
                 notification, routingKey: "k", tenant: "t", externalURL: "", isBrief: false)
             let summary = try #require(try JSONValue(parsing: event)["payload"]?["summary"]?.string)

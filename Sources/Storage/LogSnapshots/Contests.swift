@@ -17,8 +17,17 @@ struct Contests {
         var local: Int32
     }
 
-    /// By stream: from the first to the last moment that has to be looked at; empty: none has.
-    private(set) var times: [TimeRange] = []
+    /// A stream of which some time has to be looked at.
+    struct Contest {
+        var stream: Int
+        /// From the first to the last such moment.
+        var time: TimeRange
+    }
+
+    /// Ascending by stream. Most streams have none, so that they cost only their entry in `numbers`.
+    private(set) var all: [Contest] = []
+    /// By stream: its place in `all`, or -1.
+    private var numbers: [Int32]
     /// Rows of segments that are known to be copies, by their number in the stream: lists that ascend, which may have rows in common.
     private(set) var known: [Place: [[UInt32]]] = [:]
     /// Where there may be more.
@@ -30,6 +39,8 @@ struct Contests {
 
     /// So many sources of a stream are compared each with each, and more if few of them overlap.
     private static let sourcesMost = 32
+    /// Its entry in a growing array, and the duplicate finder's tasks for it.
+    private static let contestBytes = 64
 
     private let segments: [UInt64]
     private let copies: KnownCopies?
@@ -40,16 +51,25 @@ struct Contests {
     ///   - copies: nil: everything is looked for anew.
     init(_ places: StreamPlaces, segments: [UInt64], time: TimeRange, copies: KnownCopies?, meter: inout Meter) throws(BudgetError) {
         (self.segments, self.copies) = (segments, copies)
-        times = Array(repeating: TimeRange(start: 0, end: 0), count: places.count)
+        numbers = Array(repeating: -1, count: places.count)
         for stream in 0..<places.count where places.mayOverlap(stream) {
             let before = compared.count + known.count
-            compare(places.extents(stream), of: stream, time)
+            if let contested = compare(places.extents(stream), of: stream, time) {
+                try meter.reserve(Self.contestBytes)
+                numbers[stream] = Int32(all.count)
+                all.append(Contest(stream: stream, time: contested))
+            }
             try meter.reserve(200 * (compared.count + known.count - before) + 48 * (pairs.isEmpty ? 0 : pairs[stream]?.count ?? 0))
         }
         ofPair = [:]
     }
 
-    private mutating func compare(_ extents: [StreamPlaces.Extent], of stream: Int, _ time: TimeRange) {
+    /// The place of a stream in ``all``.
+    func number(of stream: Int) -> Int? { numbers[stream] < 0 ? nil : Int(numbers[stream]) }
+
+    /// Returns the time that has to be looked at, if any.
+    private mutating func compare(_ extents: [StreamPlaces.Extent], of stream: Int, _ time: TimeRange) -> TimeRange? {
+        var contested: TimeRange?
         let sorted = extents.sorted { $0.first < $1.first }
         let isCrowded = sorted.count > Self.sourcesMost && Self.overlaps(among: sorted) > 2 * sorted.count
         // Of those that begin earlier, the ones that are not over; in a crowd only the one that ends last.
@@ -65,9 +85,8 @@ struct Contests {
                 open.insert(Place(source: later.source, stream: stream))
                 compared.insert(Place(source: later.source, stream: stream))
                 compared.insert(Place(source: earlier.source, stream: stream))
-                let known = times[stream]
-                times[stream] =
-                    known.isEmpty ? common : TimeRange(start: min(known.start, common.start), end: max(known.end, common.end))
+                let known = contested ?? common
+                contested = TimeRange(start: min(known.start, common.start), end: max(known.end, common.end))
             }
             if isCrowded, let longest = running.first {
                 if longest.last >= extent.last { continue }
@@ -75,10 +94,11 @@ struct Contests {
             }
             running.append(extent)
         }
-        guard isCrowded && !times[stream].isEmpty else { return }
+        guard isCrowded && contested != nil else { return contested }
         let all = extents.map { Place(source: $0.source, stream: stream) }
         open.formUnion(all)
         compared.formUnion(all)
+        return contested
     }
 
     /// The number of overlapping pairs among extents that ascend by their first time.

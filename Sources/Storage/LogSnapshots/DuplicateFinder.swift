@@ -51,8 +51,8 @@ final class DuplicateFinder: Sendable {
     private let contests: Contests
     /// Pieces of work: the time that each is about. One of many streams is about all time.
     private let tasks: [TimeRange]
-    /// By stream: the tasks that go through it.
-    private let tasksOf: [Range<Int>]
+    /// By contest: the tasks that go through its stream.
+    private let tasksOfContest: [Range<Int>]
     private let progress = Monitor<[Int: Progress]>([:])
 
     /// - Parameters:
@@ -72,14 +72,11 @@ final class DuplicateFinder: Sendable {
         let compared = contests.compared
         var tasks: [TimeRange] = []
         var tasksOf: [Range<Int>] = []
-        tasksOf.reserveCapacity(places.count)
+        tasksOf.reserveCapacity(contests.all.count)
         // Of the task that takes further streams.
         var rowsOpen = Int.max
-        for (stream, time) in contests.times.enumerated() {
-            if time.isEmpty {
-                tasksOf.append(0..<0)
-                continue
-            }
+        for contest in contests.all {
+            let (stream, time) = (contest.stream, contest.time)
             let extents = places.extents(stream).filter { compared.contains(Place(source: $0.source, stream: stream)) }
             // A stream in a source takes as much memory as several rows.
             let rows = extents.reduce(0) { $0 + 4 + Int(Double($1.rows) * time.share(ofFirst: $1.first, last: $1.last)) }
@@ -97,17 +94,24 @@ final class DuplicateFinder: Sendable {
             rowsOpen += rows
             tasksOf.append(tasks.count - 1..<tasks.count)
         }
-        (self.tasks, self.tasksOf) = (tasks, tasksOf)
+        (self.tasks, tasksOfContest) = (tasks, tasksOf)
+    }
+
+    private func tasks(of stream: Int) -> Range<Int> { contests.number(of: stream).map { tasksOfContest[$0] } ?? 0..<0 }
+
+    /// Empty if nothing of the stream has to be looked at.
+    private func contestedTime(of stream: Int) -> TimeRange {
+        contests.number(of: stream).map { contests.all[$0].time } ?? TimeRange(start: 0, end: 0)
     }
 
     /// The time of a stream that a task goes through; empty: none.
     func time(of stream: Int, in task: Int) -> TimeRange {
-        tasksOf[stream].contains(task) ? contests.times[stream].intersection(tasks[task]) : TimeRange(start: 0, end: 0)
+        tasks(of: stream).contains(task) ? contestedTime(of: stream).intersection(tasks[task]) : TimeRange(start: 0, end: 0)
     }
 
     /// Whether the rows that a source has of a stream have to be compared with others.
     func isCompared(_ stream: Int, in source: Int) -> Bool {
-        stream >= 0 && !tasksOf[stream].isEmpty && contests.compared.contains(Place(source: source, stream: stream))
+        stream >= 0 && !tasks(of: stream).isEmpty && contests.compared.contains(Place(source: source, stream: stream))
     }
 
     /// Requests columns of the remote blocks that have a wanted run.
@@ -140,7 +144,7 @@ final class DuplicateFinder: Sendable {
         let open = progress.withLock { progress in tasks.indices.filter { progress[$0] == nil } }
         let held =
             open.isEmpty
-            ? [] : prefetch([.times]) { stream, _, _, run in contests.times[stream].overlaps(first: run.first, last: run.last) }
+            ? [] : prefetch([.times]) { stream, _, _, run in contestedTime(of: stream).overlaps(first: run.first, last: run.last) }
         defer { withExtendedLifetime(held) {} }
         // These threads take the place of the caller's.
         _ = try PoolThreads.blocking { () throws(StorageError) in
@@ -156,7 +160,7 @@ final class DuplicateFinder: Sendable {
         if contests.known[place] != nil { return true }
         guard contests.open.contains(place) else { return false }
         return progress.withLock { progress in
-            tasksOf[stream].contains { task in
+            tasks(of: stream).contains { task in
                 guard case .done(let found) = progress[task] else { return true }
                 return found.rows[place] != nil || found.copies[place] != nil
             }
@@ -173,7 +177,7 @@ final class DuplicateFinder: Sendable {
         var lists = contests.known[place] ?? []
         if contests.open.contains(place) {
             let (first, last) = (timestamps[rows.lowerBound], timestamps[rows.upperBound - 1])
-            for task in tasksOf[stream] where time(of: stream, in: task).overlaps(first: first, last: last) {
+            for task in tasks(of: stream) where time(of: stream, in: task).overlaps(first: first, last: last) {
                 if let found = try found(by: task).rows[place] { lists.append(found) }
             }
         }
@@ -199,7 +203,7 @@ final class DuplicateFinder: Sendable {
         guard contests.open.contains(place), !rows.isEmpty else { return [] }
         let (first, last) = (timestamps[rows.lowerBound], timestamps[rows.upperBound - 1])
         var copies: [UInt32] = []
-        for task in tasksOf[stream] where time(of: stream, in: task).overlaps(first: first, last: last) {
+        for task in tasks(of: stream) where time(of: stream, in: task).overlaps(first: first, last: last) {
             guard let found = try found(by: task).copies[place] else { continue }
             for copy in found[found.partition { $0.time < first }...] {
                 if copy.time > last { break }
@@ -248,18 +252,18 @@ final class DuplicateFinder: Sendable {
     private func remember(_ found: Found, of task: Int) {
         guard let known else { return }
         var shared: [KnownCopies.Pair: KnownCopies.Streams] = [:]
-        for (stream, pairs) in contests.pairs where tasksOf[stream].contains(task) {
+        for (stream, pairs) in contests.pairs where tasks(of: stream).contains(task) {
             var parts = [found]
-            if tasksOf[stream].count > 1 {
+            if tasks(of: stream).count > 1 {
                 parts = progress.withLock { progress in
-                    tasksOf[stream].compactMap { if case .done(let found) = progress[$0] { found } else { nil } }
+                    tasks(of: stream).compactMap { if case .done(let found) = progress[$0] { found } else { nil } }
                 }
-                if parts.count < tasksOf[stream].count { continue }
+                if parts.count < tasks(of: stream).count { continue }
             }
             for pair in pairs {
                 let rows = parts.flatMap { $0.shared[Place(source: pair.later, stream: stream)]?[pair.earlier] ?? [] }
                 shared[KnownCopies.Pair(earlier: segments[pair.earlier], later: segments[pair.later]), default: [:]][pair.local] =
-                    KnownCopies.Shared(time: contests.times[stream], rows: rows)
+                    KnownCopies.Shared(time: contestedTime(of: stream), rows: rows)
             }
         }
         for (pair, streams) in shared { known.add(streams, to: pair) }

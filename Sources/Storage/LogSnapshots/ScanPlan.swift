@@ -35,8 +35,10 @@ final class ScanPlan: Sendable {
     private let budget = Budget.current
     private let sharedBytes: Int
 
-    /// Per stream, at the peak while arrays grow: its places, start, hash, and what the duplicate finder and the evaluator keep of it.
-    private static let streamBytes = 104
+    /// Per stream, in arrays that have just grown: its places, start, and what the duplicate finder and the evaluator keep of it.
+    private static let streamBytes = 64
+    /// Per stream, while the streams are numbered.
+    private static let hashBytes = 40
 
     /// Of a plain request, nothing counts that earlier scans have found.
     init(_ snapshot: StoreSnapshot, _ request: ScanRequest, probe: SummaryProbe?) throws(StorageError) {
@@ -52,7 +54,7 @@ final class ScanPlan: Sendable {
             let number = index.number(hash) { ($0 < held.count ? held[$0] : places.labels($0)) == labels } ?? places.count
             let start = number < places.count ? starts[number] : snapshot.view.horizon.start(of: labels)
             if last < start { return -1 }
-            try meter.reserve(number < places.count ? 24 : Self.streamBytes + (heldRoom > 0 ? labels.memoryBytes : 0))
+            try meter.reserve(number < places.count ? 24 : Self.streamBytes + Self.hashBytes + (heldRoom > 0 ? labels.memoryBytes : 0))
             if number == places.count {
                 starts.append(start)
                 index.add(hash)
@@ -87,7 +89,7 @@ final class ScanPlan: Sendable {
             }
         }
         places.heads = snapshot.view.heads
-        duplicates = try StorageError.underBudget { () throws(BudgetError) in
+        duplicates = try StorageError.underBudget { [memory] () throws(BudgetError) in
             for head in snapshot.view.heads {
                 var map = [Int32](repeating: -1, count: head.streams.count)
                 for (id, stream) in head.streams.enumerated() {
@@ -98,6 +100,7 @@ final class ScanPlan: Sendable {
             }
             try Budget.check()
             index = HashIndex()
+            memory.release(Self.hashBytes * places.count)
             return try DuplicateFinder(
                 readers: readers, segments: segments.map(\.record.id), numbers: numbers, places: places, time: time,
                 cache: snapshot.view.cache, tenant: snapshot.view.tenant, isPlain: isPlain, meter: &meter)

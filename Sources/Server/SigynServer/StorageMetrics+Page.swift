@@ -44,6 +44,12 @@ extension StorageMetrics {
             "sigyn_outcome_summary_cpu_seconds_total", .counter,
             "CPU time of flushes and merges for outcome summaries.")
         page.sample("sigyn_outcome_summary_cpu_seconds_total", outcomeSummarySeconds)
+        page.family(
+            "sigyn_index_fallbacks_total", .counter,
+            "Error indexes and summaries whose lines a query read instead, because they were omitted or it lacked the memory.")
+        for (reason, count) in indexFallbacks.sorted(by: <) {
+            page.sample("sigyn_index_fallbacks_total", Double(count), ["reason": reason])
+        }
         page.gauge("sigyn_head_bytes", "Bytes of unflushed lines, metadata and labels.", Double(headBytes))
         page.gauge("sigyn_head_entries", "Unflushed entries.", Double(headEntries))
         page.gauge("sigyn_head_streams", "Streams with unflushed entries.", Double(headStreams))

@@ -22,7 +22,7 @@ extension StoreScan {
                     throw .sliceTooLarge
                 }
                 // The slice cannot be shorter, and the rows themselves need less memory.
-                return
+                return cache.derived.count(.memory)
             }
             for local in covered.indices where covered[local] != nil && unserved[local] == nil {
                 leaveOut(local, of: source)

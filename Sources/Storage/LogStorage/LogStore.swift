@@ -271,8 +271,10 @@ public final class LogStore: Sendable {
         let (queued, reads) = (committer.queuedBytes, catalog.segmentObjects.scheduler?.counts ?? (running: 0, waiting: 0))
         let damagedSegments = damage.damagedSegments().count
         let errorIndexBacklog = background.derived.pendingSegments
+        let fallbacks = catalog.cache.derived.fallbacks
         return state.withLock { state in
             var metrics = state.metrics
+            for reason in DerivedCache.Fallback.allCases { metrics.indexFallbacks[reason.rawValue] = fallbacks[reason] ?? 0 }
             let heads = state.wal.heads
             metrics.headBytes = heads.reduce(0) { $0 + $1.memoryBytes }
             metrics.headEntries = heads.reduce(0) { $0 + $1.rows }

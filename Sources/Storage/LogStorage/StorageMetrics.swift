@@ -34,6 +34,8 @@ public struct StorageMetrics: Sendable, Equatable {
     /// Retired objects that were deleted.
     public var orphansDeleted = 0
     public var maintenancePasses: [MaintenanceTask: Int] = [:]
+    /// By the name of their ``DerivedCache/Fallback``.
+    public var indexFallbacks: [String: Int] = [:]
     // Gauges
     /// Those whose last pass has failed.
     public var failingTasks: [MaintenanceTask] = []

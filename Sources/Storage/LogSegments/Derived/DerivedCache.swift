@@ -6,6 +6,14 @@ import Synchronization
 
 /// Loads derived objects, many at a time and through the page cache, and keeps them decoded.
 public final class DerivedCache: Sendable {
+    /// Why a query has read lines although their derived object is stored.
+    public enum Fallback: String, Sendable, CaseIterable {
+        /// It was too large to be built.
+        case omitted
+        /// The query had no room for it.
+        case memory
+    }
+
     private enum Entry {
         case loaded(DerivedObject.Contents)
         case missing(until: ContinuousClock.Instant)
@@ -26,6 +34,7 @@ public final class DerivedCache: Sendable {
     private let bytesMax: Int
     private let failed = Mutex<Set<String>>([])
     private let problem = Mutex<StorageEvent?>(nil)
+    private let fallbackCounts = Mutex<[Fallback: Int]>([:])
 
     init(bytesMax: Int) {
         entries = Mutex(RecentlyUsed(bytesMax: bytesMax))
@@ -41,6 +50,12 @@ public final class DerivedCache: Sendable {
 
     /// Returns a warning about the last of them that is not merely missing.
     public func takeWarning() -> StorageEvent? { problem.withLock { $0.take() } }
+
+    public var fallbacks: [Fallback: Int] { fallbackCounts.withLock { $0 } }
+
+    public func count(_ fallback: Fallback) {
+        fallbackCounts.withLock { $0[fallback, default: 0] += 1 }
+    }
 
     /// Visits the objects in their order. The contents are nil for one that is missing, corrupt or
     /// unavailable.
@@ -60,11 +75,13 @@ public final class DerivedCache: Sendable {
             let memory = Budget.reservation()
             defer { withExtendedLifetime(memory) {} }
             try StorageError.underBudget(Budget.check)
-            switch ahead.removeValue(forKey: number) ?? .reading(nil) {
-            case .cached(let contents): try body(number, contents)
-            case .reading(let read):
-                try body(number, try receive(object, read, from: objects.store, memory))
-            }
+            let contents =
+                switch ahead.removeValue(forKey: number) ?? .reading(nil) {
+                case .cached(let contents): contents
+                case .reading(let read): try receive(object, read, from: objects.store, memory)
+                }
+            if case .omitted = contents { count(.omitted) }
+            try body(number, contents)
         }
     }
 
@@ -124,7 +141,9 @@ public final class DerivedCache: Sendable {
         } catch {
             try StorageError.underBudget(Budget.check)
             failed.withLock { _ = $0.insert(name) }
-            if (error as? ObjectStoreError)?.kind != .notFound, !(error is BudgetError) {
+            if error is BudgetError {
+                count(.memory)
+            } else if (error as? ObjectStoreError)?.kind != .notFound {
                 let message = "cannot read an error index or a summary, queries read its segments"
                 let warning = StorageEvent(
                     .warning, message, ["object": name, "error": "\(error)"])

@@ -64,6 +64,11 @@ final class DerivedWriter: Sendable {
         }
         catalog.cache.derived.remove(object.name)
         backlog.withLock { _ = $0.stored.insert(object.name) }
+        if case .omitted = contents {
+            let message = "an error index or a summary is too large, queries read its segments"
+            let values = ["object": object.name, "tenant": object.records[0].tenant]
+            report(StorageEvent(.warning, message, values))
+        }
     }
 
     /// Returns nil if the object is missing or corrupt. It bypasses the caches.

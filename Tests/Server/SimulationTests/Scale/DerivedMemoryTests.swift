@@ -50,6 +50,17 @@ import Testing
         }
     }
 
+    /// Returns the rows that a scan for outcomes reads, with so much memory.
+    private func rowsToRead(in node: SimulatedStore, limit: Int) throws -> Int {
+        var hints = ScanHints()
+        hints.outcomes = WantedOutcomes(readsNames: true) { _, _ in true }
+        return try Budget.$current.withValue(Budget(pool: MemoryPool(limit: limit))) {
+            let request = ScanRequest(matching: try LabelMatching([]), time: .all)
+            return try node.store.snapshot(tenant: "t").scan(request, hints).units
+                .reduce(0) { $0 + $1.rows }
+        }
+    }
+
     private func isOmitted(_ contents: DerivedObject.Contents) -> Bool {
         if case .omitted = contents { true } else { false }
     }
@@ -68,6 +79,10 @@ import Testing
         for kind in Self.kinds {
             #expect(try stored(kind, in: node).map(isOmitted) == [limit > 0])
         }
+        let warnings = node.events.filter { $0.message.contains("is too large") }
+        #expect(warnings.count == (limit > 0 ? 2 : 0))
+        #expect(try rowsToRead(in: node, limit: 0) == (limit > 0 ? 6400 : 0))
+        #expect(node.store.metrics.indexFallbacks == ["omitted": limit > 0 ? 1 : 0, "memory": 0])
     }
 
     @Test(arguments: kinds)
@@ -83,17 +98,43 @@ import Testing
     @Test func `a scan reads the rows of a summary that would crowd its memory`() async throws {
         let node = try node(readBytesMax: 0)
         try await flush(0..<4000, to: node)
-        var hints = ScanHints()
-        hints.outcomes = WantedOutcomes(readsNames: true) { _, _ in true }
-        func rowsToRead(limit: Int) throws -> Int {
-            try Budget.$current.withValue(Budget(pool: MemoryPool(limit: limit))) {
-                let request = ScanRequest(matching: try LabelMatching([]), time: .all)
-                return try node.store.snapshot(tenant: "t").scan(request, hints).units
-                    .reduce(0) { $0 + $1.rows }
-            }
+        #expect(try rowsToRead(in: node, limit: 0) == 0)
+        #expect(node.store.metrics.indexFallbacks["memory"] == 0)
+        #expect(try rowsToRead(in: node, limit: 1 << 20) == 8000)
+        #expect(node.store.metrics.indexFallbacks["memory"] == 1)
+    }
+
+    @Test(arguments: [0, 1 << 20])
+    func `a day has no error summary that is too large for the server`(limit: Int) {
+        var part = ErrorSummary()
+        part.streams = [Labels()]
+        for number in 0..<1000 {
+            let kind = ErrorSummary.Kind(stream: 0, fingerprint: number, version: 0, variant: 0)
+            part.texts.append(OutcomeStore.word(number))
+            part.entries.append((kind, first: day, last: day))
         }
-        #expect(try rowsToRead(limit: 0) == 0)
-        #expect(try rowsToRead(limit: 1 << 20) == 8000)
+        var builder = ErrorSummaryBuilder(readMemory: MemoryPool(limit: limit))
+        builder.add(part)
+        #expect(builder.finish()?.entries.count == (limit > 0 ? nil : 1000))
+    }
+
+    @Test func `a scan holds less than 100 bytes for a stream that has no copies`() async throws {
+        let count = 20_000
+        let node = try node(readBytesMax: 4 << 20)
+        var entries = EntryColumns()
+        entries.append(time: day, line: "line", metadata: [])
+        let batches = (0..<count).map {
+            StreamBatch(labels: Labels([Label("pod", "\($0)")]), entries: entries)
+        }
+        try await node.store.append(batches, tenant: "t")
+        let pool = MemoryPool()
+        try Budget.$current.withValue(Budget(pool: pool)) {
+            let request = ScanRequest(matching: try LabelMatching([]), time: .all)
+            let scan = try node.store.snapshot(tenant: "t").scan(request, ScanHints())
+            let bytes = withExtendedLifetime(scan) { pool.usedBytes }
+            #expect(scan.streams.count == count)
+            #expect((32 * count..<100 * count).contains(bytes))
+        }
     }
 
     @Test func `streams that log at the same time cost a service no memory`() {

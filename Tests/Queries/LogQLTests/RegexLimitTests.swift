@@ -1,5 +1,6 @@
 import LogModel
 import LogQL
+import TestSupport
 import Testing
 
 /// Regular expressions come from users: what they may cost is bounded by what they are, not by how long it took.
@@ -38,7 +39,7 @@ import Testing
         #expect(refusal(start + String(repeating: part, count: count + 1) + end).contains("more than 256 regular expressions"))
     }
 
-    @Test func `128 KiB of one expression are read or refused`() {
+    @Test(.slow) func `128 KiB of one expression are read or refused`() {
         for part in ["a|", "a?", "[a-z]", "(a)", "a*?", #"\d"#, "ü"] {
             let pattern = String(repeating: part, count: 131_000 / part.utf8.count)
             let text = "{a=\"b\"} |~ `\(pattern)`"

@@ -83,7 +83,7 @@ private struct PagerWorld {
 }
 
 @Suite struct IncidentTests {
-    @Test
+    @Test(.slow)
     func `an outage of 5,000 series opens 11 incidents, however its series change, and all close`()
         async throws
     {

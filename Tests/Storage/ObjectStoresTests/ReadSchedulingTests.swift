@@ -1,4 +1,5 @@
 import LogModel
+import TestSupport
 import Testing
 
 @testable import ObjectStores
@@ -82,7 +83,7 @@ import Testing
         withExtendedLifetime(held) {}
     }
 
-    @Test func `a read succeeds while other threads release their prefetches`() {
+    @Test(.slow) func `a read succeeds while other threads release their prefetches`() {
         let (inner, results) = (CountingReader(), Monitor<[Bool]>([]))
         let reader = ScheduledReader(inner, scheduler: ReadScheduler(requestsMax: 4, bytesMax: 1 << 30))
         for thread in 0..<4 {

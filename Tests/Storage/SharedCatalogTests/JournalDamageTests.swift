@@ -43,7 +43,7 @@ import Testing
         #expect(error?.kind == .corrupt && error?.message.contains("sigyn catalog rebuild") == true, sourceLocation: sourceLocation)
     }
 
-    @Test(arguments: [FormatLevel.initial, .lifecycle], [name(3), Checkpoint.name(2), "catalog/pointer.json"])
+    @Test(.slow, arguments: [FormatLevel.initial, .lifecycle], [name(3), Checkpoint.name(2), "catalog/pointer.json"])
     func `every flipped bit is detected or harmless`(format: FormatLevel, name: String) throws {
         try write(through: 3, format: format, checkpointsEvery: 2)
         let (expected, intact) = (try read().state, try #require(try bytes.get(name)).bytes)

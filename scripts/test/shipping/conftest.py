@@ -12,5 +12,6 @@ CORE_MODULES = {
 
 
 def pytest_itemcollected(item):
-    if item.path.stem in CORE_MODULES and not item.get_closest_marker("outside"):
+    is_left_out = item.get_closest_marker("outside") or item.get_closest_marker("slow")
+    if item.path.stem in CORE_MODULES and not is_left_out:
         item.add_marker("core")

@@ -5,6 +5,8 @@ import json
 import os
 import socket
 
+import pytest
+
 from client import SIGYN, Client
 from harness import ProcessTest, make_certificate
 from listener import Handler, Listener, Receiver
@@ -122,6 +124,7 @@ class FailingSourceTests(ProcessTest):
         self.until(lambda: self.chat.count("SigynSourceFailing"), equals=2)
         self.until(lambda: self.server.lines('{host="web-1"}'), equals=["line", "next"])
 
+    @pytest.mark.slow
     def test_a_source_is_not_resolved_while_a_later_failure_lasts(self):
         first, second = self.create("a.txt", mode=0), self.directory / "b.txt"
         self.ship({"files": {"type": "file", "paths": [str(first), str(second)]}})
@@ -139,6 +142,7 @@ class FailingSourceTests(ProcessTest):
         second.chmod(0o644)
         self.until(summaries, equals=[])
 
+    @pytest.mark.slow
     def test_a_second_failure_notifies_although_the_first_lasts(self):
         first, second = self.create("a.txt", mode=0), self.directory / "b.txt"
         self.ship({"files": {"type": "file", "paths": [str(first), str(second)]}})

@@ -69,6 +69,12 @@ class Job(NamedTuple):
     def has_rewrites(self) -> bool:
         return self.has_sharing and self.archive.parent.name not in ("0.4.0", "0.5.0")
 
+    @property
+    def is_core(self) -> bool:
+        """Rewrites take long in a cluster, so `make test` has only one such store."""
+        is_slow = self.has_rewrites and (self.moves or self.layout.is_cluster)
+        return not is_slow or self.name == f"{RELEASES[-1]}/catalog-in-table"
+
 
 def erasure_of(batch: Batch) -> Erasure:
     return Erasure(batch, batch.time // SECOND, batch.time // SECOND + 1)
@@ -247,11 +253,14 @@ def jobs_of(directory: Path, writes: bool) -> list[Job]:
     return jobs
 
 
-CHECKS = [job for release in RELEASES for job in jobs_of(ARCHIVES / release, writes=False)]
+CHECKS = [
+    pytest.param(job, id=job.name, marks=pytest.mark.core if job.is_core else pytest.mark.slow)
+    for release in RELEASES
+    for job in jobs_of(ARCHIVES / release, writes=False)
+]
 
 
-@pytest.mark.core
-@pytest.mark.parametrize("job", CHECKS, ids=lambda job: job.name)
+@pytest.mark.parametrize("job", CHECKS)
 def test_nothing_is_lost(program: Program, job: Job) -> None:
     process(program, job, writes=False)
 

@@ -51,7 +51,7 @@ struct TracedLiteralTests {
         return await EngineHarness.outcome(plan, over: store.snapshot(tenant: "t"))
     }
 
-    @Test(arguments: SeededRandom.rounds(64)) func `dropped lines could not have passed`(seed: UInt64) async throws {
+    @Test(.slow, arguments: SeededRandom.rounds(64)) func `dropped lines could not have passed`(seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)
         let folder = TemporaryFolder()
         let store = try StoredColumnsTests.open(folder)

@@ -60,7 +60,7 @@ private let second = Int64.nanosecondsPerSecond
         }
     }
 
-    @Test func `a flood of clients is bounded, and lifts no block`() {
+    @Test(.slow) func `a flood of clients is bounded, and lifts no block`() {
         var throttle = PasswordThrottle()
         for _ in 0..<30 { throttle.recordFailure(of: pair(0, 0), at: 0) }
         for number in 1...12_000 {

@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 /// What happens to one service and its rule, and the notifications that follow.
@@ -194,7 +195,7 @@ import Testing
             "20-30*", "20-31*"),
     ]
 
-    @Test(arguments: punctual + late + missing + restarts + clocks + edits + failures)
+    @Test(.slow, arguments: punctual + late + missing + restarts + clocks + edits + failures)
     func `the steps give the expected notifications`(row: Row) async throws {
         var found: [String] = []
         for lateness in ["0s", "auto", "40m"] {

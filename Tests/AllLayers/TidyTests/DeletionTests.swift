@@ -5,8 +5,8 @@ import Testing
 @Suite struct DeletionTests {
     private func sources(containing words: String...) -> Set<String> {
         let files = Repository.files(below: "Sources", endingIn: ".swift").filter { file in
-            let code = (Repository.text(file) ?? "").split(separator: "\n").filter { !$0.drop { $0 == " " }.hasPrefix("//") }
-            return code.contains { line in words.contains { line.contains($0) } }
+            let text = Repository.text(file) ?? ""
+            return words.contains { !SwiftText.code(of: text, containing: $0).isEmpty }
         }
         let pathsInLayers = files.map { $0.split(separator: "/", maxSplits: 2)[2] }
         return Set(pathsInLayers.map { String($0.dropLast(".swift".count)) })

@@ -8,8 +8,8 @@ import Testing
     /// Returns the files below a folder whose code, without its comments, has one of these words.
     private func files(below folder: String, using words: Set<String>) -> [String] {
         Repository.files(below: folder, endingIn: ".swift").filter { path in
-            let lines = (Repository.text(path) ?? "").split(separator: "\n")
-            let code = lines.filter { !$0.drop(while: \.isWhitespace).hasPrefix("//") }
+            let text = Repository.text(path) ?? ""
+            let code = words.flatMap { SwiftText.code(of: text, containing: $0) }
             return code.contains { line in
                 line.split { !$0.isLetter }.contains { words.contains(String($0)) }
             }

@@ -1,8 +1,10 @@
+import Glibc
+
 /// What these tests read out of Swift source, line by line: enough for files that the formatter has laid out.
 enum SwiftText {
     /// Modules imported by a file: `@testable import A`, `import struct B.C`, `public import D`.
     static func imports(_ text: String) -> [String] {
-        lines(text).compactMap { line in
+        code(of: text, containing: "import ").compactMap { line in
             var words = line.split(separator: " ").map(String.init)
             while let first = words.first,
                 first.hasPrefix("@") || ["public", "package", "internal", "fileprivate", "private"].contains(first)
@@ -25,7 +27,21 @@ enum SwiftText {
         return Dictionary(uniqueKeysWithValues: modules)
     }
 
-    private static func lines(_ text: String) -> [String] {
-        text.split(whereSeparator: \.isNewline).map { String($0.drop(while: { $0 == " " })) }
+    /// Returns the lines that contain a text and are no comment, without their indentation.
+    static func code(of text: String, containing part: String) -> [String] {
+        lines(of: text, containing: part).map { String($0.drop { $0 == " " }) }
+            .filter { !$0.hasPrefix("//") }
+    }
+
+    /// Leaves out empty lines. The C library searches, because `String` is slow in test builds.
+    static func lines(of text: String, containing part: String = "") -> [String] {
+        guard let copy = strdup(text) else { fatalError("out of memory") }
+        defer { free(copy) }
+        var lines: [String] = []
+        var rest: UnsafeMutablePointer<CChar>? = copy
+        while let line = strsep(&rest, "\n") {
+            if line.pointee != 0 && strstr(line, part) != nil { lines.append(String(cString: line)) }
+        }
+        return lines
     }
 }

@@ -1,4 +1,5 @@
 import LogQL
+import TestSupport
 import Testing
 
 @Suite struct LimitTests {
@@ -51,7 +52,7 @@ import Testing
         #expect(try Query(parsing: query.prettyPrinted()) == query)
     }
 
-    @Test(arguments: ["-", "--", "1.", "5n", "1B", "[", "\"", "/*", "#\n", "\\", "é", "{", "sum by(", "_"])
+    @Test(.slow, arguments: ["-", "--", "1.", "5n", "1B", "[", "\"", "/*", "#\n", "\\", "é", "{", "sum by(", "_"])
     func `the same sign over and over is refused`(_ sign: String) {
         #expect(throws: SyntaxError.self) { try Query(parsing: String(repeating: sign, count: 131_072 / sign.utf8.count)) }
     }

@@ -68,7 +68,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [0.5, 4, 30, 300], [0.002, 0.03, 0.08, 0.3])
+    @Test(.slow, arguments: [0.5, 4, 30, 300], [0.002, 0.03, 0.08, 0.3])
     func `chronic failures and deployments never fire`(perMinute: Double, chronic: Double)
         async throws
     {

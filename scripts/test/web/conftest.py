@@ -13,7 +13,7 @@ from node import BINARIES, work_directory
 # A program, which runs in an environment of its own.
 collect_ignore = ["provider.py"]
 
-CORE_MODULES = {"access", "accounts", "errors", "inbox", "plain", "reading", "routes", "strangers"}
+CORE_MODULES = {"access", "accounts", "errors", "plain", "reading", "routes", "strangers"}
 # They need WebKit or nginx.
 MODULES_WITH_PACKAGES = {"proxies", "sending", "sending_aws", "signing_on", "webkit"}
 WEB = pytest.StashKey()

@@ -84,7 +84,9 @@ struct ChangeTests {
         return try await EngineHarness.engine().findChanges(request, over: store.snapshot(tenant: "t")).0
     }
 
-    @Test(arguments: Cause.allCases, SeededRandom.seeds(3)) func `what an incident has to do with comes first`(cause: Cause, seed: UInt64)
+    @Test(.slow, arguments: Cause.allCases, SeededRandom.seeds(3)) func `what an incident has to do with comes first`(
+        cause: Cause, seed: UInt64
+    )
         async throws
     {
         var random = SeededRandom(seed: seed)

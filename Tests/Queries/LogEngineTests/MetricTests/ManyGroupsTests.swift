@@ -35,13 +35,16 @@ struct ManyGroupsTests {
         return (MetricOutcome(result), statistics.explanation)
     }
 
-    @Test(arguments: [
-        ("count(sum by (user) (count_over_time(\(log) [1h])))", true), ("count(count by (user) (count_over_time(\(log) [50s])))", false),
-        ("topk(3, sum by (user) (bytes_over_time(\(log) [200s])))", false), ("avg(sum by (user) (rate(\(log) [1h])) * 3600 > 1)", true),
-        ("sum(max_over_time(\(log) | unwrap n [100s]) by (user))", false),
-        ("sum(quantile_over_time(0.5, \(log) | unwrap n [1h]) by (user))", true),
-        ("sum by (user) (count_over_time(\(log) [1h])) > 30", true), ("1 < sum by (user) (count_over_time(\(log) [50s])) / 3", false),
-    ])
+    @Test(
+        .slow,
+        arguments: [
+            ("count(sum by (user) (count_over_time(\(log) [1h])))", true),
+            ("count(count by (user) (count_over_time(\(log) [50s])))", false),
+            ("topk(3, sum by (user) (bytes_over_time(\(log) [200s])))", false), ("avg(sum by (user) (rate(\(log) [1h])) * 3600 > 1)", true),
+            ("sum(max_over_time(\(log) | unwrap n [100s]) by (user))", false),
+            ("sum(quantile_over_time(0.5, \(log) | unwrap n [1h]) by (user))", true),
+            ("sum by (user) (count_over_time(\(log) [1h])) > 30", true), ("1 < sum by (user) (count_over_time(\(log) [50s])) / 3", false),
+        ])
     func `groups beyond the memory take more passes`(text: String, isInstant: Bool) async throws {
         let tight = try await Self.run(text, isInstant: isInstant, memoryBytes: 1 << 20)
         let plain = try await Self.run(text, isInstant: isInstant, memoryBytes: 0, plain: true)

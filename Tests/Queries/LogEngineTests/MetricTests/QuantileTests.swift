@@ -54,7 +54,7 @@ import Testing
     }
 
     /// Where one of two workers does it all, it keeps the samples of both.
-    @Test(arguments: [(1 << 20, 1), (1 << 20 + 1, 1), (1 << 20 + 1 << 17 + 1, 1), (1 << 20 + 1 << 17, 2)])
+    @Test(.slow, arguments: [(1 << 20, 1), (1 << 20 + 1, 1), (1 << 20 + 1 << 17 + 1, 1), (1 << 20 + 1 << 17, 2)])
     func `a query keeps 2^20 samples a thread as they are, of more it keeps values within 1 %`(count: Int, threads: Int) async throws {
         var snapshot = LineSnapshot(labels: Labels([Label("app", "a")]), start: 1)
         var text = ""

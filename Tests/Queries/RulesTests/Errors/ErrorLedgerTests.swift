@@ -166,7 +166,7 @@ import Testing
         #expect(digests.count == 5)
     }
 
-    @Test func `an error that follows a flood is announced at once`() async throws {
+    @Test(.slow) func `an error that follows a flood is announced at once`() async throws {
         try await store.evaluate()
         for number in 100..<12_000 { store.push(key(number), count: 2) }
         try await store.evaluate()

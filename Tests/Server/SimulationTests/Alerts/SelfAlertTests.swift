@@ -182,7 +182,7 @@ private final class SelfAlertWorld: @unchecked Sendable {
 }
 
 @Suite struct SelfAlertTests {
-    @Test(arguments: [(1, 1), (3, 5)])
+    @Test(.slow, arguments: [(1, 1), (3, 5)])
     func `an outage of the catalog costs each node one message, and its end another`(nodes: Int, interval: Int) async {
         let seen = await SelfAlertWorld.run { world in
             (world.groupCount, world.intervalSeconds) = (28, interval)
@@ -355,7 +355,7 @@ private final class SelfAlertWorld: @unchecked Sendable {
         #expect(seen == [["+SigynRuleFailing 1"], ["-SigynRuleFailing 1"]])
     }
 
-    @Test func `groups move to new nodes while they fail, and nothing stays in the catalog`() async {
+    @Test(.slow) func `groups move to new nodes while they fail, and nothing stays in the catalog`() async {
         let seen = await SelfAlertWorld.run { world in
             world.groupCount = 8
             try world.start(0)

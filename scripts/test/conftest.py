@@ -16,6 +16,9 @@ from parameters import is_set
 def pytest_addoption(parser):
     parser.addoption("--page", help="serve the web UI from this directory, without a build")
     parser.addoption("--pictures", action="store_true", help="save screenshots of the web UI")
+    parser.addoption(
+        "--latency", type=int, help="delay each response to the browser, in milliseconds"
+    )
 
 
 def pytest_configure():

@@ -68,11 +68,12 @@ def push(server, lines, labels=None, headers=None, metadata=None):
 class Web:
     """The argument of every test."""
 
-    def __init__(self, playwright, binaries, directory, page_folder, takes_pictures):
+    def __init__(self, playwright, binaries, directory, page_folder, takes_pictures, latency):
         self.binaries = binaries
         self.directory = directory
         self.page_folder = page_folder
         self.takes_pictures = takes_pictures
+        self.latency = latency
         self.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=CHROMIUM_FLAGS)
         self.servers = {}
         self.fixtures = {}
@@ -119,7 +120,7 @@ class Web:
             context = self.browser.new_context(viewport={"width": width, "height": height}, timezone_id=zone, locale="en-GB", **options)
             context.set_default_timeout(PATIENCE * 1000)
             context.add_init_script(RECORD_TOASTS)
-        view = View(context, url, set(allow), others)
+        view = View(context, url, set(allow), others, self.latency)
         self.views.append(view)
         return view
 
@@ -158,7 +159,7 @@ class Web:
 class View:
     """One window."""
 
-    def __init__(self, context, url, allowed, others):
+    def __init__(self, context, url, allowed, others, latency):
         self.problems = []
         self.requests = []
         self.allowed = allowed
@@ -169,6 +170,11 @@ class View:
         page.on("pageerror", lambda error: self.problems.append(f"error in the page: {error.stack or error}"))
         page.on("dialog", lambda dialog: (self.problems.append("a dialog: " + dialog.message), dialog.dismiss()))
         page.on("request", self._request)
+        if latency:
+            network = context.new_cdp_session(page)
+            network.send("Network.enable")
+            conditions = {"offline": False, "latency": latency, "downloadThroughput": -1, "uploadThroughput": -1}
+            network.send("Network.emulateNetworkConditions", conditions)
         page.goto(url)
 
     def visit(self, url, allow=()):
@@ -214,9 +220,9 @@ class View:
         self.settled()
 
     def settled(self):
-        """Waits until no query is running."""
+        """Waits until no query is being written by the server, or running."""
         self.wait("""document.getElementById('progress').hidden
-            && !document.querySelector('#result.stale, #over-time:not([hidden]) #plot.loading')""")
+            && !document.querySelector('#result:is(.stale, [aria-busy=true]), #over-time:not([hidden]) #plot.loading')""")
 
     def edited(self, query):
         """Waits for the query that a click produces, which the server may write, and for its end."""

@@ -49,6 +49,7 @@ def started_web(pytestconfig):
             work_directory("web-test" + os.environ.get("PYTEST_XDIST_WORKER", "")),
             page and Path(page).resolve(),
             pytestconfig.getoption("--pictures"),
+            pytestconfig.getoption("--latency"),
         )
         yield web
         web.stop()

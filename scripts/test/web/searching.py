@@ -6,6 +6,7 @@ import time
 
 from browser import push, test
 from oncall import MS, PINO, counted, field, filter_by, legend, opened, server
+from playwright.sync_api import expect
 
 
 def chips(view):
@@ -55,6 +56,32 @@ def plain_stays_plain(web):
     page.locator("#patterns tr", has_text="/items/").get_by_role("button", name="Exclude").click()
     assert typed(view).startswith('service=pino | headline not "')
     counted(view, 300)
+
+
+@test
+def slow_edit(web):
+    """The result is dimmed from a click until the server has written the next query, or has failed"""
+    view = opened(web, "errored")
+    view.allowed = {500}
+    page = view.page
+    legend(view, ["error 300"])
+    view.settled()
+    held = []
+    page.route("**/v1/translate", lambda route: held.append(route) if "edits=" in route.request.post_data else route.continue_())
+
+    def click():
+        page.click("#legend button")
+        view.until(lambda: held, "the edit is requested")
+        expect(page.locator("#result")).to_have_attribute("aria-busy", "true")
+        expect(page.locator("#scroller")).to_have_css("opacity", "0.5")
+        return held.pop()
+
+    click().fulfill(status=500, body="disk on fire")
+    expect(page.locator("#notice")).to_contain_text("disk on fire")
+    expect(page.locator("#result")).to_have_attribute("aria-busy", "false")
+    click().continue_()
+    assert typed(view) == "errored level==error"
+    expect(page.locator("#scroller")).to_have_css("opacity", "1")
 
 
 @test

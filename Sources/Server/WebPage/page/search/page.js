@@ -78,6 +78,7 @@ export class SearchPage {
     interrupt = null;
     /** @type {Promise<void> | null} */
     counting = null;
+    #pendingEdits = 0;
 
     /** @param {import("../app.js").App} app */
     constructor(app) {
@@ -186,8 +187,9 @@ export class SearchPage {
     /** @type {(...all: Parameters<import("../logql/plain.js").Narrow>) => Promise<void>} */
     narrow = async (edits, changes, text = this.search.text) => {
         const { search } = this;
+        this.#countEdits(1);
         try {
-            const result = await edited(text, edits);
+            const result = await edited(text, edits).finally(() => this.#countEdits(-1));
             // The user may have gone on meanwhile.
             if (current.page === "search" && this.search.text === search.text)
                 await this.app.show(result, changes);
@@ -195,6 +197,12 @@ export class SearchPage {
             this.app.refused(/** @type {any} */ (error));
         }
     };
+
+    /** @param {number} change the result is busy while the server writes the next query */
+    #countEdits(change) {
+        this.#pendingEdits += change;
+        byId("result").ariaBusy = `${this.#pendingEdits > 0}`;
+    }
 
     get search() {
         return this.#shown.search;

@@ -27,7 +27,8 @@ struct Thinning {
         for (index, stream) in entries.streams.enumerated() where selection.hasStream(index) {
             for row in stream.rows where selection.hasRow(row) {
                 if decisions.isEmpty { decisions = [Decision](repeating: .open, count: columns.count) }
-                guard decisions[row] == .open else { continue }
+                // An entry that completes a stored one is kept, as its beginning was.
+                guard decisions[row] == .open, !columns.withMetadata(of: row..<row + 1, JoinTag.mayReplace) else { continue }
                 if let sampler, keeps(row, of: columns, in: stream.labels, sampler) {
                     decisions[row] = .sampled(samplers.count)
                 } else {
@@ -86,9 +87,5 @@ struct Thinning {
 extension EntryColumns {
     func withLine<T>(ofRow row: Int, _ body: (UnsafeRawBufferPointer) -> T) -> T {
         lines.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[lineRange(row)])) }
-    }
-
-    public func metadata(ofRow row: Int) -> Labels {
-        metadata.withUnsafeBytes { Labels(encodedUnchecked: UnsafeRawBufferPointer(rebasing: $0[metadataRange(row)])) }
     }
 }

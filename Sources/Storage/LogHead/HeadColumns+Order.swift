@@ -68,7 +68,7 @@ extension HeadColumns {
         return places
     }
 
-    /// Rows of one time without later copies of earlier ones.
+    /// Rows of one time without later copies of earlier ones, and without those that another replaces.
     private func distinct(_ places: ArraySlice<Place>, of stream: Int) -> [Place] {
         // A few entries that are as they were sent are compared without copying them.
         if places.count <= 8 && !places.contains(where: { withContent($0) { EntryTag.mayBeRewritten($1) } }) {
@@ -77,7 +77,15 @@ extension HeadColumns {
             return kept
         }
         var seen = DistinctEntries(at: places[places.startIndex].time, in: streams[stream].labels, key: tagKey)
-        return places.filter { seen.insert(Int($0.row), of: chunks[Int($0.chunk)]) }
+        let current = streams[stream].mayReplaceEntries ? withoutReplaced(places) : places
+        return current.filter { seen.insert(Int($0.row), of: chunks[Int($0.chunk)]) }
+    }
+
+    private func withoutReplaced(_ places: ArraySlice<Place>) -> ArraySlice<Place> {
+        guard places.contains(where: { withContent($0) { JoinTag.mayReplace($1) } }) else { return places }
+        let entries = places.map { Replacements.Entry(Int($0.row), of: chunks[Int($0.chunk)], isDigested: isDigested) }
+        let replacements = Replacements(among: entries)
+        return places.enumerated().filter { !replacements.removes($0.offset) }.map(\.element)[...]
     }
 
     private func isSame(_ a: Place, _ b: Place) -> Bool {

@@ -21,6 +21,8 @@ public struct HeadColumns: Sendable {
         public var last = Timestamp.min
         /// Times strictly ascend: nothing to sort, and no duplicates.
         public var isAscending = true
+        /// False if no row completes an entry that was stored before.
+        public var mayReplaceEntries = false
         fileprivate var isActive = false
         fileprivate var firstRun: Int32 = -1
         fileprivate var lastRun: Int32 = -1
@@ -105,6 +107,7 @@ public struct HeadColumns: Sendable {
         if chunk == chunkTimes.count { chunkTimes.append((.max, .min)) }
         chunkTimes[chunk] = pushed.columns.timestamps.reduce(chunkTimes[chunk]) { (min($0.first, $1), max($0.last, $1)) }
         memoryBytes += pushed.columns.memoryBytes + MemoryLayout<Link>.stride * pushed.streams.count
+        let mayReplace = pushed.columns.metadata.withUnsafeBytes(JoinTag.mayReplace)
         for stream in pushed.streams {
             let number = number(of: stream.labels, hash: stream.hash) ?? streams.count
             if number == streams.count {
@@ -114,6 +117,7 @@ public struct HeadColumns: Sendable {
             }
             let bytes = byteCount(of: stream.rows, in: pushed.columns)
             streams[number].note(pushed.columns, stream.rows, bytes: bytes)
+            if mayReplace && pushed.columns.withMetadata(of: stream.rows, JoinTag.mayReplace) { streams[number].mayReplaceEntries = true }
             if !streams[number].isActive, streams[number].last >= activeSince {
                 streams[number].isActive = true
                 activeStreams += 1

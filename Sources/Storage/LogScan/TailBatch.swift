@@ -43,7 +43,14 @@ public struct TailBatch: Sendable {
             for stream in push.streams where matching.matches(stream.labels) {
                 let start = columns.count
                 var entries = EntryColumns()
-                entries.append(push.columns, rows: stream.rows)
+                if push.columns.withMetadata(of: stream.rows, JoinTag.mayReplace) {
+                    // An empty entry that replaces another was never sent.
+                    for row in stream.rows where !push.columns.lineRange(row).isEmpty || push.columns.replacedReferences(ofRow: row).isEmpty {
+                        entries.append(push.columns, rows: row..<row + 1)
+                    }
+                } else {
+                    entries.append(push.columns, rows: stream.rows)
+                }
                 columns.append(contentsOf: entries.sortedUnique())
                 batch.runs.append(LogBatch.Run(stream: streams.count, rows: start..<columns.count))
                 streams.append(stream.labels)

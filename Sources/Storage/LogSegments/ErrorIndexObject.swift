@@ -11,7 +11,7 @@ public enum ErrorIndexObject {
     private static let version: UInt32 = 2
     /// Raised by a release that changes which lines are errors, their groups, titles or versions.
     /// All indexes are then built again.
-    public static let edition = 5
+    public static let edition = 6
     private static let rowsMin = 256
     private static let varintsBeforeTimes = 6
     /// The memory of a group without its texts, and of an entry while it is decoded.

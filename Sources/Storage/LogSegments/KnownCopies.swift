@@ -19,10 +19,13 @@ public final class KnownCopies: Sendable {
         public var time: TimeRange
         /// Rows of the later segment, by their number among all that the stream has there, ascending.
         public var rows: [UInt32]
+        /// The same for rows of the earlier segment that the later one replaces.
+        public var replacedRows: [UInt32]
 
-        public init(time: TimeRange, rows: [UInt32]) {
+        public init(time: TimeRange, rows: [UInt32], replacedRows: [UInt32] = []) {
             self.time = time
             self.rows = rows
+            self.replacedRows = replacedRows
         }
     }
 
@@ -42,7 +45,7 @@ public final class KnownCopies: Sendable {
     public func add(_ streams: Streams, to pair: Pair) {
         pairs.withLock { pairs in
             let all = (pairs.value(pair) ?? [:]).merging(streams) { $1 }
-            let bytes = all.values.reduce(128) { $0 + 64 + $1.rows.count * 4 }
+            let bytes = all.values.reduce(128) { $0 + 64 + ($1.rows.count + $1.replacedRows.count) * 4 }
             if bytes <= bytesMax { pairs.keep(all, for: pair, bytes: bytes) }
         }
     }

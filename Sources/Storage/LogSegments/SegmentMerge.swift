@@ -52,15 +52,34 @@ public enum SegmentMerge {
         of time: Timestamp, _ cursors: [SegmentCursor], _ labels: Labels, _ key: @escaping TagKey, to writer: SegmentWriter
     ) throws {
         var seen = DistinctEntries(at: time, in: labels, key: key)
-        for cursor in cursors {
+        let replaced = try replacedRows(of: time, cursors)
+        for (number, cursor) in cursors.enumerated() {
             seen.beginSource()
+            var omitted = replaced[number] ?? []
             while !cursor.atEnd && cursor.labels == labels && cursor.time == time {
                 let rows = cursor.rows(through: time)
-                for row in rows where seen.insert(row, of: cursor.entries, line: try cursor.line(row)) {
+                for row in rows where !omitted.contains(row) {
+                    guard seen.insert(row, of: cursor.entries, line: try cursor.line(row)) else { continue }
                     try writer.append(cursor.entries, rows: row..<row + 1, from: cursor.columns)
                 }
+                omitted = []
                 try cursor.pass(rows)
             }
         }
+    }
+
+    /// Returns, by cursor, the rows of its current block that have this time and that another row replaces.
+    private static func replacedRows(of time: Timestamp, _ cursors: [SegmentCursor]) throws -> [Int: Set<Int>] {
+        let mayReplace = cursors.contains { $0.time == time && $0.entries.withMetadata(of: $0.rows(through: time), JoinTag.mayReplace) }
+        guard mayReplace else { return [:] }
+        let places = cursors.enumerated().filter { $1.time == time }.flatMap { number, cursor in
+            cursor.rows(through: time).map { (cursor: number, row: $0) }
+        }
+        let entries = try places.map { Replacements.Entry($1, of: cursors[$0].entries, line: try cursors[$0].line($1)) }
+        var replaced: [Int: Set<Int>] = [:]
+        for position in Replacements(among: entries).removers.keys {
+            replaced[places[position].cursor, default: []].insert(places[position].row)
+        }
+        return replaced
     }
 }

@@ -13,7 +13,7 @@ extension SegmentReader {
         batch.metadataSets = [[]]
         batch.metadataCodes.removeAll(keepingCapacity: true)
         batch.tagHashes = []
-        let unbound = request.unboundNames(hints).subtracting([EntryTag.name])
+        let unbound = request.unboundNames(hints).subtracting(EntryTag.hiddenNames)
         let read = hints.readsMetadata ? hints.metadataNames : []
         let isUsed = read?.union(unbound).contains { request.isPlain || mayHaveMetadata($0, in: number) } ?? true
         var present: Set<String> = []
@@ -62,6 +62,9 @@ extension SegmentReader {
     }
 
     public var mayHaveTags: Bool { directory.blocks.indices.contains { mayHaveMetadata(EntryTag.name, in: $0) } }
+
+    /// False if no entry of the segment completes an entry that was stored before.
+    public var mayReplaceEntries: Bool { directory.blocks.indices.contains { mayHaveMetadata(JoinTag.replacedName, in: $0) } }
 
     private func rowsOfMetadata(
         _ number: Int, holding factors: LineFactors, of rows: RowBits, times: [Timestamp], _ scratch: Scratch

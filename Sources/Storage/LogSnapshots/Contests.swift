@@ -28,7 +28,7 @@ struct Contests {
     private(set) var all: [Contest] = []
     /// By stream: its place in `all`, or -1.
     private var numbers: [Int32]
-    /// Rows of segments that are known to be copies, by their number in the stream: lists that ascend, which may have rows in common.
+    /// Rows of segments that are known to be copies or replaced, by their number in the stream: lists that ascend, which may have rows in common.
     private(set) var known: [Place: [[UInt32]]] = [:]
     /// Where there may be more.
     private(set) var open = Set<Place>()
@@ -49,12 +49,16 @@ struct Contests {
     /// - Parameters:
     ///   - segments: their numbers; what comes behind them among the sources are heads.
     ///   - copies: nil: everything is looked for anew.
-    init(_ places: StreamPlaces, segments: [UInt64], time: TimeRange, copies: KnownCopies?, meter: inout Meter) throws(BudgetError) {
+    ///   - mayReplace: false if no row of the extent replaces another.
+    init(
+        _ places: StreamPlaces, segments: [UInt64], time: TimeRange, copies: KnownCopies?, meter: inout Meter,
+        mayReplace: (StreamPlaces.Extent) -> Bool
+    ) throws(BudgetError) {
         (self.segments, self.copies) = (segments, copies)
         numbers = Array(repeating: -1, count: places.count)
         for stream in 0..<places.count where places.mayOverlap(stream) {
             let before = compared.count + known.count
-            if let contested = compare(places.extents(stream), of: stream, time) {
+            if let contested = compare(places.extents(stream), of: stream, time, mayReplace) {
                 try meter.reserve(Self.contestBytes)
                 numbers[stream] = Int32(all.count)
                 all.append(Contest(stream: stream, time: contested))
@@ -68,7 +72,9 @@ struct Contests {
     func number(of stream: Int) -> Int? { numbers[stream] < 0 ? nil : Int(numbers[stream]) }
 
     /// Returns the time that has to be looked at, if any.
-    private mutating func compare(_ extents: [StreamPlaces.Extent], of stream: Int, _ time: TimeRange) -> TimeRange? {
+    private mutating func compare(
+        _ extents: [StreamPlaces.Extent], of stream: Int, _ time: TimeRange, _ mayReplace: (StreamPlaces.Extent) -> Bool
+    ) -> TimeRange? {
         var contested: TimeRange?
         let sorted = extents.sorted { $0.first < $1.first }
         let isCrowded = sorted.count > Self.sourcesMost && Self.overlaps(among: sorted) > 2 * sorted.count
@@ -83,6 +89,7 @@ struct Contests {
                 let (earlier, later) = extent.source < other.source ? (extent, other) : (other, extent)
                 if !isCrowded && isKnown(earlier, later, of: stream, common) { continue }
                 open.insert(Place(source: later.source, stream: stream))
+                if mayReplace(later) || mayReplace(earlier) { open.insert(Place(source: earlier.source, stream: stream)) }
                 compared.insert(Place(source: later.source, stream: stream))
                 compared.insert(Place(source: earlier.source, stream: stream))
                 let known = contested ?? common
@@ -115,6 +122,7 @@ struct Contests {
         if ofPair[pair] == nil { ofPair[pair] = copies.streams(pair) }
         if let shared = ofPair[pair]![later.local], shared.time.intersection(time) == time {
             if !shared.rows.isEmpty { known[Place(source: later.source, stream: stream), default: []].append(shared.rows) }
+            if !shared.replacedRows.isEmpty { known[Place(source: earlier.source, stream: stream), default: []].append(shared.replacedRows) }
             return true
         }
         pairs[stream, default: []].append(Pair(earlier: earlier.source, later: later.source, local: later.local))

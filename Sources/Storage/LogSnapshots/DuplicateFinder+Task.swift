@@ -19,6 +19,10 @@ extension DuplicateFinder {
         /// By place in `shared`: the hashes of a row's tag, or the one that a mask would give it.
         var tags: [Int: [Int]] = [:]
         var wouldBeTags: [Int: Int] = [:]
+        /// Whether a shared row may replace another.
+        var mayReplace = false
+        /// By place in `shared`; nil unless a source of the stream may replace a row.
+        var entries: [Replacements.Entry]?
 
         func hasShared(in rows: Range<Int>) -> Bool {
             let at = shared.partition { $0 + first < rows.lowerBound }
@@ -28,12 +32,17 @@ extension DuplicateFinder {
         /// - Parameters:
         ///   - shift: what makes a number in the source of one in the columns.
         ///   - digests: lines are compared as their ``LineDigest``, which another source has in their place.
+        ///   - isDigested: the columns have digests in the place of lines.
         ///   - tagging: set if the stream has masked rows.
-        mutating func hash(_ columns: EntryColumns, _ rows: Range<Int>, shift: Int, digests: Bool, tagging: (Labels, key: [UInt8])?) {
+        mutating func hash(
+            _ columns: EntryColumns, _ rows: Range<Int>, shift: Int, digests: Bool, isDigested: Bool, tagging: (Labels, key: [UInt8])?
+        ) {
+            mayReplace = mayReplace || columns.withMetadata(of: rows, JoinTag.mayReplace)
             var content: [UInt8] = []
             while hashes.count < shared.count {
                 let row = shared[hashes.count] + first - shift
                 guard rows.contains(row) else { return }
+                entries?.append(Replacements.Entry(row, of: columns, isDigested: isDigested))
                 let tag = EntryTag.content(ofRow: row, in: columns, into: &content)
                 if !tag.isEmpty {
                     tags[hashes.count] = tag.map(\.hashValue)
@@ -93,8 +102,18 @@ extension DuplicateFinder {
         var masked = unhashed.filter { streams[$0.key]!.contains { !$0.tags.isEmpty } }
         masked = masked.filter { streams[$0.key]!.contains { $0.tags.count < $0.shared.count } }
         if !masked.isEmpty { try hash(&masked, task, runs, key: tagKey()) }
+        streams.merge(masked) { $1 }
+        // The same holds for references.
+        var replacing = unhashed.filter { streams[$0.key]!.contains(where: \.mayReplace) }
+        for (stream, sources) in replacing {
+            for index in sources.indices { replacing[stream]![index].entries = [] }
+        }
+        if !replacing.isEmpty { try hash(&replacing, task, runs, key: nil) }
+        for (stream, sources) in replacing {
+            for index in sources.indices { streams[stream]![index].entries = sources[index].entries }
+        }
         var found = Found()
-        for (stream, sources) in streams { Self.compare(masked[stream] ?? sources, of: stream, readers.count, into: &found) }
+        for (stream, sources) in streams { Self.compare(sources, of: stream, readers.count, into: &found) }
         return found
     }
 
@@ -102,7 +121,8 @@ extension DuplicateFinder {
         var streams = all
         let hasDigests = heads.contains(where: \.isDigested)
         for source in numbers.indices where streams.values.contains(where: { $0.contains { $0.source == source } }) {
-            let digests = hasDigests && (source < readers.count || !heads[source - readers.count].isDigested)
+            let isDigested = source >= readers.count && heads[source - readers.count].isDigested
+            let digests = hasDigests && !isDigested
             let place = streams.mapValues { rows in rows.firstIndex { $0.source == source } }
             let isWanted = { (stream: Int, rows: Range<Int>) in
                 if let place = place[stream] ?? nil { streams[stream]![place].hasShared(in: rows) } else { false }
@@ -110,7 +130,7 @@ extension DuplicateFinder {
             let take = { (stream: Int, shift: Int, columns: EntryColumns, rows: Range<Int>) in
                 guard let place = place[stream] ?? nil else { return }
                 let tagging = key.map { (self.places.labels(stream), key: $0) }
-                streams[stream]![place].hash(columns, rows, shift: shift, digests: digests, tagging: tagging)
+                streams[stream]![place].hash(columns, rows, shift: shift, digests: digests, isDigested: isDigested, tagging: tagging)
             }
             try forEachRun(of: source, task, columns: .all, runs, where: isWanted, take)
         }
@@ -121,18 +141,18 @@ extension DuplicateFinder {
     private static func compare(_ sources: [Rows], of stream: Int, _ segments: Int, into found: inout Found) {
         SharedTimes.forEach(sources.map { rows in rows.shared.map { rows.times[$0] } }) { parts in
             var seen: [(source: Int, hashes: Set<Int>)] = []
-            for part in parts {
+            let replacing = replacingSources(of: parts, sources)
+            for (position, part) in parts.enumerated() {
                 let rows = sources[part.list]
                 let place = Place(source: rows.source, stream: stream)
                 for (number, row) in part.rows.enumerated() {
-                    var isCopy = false
-                    for earlier in seen where rows.isAmong(earlier.hashes, row) {
-                        isCopy = true
-                        if rows.source >= segments { break }
-                        found.shared[place, default: [:]][earlier.source, default: []].append(UInt32(rows.first + rows.shared[row]))
+                    var others = replacing.isEmpty ? [] : replacing[position][row] ?? []
+                    for earlier in seen where rows.isAmong(earlier.hashes, row) && !others.contains(earlier.source) {
+                        others.append(earlier.source)
                     }
-                    if !isCopy { continue }
+                    if others.isEmpty { continue }
                     if rows.source < segments {
+                        for other in others { found.shared[place, default: [:]][other, default: []].append(UInt32(rows.first + rows.shared[row])) }
                         found.rows[place, default: []].append(UInt32(rows.first + rows.shared[row]))
                     } else {
                         found.copies[place, default: []].append(Copy(time: rows.times[rows.shared[row]], ofTime: number))
@@ -141,6 +161,17 @@ extension DuplicateFinder {
                 seen.append((rows.source, rows.identities(of: part.rows)))
             }
         }
+    }
+
+    /// Returns, for each part, the sources that replace its rows. It is empty if no row of the stream replaces another.
+    private static func replacingSources(of parts: [SharedTimes.Part], _ sources: [Rows]) -> [[Int: [Int]]] {
+        guard sources[0].entries != nil else { return [] }
+        let places = parts.enumerated().flatMap { position, part in part.rows.map { (part: position, list: part.list, row: $0) } }
+        var replacing = [[Int: [Int]]](repeating: [:], count: parts.count)
+        for (position, removers) in Replacements(among: places.compactMap { sources[$0.list].entries?[$0.row] }).removers {
+            replacing[places[position].part][places[position].row] = Array(Set(removers.map { sources[places[$0].list].source }))
+        }
+        return replacing
     }
 
     private enum Columns { case times, all }

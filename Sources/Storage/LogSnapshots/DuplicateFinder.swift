@@ -5,6 +5,7 @@ import LogSegments
 import ObjectStores
 
 /// Finds rows that an earlier source holds too: duplicates, as ``DistinctEntries`` defines them, count once, also across segments.
+/// It also finds the rows that ``Replacements`` removes, in any source.
 ///
 /// Sources whose times of a stream do not overlap cannot share rows, which is the rule: then nothing is read. What two segments share is looked for
 /// once and then known (``KnownCopies``). For the rest, the overlapping sources are read once, a range of streams at a time: times tell which rows may
@@ -25,7 +26,7 @@ final class DuplicateFinder: Sendable {
         var rows: [Place: [UInt32]] = [:]
         /// Of heads.
         var copies: [Place: [Copy]] = [:]
-        /// Of `rows` those that one earlier segment has.
+        /// Of `rows` those that one other segment has or replaces.
         var shared: [Place: [Int: [UInt32]]] = [:]
     }
 
@@ -68,7 +69,15 @@ final class DuplicateFinder: Sendable {
         self.places = places
         tagKey = cache.tagKey(of: tenant)
         known = isPlain ? nil : cache.copies
-        contests = try Contests(places, segments: segments, time: time, copies: known, meter: &meter)
+        var replacing: [Int: Bool] = [:]
+        contests = try Contests(places, segments: segments, time: time, copies: known, meter: &meter) { extent in
+            if extent.source >= readers.count {
+                return places.heads[extent.source - readers.count].streams[Int(extent.local)].mayReplaceEntries
+            }
+            let mayReplace = replacing[extent.source] ?? readers[extent.source].mayReplaceEntries
+            replacing[extent.source] = mayReplace
+            return mayReplace
+        }
         let compared = contests.compared
         var tasks: [TimeRange] = []
         var tasksOf: [Range<Int>] = []
@@ -262,8 +271,9 @@ final class DuplicateFinder: Sendable {
             }
             for pair in pairs {
                 let rows = parts.flatMap { $0.shared[Place(source: pair.later, stream: stream)]?[pair.earlier] ?? [] }
+                let replaced = parts.flatMap { $0.shared[Place(source: pair.earlier, stream: stream)]?[pair.later] ?? [] }
                 shared[KnownCopies.Pair(earlier: segments[pair.earlier], later: segments[pair.later]), default: [:]][pair.local] =
-                    KnownCopies.Shared(time: contestedTime(of: stream), rows: rows)
+                    KnownCopies.Shared(time: contestedTime(of: stream), rows: rows, replacedRows: replaced)
             }
         }
         for (pair, streams) in shared { known.add(streams, to: pair) }

@@ -7,8 +7,8 @@ import LogStorage
 
 /// One node's part of a snapshot in a distributed query (decision 0035).
 ///
-/// A row belongs to the earliest segment that has it. So a node needs, besides its own segments, the earlier ones that overlap them in time,
-/// and then the shares have every row exactly once.
+/// A row belongs to the earliest segment that has it, unless any other replaces it. So a node needs, besides its own segments, those that overlap
+/// them in time, and then the shares have every row exactly once.
 public struct SnapshotShare: Equatable, Sendable {
     public struct Part: Equatable, Sendable {
         var record: SegmentRecord
@@ -62,7 +62,10 @@ extension StoreSnapshot {
         let weights = zip(records, counts).map { $0.rawBytes(in: time) / $1 + 1 }
         let capacity = zip(weights, counts).reduce(0) { $0 &+ $1.0 &* $1.1 } / nodes.count / 4 * 5
         var (loads, owned) = ([UInt64: Int](), [UInt64: [Int: [Int]]]())
+        let replacing = TimeSpans(unflushedReplacingTimes(matching))
         for (rank, record) in records.enumerated() {
+            // Only the home node sees the unflushed rows that replace stored ones.
+            let nodes = replacing.overlaps(record.firstTime, record.lastTime) ? [home] : nodes
             for piece in 0..<counts[rank] {
                 let ranking = SharedWork.ranking(nodes, for: "\(record.id)/\(piece)")
                 let fitting = ranking.first { loads[$0] == nil || loads[$0, default: 0] + weights[rank] <= capacity }
@@ -74,18 +77,32 @@ extension StoreSnapshot {
         var shares: [UInt64: SnapshotShare] = [:]
         for node in Set(owned.keys).union([home]) {
             var share = SnapshotShare(hasUnflushed: node == home, now: view.now, retention: view.horizon.checksum)
-            // The times of the later sources that the node owns.
-            var later = TimeSpans(node == home ? unflushedTimes(matching) : [])
-            for (rank, record) in records.enumerated().reversed() {
+            let ownedTimes = (owned[node] ?? [:]).keys.map { (records[$0].firstTime, records[$0].lastTime) }
+            let own = TimeSpans(ownedTimes + (node == home ? unflushedTimes(matching) : []))
+            for (rank, record) in records.enumerated() {
                 let pieces = owned[node]?[rank] ?? []
-                guard !pieces.isEmpty || later.overlaps(record.firstTime, record.lastTime) else { continue }
+                guard !pieces.isEmpty || own.overlaps(record.firstTime, record.lastTime) else { continue }
                 share.parts.append(SnapshotShare.Part(record: record, rank: rank, pieces: counts[rank], owned: pieces))
-                if !pieces.isEmpty { later.insert(record.firstTime, record.lastTime) }
             }
-            share.parts.reverse()
             shares[node] = share
         }
         return shares
+    }
+
+    private func unflushedReplacingTimes(_ matching: LabelMatching?) -> [(Timestamp, Timestamp)] {
+        var times: [(Timestamp, Timestamp)] = []
+        for head in view.heads {
+            for (number, stream) in head.streams.enumerated() where stream.mayReplaceEntries && matching?.matches(stream.labels) != false {
+                head.forEachRun(of: number) { run in
+                    let chunk = head.chunks[run.chunk]
+                    guard chunk.withMetadata(of: run.rows, JoinTag.mayReplace) else { return }
+                    for row in run.rows where chunk.withMetadata(of: row..<row + 1, JoinTag.mayReplace) {
+                        times.append((chunk.timestamps[row], chunk.timestamps[row]))
+                    }
+                }
+            }
+        }
+        return times
     }
 
     private func unflushedTimes(_ matching: LabelMatching?) -> [(Timestamp, Timestamp)] {

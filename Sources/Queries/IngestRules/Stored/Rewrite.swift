@@ -59,7 +59,7 @@ public struct Rewrite: Sendable {
     /// Returns whether metadata is the server's own, which no mask changes.
     public static func spares(_ pair: Label) -> Bool {
         if pair.name == "detected_level" { return ownLevels.contains(pair.value) }
-        return pair.name == EntryTag.name || pair.name == Sampler.rateName
+        return EntryTag.hiddenNames.contains(pair.name) || pair.name == Sampler.rateName
     }
 
     public var age: Int64 { rules.first?.age ?? 0 }

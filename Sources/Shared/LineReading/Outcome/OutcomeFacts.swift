@@ -27,6 +27,8 @@ struct OutcomeFacts {
     var isForeign = false
     /// Whether the entry has an exception or another reason for a failure.
     var hasCause = false
+    /// Whether further lines follow. They may explain a failure, but never decide what the first is.
+    var hasMoreLines = false
 
     private(set) var hasHTTPKey = false
     private(set) var hasClient = false

@@ -66,6 +66,17 @@ public struct OutcomeReader: Sendable {
         return outcome
     }
 
+    /// Whether a line that follows this entry reports an outcome that the joined entry would lack.
+    public static func hasOwnOutcome(_ line: UnsafeRawBufferPointer, after entry: [UInt8]) -> Bool {
+        var reader = OutcomeReader()
+        guard reader.read(line) != nil else { return false }
+        guard !entry.contains(0x0A), entry.withUnsafeBytes({ reader.read($0) }) == nil else {
+            return true
+        }
+        // ASP.NET Core's console writes a request below its header.
+        return (entry + [0x0A] + line).withUnsafeBytes { reader.read($0) } == nil
+    }
+
     private mutating func read(_ entry: UnsafeRawBufferPointer, layer: Int) -> Outcome? {
         if entry.has("{") { return read(object: entry, layer: layer) }
         var end = entry.position(of: 0x0A, in: entry.indices) ?? entry.count
@@ -80,7 +91,7 @@ public struct OutcomeReader: Sendable {
         let line = entry[..<end].buffer
         let cues = OutcomeCues(line)
         var facts = OutcomeFacts()
-        facts.hasCause = hasMoreLines
+        facts.hasMoreLines = hasMoreLines
         if cues.mayHaveJob || JobLine.endsAsSidekiq(line[...]), let job = JobLine(line[...]) {
             facts.take(job)
             return conclude(&facts, line)
@@ -121,7 +132,7 @@ public struct OutcomeReader: Sendable {
             message.contains(UInt8(ascii: "\\"))
             ? read(layer: layer + 1) { Self.decode(message, into: &$0) }
             : read(message.buffer, layer: layer + 1)
-        if facts.hasCause { verdict.isBare = false }
+        if facts.hasCause || facts.hasMoreLines { verdict.isBare = false }
         return outcome
     }
 

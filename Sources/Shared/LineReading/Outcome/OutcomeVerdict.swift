@@ -26,7 +26,8 @@ struct OutcomeVerdict: Sendable {
         }
         // Only errors and rejections are asked about.
         if outcome.result != .ok {
-            isBare = !facts.hasCause && (facts.message.map(OutcomeWords.saysNothing) ?? true)
+            let hasCause = facts.hasCause || facts.hasMoreLines
+            isBare = !hasCause && (facts.message.map(OutcomeWords.saysNothing) ?? true)
         }
         return outcome
     }

@@ -120,7 +120,7 @@ public struct MetadataColumns {
     public func fill(_ batch: inout LogBatch, names: Set<String>?, settled: [any LabelPredicate] = []) throws(FormatError) {
         guard let names else { return try fillFromTexts(&batch) }
         var sets = MetadataSets()
-        for name in names.sorted(by: Labels.bytesLess) where name != EntryTag.name {
+        for name in names.sorted(by: Labels.bytesLess) where !EntryTag.hiddenNames.contains(name) {
             let filters = settled.filter { $0.origin.name == name }
             let (codes, texts) = try filters.isEmpty ? values(of: Array(name.utf8)) : standIns(of: Array(name.utf8), passing: filters)
             if texts.count > 1 { sets.add(name, codes, texts) }

@@ -38,13 +38,15 @@ public enum MetadataSearch {
         return found
     }
 
+    private static func isSearched(_ name: UnsafeRawBufferPointer) -> Bool { !Bytes.equal(name, excludedName) && !JoinTag.isName(name) }
+
     private static func text(_ text: UnsafeRawBufferPointer, holds factors: LineFactors) -> Bool {
         var start = 0
         while let middle = text[start...].firstIndex(of: MetadataText.nameEnd),
             let end = text[middle...].firstIndex(of: MetadataText.valueEnd)
         {
             let value = UnsafeRawBufferPointer(rebasing: text[(middle + 1)..<end])
-            if LineSearch.holds(factors, value) && !text[start..<middle].elementsEqual(excludedName) { return true }
+            if LineSearch.holds(factors, value) && isSearched(UnsafeRawBufferPointer(rebasing: text[start..<middle])) { return true }
             start = end + 1
         }
         return false
@@ -56,7 +58,7 @@ public enum MetadataSearch {
         while !reader.atEnd {
             let name = try reader.bytes(count: reader.varintCount())
             let value = try reader.bytes(count: reader.varintCount())
-            if LineSearch.holds(factors, value) && !name.elementsEqual(excludedName) { return true }
+            if LineSearch.holds(factors, value) && isSearched(name) { return true }
         }
         return false
     }

@@ -46,7 +46,7 @@ public enum MetadataText {
         return nil
     }
 
-    /// Distinct sets, 0 being the empty one, and for each row the number of its set. They have no ``EntryTag``: see ``LogBatch/tagHashes``.
+    /// Distinct sets, 0 being the empty one, and for each row the number of its set. They have no hidden tags: see ``LogBatch/tagHashes``.
     static func sets(_ bytes: [UInt8], ends: [UInt32], tagHashes: inout [UInt64]) throws(FormatError) -> (sets: [[UInt8]], codes: [UInt32])
     {
         var sets: [[UInt8]] = [[]]
@@ -56,12 +56,17 @@ public enum MetadataText {
         var start = 0
         let hasTags = bytes.withUnsafeBytes { Bytes.find(EntryTag.nameBytes, in: $0) != nil }
         tagHashes = Array(repeating: 0, count: hasTags ? ends.count : 0)
+        let joinNames = bytes.withUnsafeBytes(JoinTag.mayBe) ? JoinTag.names.map { Array($0.utf8) } : []
         for end in ends {
             var text = bytes[start..<Int(end)]
             if hasTags, let tag = value(of: EntryTag.nameBytes, in: text) {
                 tagHashes[codes.count] = tag.withUnsafeBytes { KeyedHash.stable($0) }
-                let before = text[..<(tag.startIndex - 1 - EntryTag.nameBytes.count)]
-                text = tag.endIndex + 1 == text.endIndex ? before : before + text[(tag.endIndex + 1)...]
+                text = removing(tag, named: EntryTag.nameBytes, from: text)
+            }
+            if !joinNames.isEmpty && text.withUnsafeBytes(JoinTag.mayBe) {
+                for name in joinNames {
+                    if let tag = value(of: name, in: text) { text = removing(tag, named: name, from: text) }
+                }
             }
             start = Int(end)
             // Rows that are not looked at have no text.
@@ -77,6 +82,12 @@ public enum MetadataText {
             try appendSet(text, to: &sets[sets.count - 1])
         }
         return (sets, codes)
+    }
+
+    /// - Parameter value: a slice of the text.
+    private static func removing(_ value: ArraySlice<UInt8>, named name: [UInt8], from text: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        let before = text[..<(value.startIndex - 1 - name.count)]
+        return value.endIndex + 1 == text.endIndex ? before : before + text[(value.endIndex + 1)...]
     }
 
     /// One text as ``MetadataCodec`` has it.

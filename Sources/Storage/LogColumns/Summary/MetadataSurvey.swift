@@ -63,6 +63,8 @@ public struct MetadataSurvey: Sendable {
         while !reader.atEnd {
             let name = try reader.bytes(count: reader.varintCount())
             let value = try reader.bytes(count: reader.varintCount())
+            // No query reads it, so it must not keep a block from being pruned.
+            if JoinTag.isSpanName(name) { continue }
             let hash = SegmentSummary.hash(ofName: name)
             names.insert(hash)
             if hash == SegmentSummary.excludedNameHash

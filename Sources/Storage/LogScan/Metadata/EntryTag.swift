@@ -9,6 +9,8 @@ public enum EntryTag {
     public static let rateName = "ingest_sample_rate"
     private static let rateBytes = Array(rateName.utf8)
     private static let hashBytes = 6
+    /// The metadata that no query sees.
+    public static let hiddenNames = Set([name] + JoinTag.names)
 
     public static func isHash(_ part: String) -> Bool {
         part.utf8.count == 2 * hashBytes && part.utf8.allSatisfy { Hex.value($0) != nil }
@@ -20,12 +22,13 @@ public enum EntryTag {
         return parts.first.map(isHash) == true ? parts : []
     }
 
-    /// Returns false if no rule has added to this metadata.
+    /// Returns false if neither a rule nor joining has added to this metadata.
     public static func mayBeRewritten(_ metadata: UnsafeRawBufferPointer) -> Bool {
         Bytes.find(nameBytes, in: metadata) != nil || Bytes.find(rateBytes, in: metadata) != nil
+            || JoinTag.mayBe(in: metadata)
     }
 
-    /// Writes an entry without what rules have added, and returns the hashes of its tag.
+    /// Writes an entry without what rules and joining have added, and returns the hashes of its tag.
     ///
     /// - Parameter line: in place of that in the columns.
     public static func content(
@@ -39,6 +42,7 @@ public enum EntryTag {
                 var sent = Labels(encodedUnchecked: metadata)
                 hashes = parts(in: sent).filter(isHash)
                 sent[rateName] = nil
+                JoinTag.remove(from: &sent)
                 if !hashes.isEmpty { sent[name] = nil }
                 out.append(counted: sent.encoded)
             } else {
@@ -63,12 +67,15 @@ public enum EntryTag {
 
     /// Moves the tags of a batch from its metadata to ``LogBatch/tagHashes``.
     public static func hide(in batch: inout LogBatch) {
-        guard batch.metadataSets.joined().contains(where: { $0.name == name }) else { return }
+        let isHidden = { (name: String) in name.hasPrefix("sigyn_") && hiddenNames.contains(name) }
+        guard batch.metadataSets.joined().contains(where: { isHidden($0.name) }) else { return }
         let tags = batch.metadataSets.map { set in set.first { $0.name == name }?.value.utf8 }
         let hashes = tags.map { tag in
             tag.map { Array($0).withUnsafeBytes { KeyedHash.stable($0) } } ?? 0
         }
-        batch.tagHashes = batch.metadataCodes.map { hashes[Int($0)] }
-        MetadataDictionary.narrow(&batch) { $0 != name }
+        if hashes.contains(where: { $0 != 0 }) {
+            batch.tagHashes = batch.metadataCodes.map { hashes[Int($0)] }
+        }
+        MetadataDictionary.narrow(&batch) { !isHidden($0) }
     }
 }

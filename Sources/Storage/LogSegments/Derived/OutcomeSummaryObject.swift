@@ -9,7 +9,7 @@ public enum OutcomeSummaryObject {
     static let prefix = ErrorIndexObject.prefix + "outcomes."
     /// Raised by a release that changes what `OutcomeReader` returns for any entry, or the start
     /// that a line yields. All summaries are then built again.
-    public static let edition = 2
+    public static let edition = 3
     /// Higher levels find chance repetitions in the histograms, which cost more than they save.
     static let compressionLevel: Int32 = 1
 

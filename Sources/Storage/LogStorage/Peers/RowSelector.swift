@@ -87,7 +87,8 @@ struct RowSelector {
                     let passes = { (all: [LineCondition]) in
                         all.allSatisfy { $0.verdict(found: LineSearch.holds($0.factors, line)) != .fails }
                     }
-                    guard conditions.isEmpty || conditions.contains(where: passes) else { continue }
+                    // The row that it replaces may pass.
+                    guard conditions.isEmpty || conditions.contains(where: passes) || JoinTag.mayReplace(metadata) else { continue }
                     if demand.detail == .lines {
                         out.append(time: chunk.timestamps[row], line: line, metadata: metadata)
                     } else {

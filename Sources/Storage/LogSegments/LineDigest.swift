@@ -20,7 +20,7 @@ public enum LineDigest {
     }
 
     /// The bytes of the original lines and of the metadata.
-    static func byteCount(of rows: Range<Int>, in entries: EntryColumns) -> Int {
+    public static func byteCount(of rows: Range<Int>, in entries: EntryColumns) -> Int {
         rows.reduce(0) { $0 + length(of: $1, in: entries) + entries.metadataRange($1).count }
     }
 

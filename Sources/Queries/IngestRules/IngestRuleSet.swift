@@ -45,9 +45,7 @@ public struct IngestRuleSet: Sendable {
 
     /// - Parameter entries: not yet validated. After an error they must not be stored or quoted.
     public func apply(to entries: inout PushedEntries, validator: PushValidator) throws(APIError) -> Outcome {
-        if isInvalid {
-            throw APIError(503, "cannot accept pushes while the tenant's redaction rules are invalid; the server's log names the cause")
-        }
+        try checkValidity()
         var outcome = Outcome()
         if !redacting.isEmpty {
             // All selectors first, so that no rule hides an entry from another.
@@ -59,6 +57,30 @@ public struct IngestRuleSet: Sendable {
             do throws(BudgetError) { try thin(&entries, selections, &outcome) } catch { throw APIError(push: error) }
         }
         return outcome
+    }
+
+    /// Masks lines that are about to be joined, so that selectors and expressions see each as it was pushed. The rows keep their times.
+    public func mask(_ entries: inout PushedEntries, rows: [Bool], validator: PushValidator) throws(APIError) -> [Effect] {
+        try checkValidity()
+        if redacting.isEmpty { return [] }
+        let received = entries
+        let selections = try Self.select(entries, for: redacting, validator)
+        var outcome = Outcome()
+        do throws(BudgetError) {
+            try redact(&entries, selections.map { $0.limited(to: rows) }, &outcome)
+            // Later, a masked label could hide the other rows from a selector.
+            if entries.streams != received.streams {
+                (entries, outcome) = (received, Outcome())
+                try redact(&entries, selections, &outcome)
+            }
+        } catch { throw APIError(push: error) }
+        entries.setTimestamps(rows.indices.map { (rows[$0] ? received : entries).columns.timestamps[$0] })
+        return outcome.effects
+    }
+
+    private func checkValidity() throws(APIError) {
+        guard isInvalid else { return }
+        throw APIError(503, "cannot accept pushes while the tenant's redaction rules are invalid; the server's log names the cause")
     }
 
     private func redact(_ entries: inout PushedEntries, _ selections: [EntrySelection], _ outcome: inout Outcome) throws(BudgetError) {

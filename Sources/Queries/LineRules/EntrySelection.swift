@@ -15,6 +15,11 @@ public struct EntrySelection: Sendable {
 
     /// - Precondition: the row's stream is selected.
     public func hasRow(_ row: Int) -> Bool { rows?[row] ?? true }
+
+    /// Keeps only the rows that are true in `others`.
+    public func limited(to others: [Bool]) -> EntrySelection {
+        EntrySelection(streams: streams, rows: rows.map { zip($0, others).map { $0 && $1 } } ?? others)
+    }
 }
 
 /// The entries that a rule has removed or changed, with the bytes of their lines and metadata before that.

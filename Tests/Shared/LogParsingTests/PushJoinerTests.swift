@@ -92,7 +92,8 @@ import Testing
         let columns = (joiner.join(push)?.entries ?? push).columns
         return try (0..<columns.count).map { row in
             let pairs = try columns.metadata[columns.metadataRange(row)].withUnsafeBytes(
-                MetadataCodec.decode)
+                MetadataCodec.decode
+            ).filter { $0.name != JoinTag.spanName }
             return (
                 String(decoding: columns.lines[columns.lineRange(row)], as: UTF8.self),
                 Dictionary(uniqueKeysWithValues: pairs.map { ($0.name, $0.value) })
@@ -130,12 +131,28 @@ import Testing
         func metadata(_ pairs: [String: String]) throws -> [Label] {
             let joined = try #require(joiner.join(push(Self.java.map { ($0, pairs) })))
             return try joined.entries.columns.metadata.withUnsafeBytes(MetadataCodec.decode)
+                .filter { $0.name != JoinTag.spanName }
         }
         #expect(
             try metadata(["a": "1", "task": "b"]) == [
                 Label("a", "1"), Label("detected_level", "error"), Label("task", "b"),
             ])
         #expect(try metadata(["level": "warn"]) == [Label("level", "warn")])
+    }
+
+    @Test(arguments: traces, [
+        "method=GET route=/orders/{id} status=500 duration=12ms",
+        #"{"method":"POST","path":"/pay","status":200,"duration_ms":12}"#,
+        "job=nightly-export outcome=failed duration=12.5s",
+        "REPORT RequestId: 1\tDuration: 3.00 ms\tBilled Duration: 3 ms",
+    ]) func `an outcome after a trace stays an entry`(trace: [String], outcome: String) throws {
+        let lines = trace + [outcome, outcome]
+        #expect(try texts(lines) == [trace.joined(separator: "\n"), outcome, outcome])
+    }
+
+    @Test func `a joined entry has the time from its first line to its last`() throws {
+        let joined = try #require(PushJoiner(bytesMax: 1 << 20).join(push(Self.java)))
+        #expect(joined.entries.columns.span(ofRow: 0) == 6000)
     }
 
     @Test func `Rails' next request ends an error`() throws {

@@ -11,7 +11,7 @@ import tempfile
 from pathlib import Path
 
 from entries.comparison import compare, report, summary
-from entries.doors import DOORS, JOINING, Doors
+from entries.doors import DOORS, Doors
 from parameters import seed
 
 
@@ -20,7 +20,6 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("paths", nargs="+", type=Path, help="uncompressed logs, or directories")
     parser.add_argument("--only", default="", help="regular expression that selects doors")
     parser.add_argument("--rate", type=int, help="push this many lines a second, not as written")
-    parser.add_argument("--no-joining", action="store_true", help="leave limits.join_lines off")
     arguments = parser.parse_args()
     arguments.doors = [door for door in DOORS if re.search(arguments.only, door)]
     if not arguments.doors:
@@ -42,9 +41,7 @@ def main() -> int:
     results = {}
     with (
         tempfile.TemporaryDirectory() as directory,
-        contextlib.closing(
-            Doors(Path(directory), {} if arguments.no_joining else JOINING)
-        ) as doors,
+        contextlib.closing(Doors(Path(directory), {})) as doors,
     ):
         logs = [doors.open(path) for path in arguments.files]
         for door in arguments.doors:

@@ -106,7 +106,6 @@ class Comparison:
         self.reading = reading
         self.result = result
         self.indexes = [index for index, line in enumerate(log.lines) if line.strip()]
-        self.has_cut_trace = False
 
     def run(self) -> None:
         self.result.entries += len(self.reading.entries)
@@ -194,7 +193,6 @@ class Comparison:
         previous = next(index for index in reversed(range(split)) if self.log.lines[index].strip())
         starts = self.reading.batch_starts or frozenset()
         is_cut = not starts.isdisjoint(range(previous + 1, split + 1))
-        self.has_cut_trace |= is_cut
         detail = f"begins at line {first + 1}; {self.quote(previous)} | {self.quote(split)}"
         self.note(Kind.CUT_TRACE if is_cut else Kind.SPLIT_TRACE, split, detail)
 
@@ -230,11 +228,6 @@ class Comparison:
 
     def compare_groups(self) -> None:
         expected, found = self.log.reference.groups, self.reading.groups
-        if self.has_cut_trace:
-            # The first part of a trace has another fingerprint, and the second is no error.
-            if found.total() != expected.total():
-                self.note(Kind.GROUP, -1, f"{found.total()} errors instead of {expected.total()}")
-            return
         changed: Counter[Group] = (expected - found) + (found - expected)
         for group in sorted(changed):
             counts = f"{found[group]} instead of {expected[group]}"

@@ -33,11 +33,9 @@ READERS = ["logq-file", "logq-pipe", "logship-once"]
 EXPORTS = [f"{layout}/{reader}" for layout in LAYOUTS for reader in READERS]
 DOORS = [*READERS, *PROTOCOLS, *EXPORTS]
 SETTINGS = {
-    "limits.reject_old_samples": "false",
     "limits.max_entries_limit_per_query": 0,
     "limits.max_line_size": 0,
 }
-JOINING = {"limits.join_lines": "true"}
 ALL_GROUPS = ["--output", "jsonl", "--limit", "5000"]
 Rows = list[dict[str, Any]]
 

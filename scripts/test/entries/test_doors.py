@@ -42,8 +42,8 @@ def test_the_name_of_a_file_makes_no_errors(doors, tmp_path):
     assert result.has_passed, report("logship-once", result)
 
 
-def test_by_default_the_server_stores_each_line_as_it_came(tmp_path):
-    with contextlib.closing(Doors(tmp_path, {})) as doors:
+def test_without_joining_the_server_stores_each_line_as_it_came(tmp_path):
+    with contextlib.closing(Doors(tmp_path, {"limits.join_lines": "false"})) as doors:
         log = doors.open(own_logs.FIXTURES / "crashes/python.log")
         [reading] = doors.read("loki-json", [log])
     assert [entry.text for entry in reading.entries] == log.lines

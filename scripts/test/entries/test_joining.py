@@ -7,7 +7,7 @@ import pytest
 
 from client import SECOND
 from entries.clock import LINE_INTERVAL, recent_time
-from entries.doors import JOINING, Doors
+from entries.doors import Doors
 from entries.layouts import PART_SIZE, parts_of
 from entries.protocols import PROTOCOLS, Record
 
@@ -101,15 +101,16 @@ def test_ordinary_lines_are_never_joined(doors, service, protocol):
 
 
 @each_protocol
-@pytest.mark.parametrize("cut", range(3, len(java_error())))
-def test_the_rest_of_a_trace_in_the_next_push_is_kept_and_is_no_error(
-    doors, service, protocol, cut
+@pytest.mark.parametrize("error", [java_error(), python_error("views.py")], ids=["java", "python"])
+def test_a_trace_that_two_pushes_divide_is_one_error_wherever_they_end(
+    doors, service, protocol, error
 ):
-    records = service.records(java_error())
-    doors.push(protocol, [records[:cut], records[cut:]])
+    for cut in range(1, len(error)):
+        records = service.records(error, delay=cut * 3 * SECOND)
+        doors.push(protocol, [records[:cut], records[cut:]])
     stored = service.stored()
-    assert [line for entry in stored.entries for line in entry.lines] == java_error()
-    assert stored.groups.total() == 1, stored.groups
+    assert [entry.lines for entry in stored.entries] == [error] * (len(error) - 1)
+    assert list(stored.groups.values()) == [len(error) - 1], stored.groups
 
 
 @each_protocol
@@ -117,7 +118,7 @@ def test_masks_apply_to_the_joined_entry(tmp_path, protocol):
     rule = {"name": "pins", "action": "redact", "expression": r"pin is\n(\d+)"}
     overrides = tmp_path / "overrides.yaml"
     overrides.write_text(json.dumps({"defaults": {"ingest_rules": [rule]}}))
-    settings = JOINING | {"limits.per_tenant_override_config": overrides}
+    settings = {"limits.per_tenant_override_config": overrides}
     error = "\n".join(java_error("the pin is\n4711"))
     with contextlib.closing(Doors(tmp_path, settings)) as doors:
         service = Service(doors)

@@ -5,7 +5,6 @@ from pathlib import Path
 
 from client import MINUTE, SECOND, timestamp
 from entries.clock import LINE_INTERVAL
-from entries.doors import JOINING
 from harness import ProcessTest
 from server_process import ROOT
 
@@ -20,7 +19,7 @@ TRACE = [
 class OutageTest(ProcessTest):
     def setUp(self):
         super().setUp()
-        self.server = self.serve(settings=JOINING)
+        self.server = self.serve()
 
     def play(self, healthy, failing, interval):
         """Pushes a request every `interval`, with the labels of the ECS guide, up to now."""

@@ -61,7 +61,7 @@ class ReferenceTests(ProcessTest):
         known |= set(re.findall(r"(?:\.Values\.|\$|/)((?:auth|server|tls)\.\w+)", chart))
         # The labels and annotations of rules, and the tag of a masked line, share the prefix of metrics.
         rules = "".join(path.read_text() for path in ROOT.glob("Sources/Queries/**/*.swift"))
-        known |= set(re.findall(r'"(sigyn_\w+)"', rules)) | {"sigyn_redaction_id"}
+        known |= set(re.findall(r'"(sigyn_\w+)"', rules)) | {"sigyn_join_span", "sigyn_join_replaces", "sigyn_redaction_id"}
         sections = "|".join(re.findall(r"(?m)^## ([a-z3]+)$", reference("configuration.md")))
         # The migration page names Loki's settings.
         named = {name for page in PAGES if page.name != "from-loki.md"

@@ -104,27 +104,6 @@ def signed_in(web, token, path):
 
 
 @test
-def split_traces(web):
-    """a server that does not join lines says so above the inbox, even if no error is listed"""
-    server = web.server("inbox-split")
-    push(server, ["ERROR the cache is down"], {"service_name": "shop"})
-    view = web.view(server.url + "/#/errors")
-    shows(view, "cache")
-    note = view.page.get_by_role("note")
-    expect(note).to_have_count(0)
-
-    push(server, traceback("KeyError: 'blue'").splitlines(), {"service_name": "shop"})
-    until(lambda: server.get(SIGYN + "errors").get("notes"), "the server has noticed the trace")
-    view.page.reload()
-    expect(note).to_contain_text("limits.join_lines")
-    assert note.bounding_box()["y"] < view.page.locator(LINKS).first.bounding_box()["y"]
-    check_looks(web, view, "inbox-split")
-    choose(view, "muted")
-    view.page.get_by_role("heading", name="No muted errors").wait_for()
-    expect(note).to_contain_text("limits.join_lines")
-
-
-@test
 def inbox_rows(web):
     """a row says what broke, where, how often and since when; rows are sorted and searched"""
     server, now = web.server("inbox-rows", limits={"reject_old_samples": False}), time.time_ns()

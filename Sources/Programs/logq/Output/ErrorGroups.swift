@@ -59,7 +59,6 @@ struct ErrorGroups {
         }
         closed = counts.isEmpty ? nil : counts.joined(separator: " and ")
         warnings = json["warnings"]?.array?.compactMap(\.string) ?? []
-        warnings += json["notes"]?.array?.compactMap { $0["text"]?.string } ?? []
         if json["counts"] == nil && (request.state != .all || request.order != nil) {
             warnings.append(
                 "the state and order are ignored: they need a Sigyn server later than 0.6.0")

@@ -65,6 +65,12 @@ struct PresetSearch: Sendable {
     /// Whether a line matches as a whole, which no candidate shows.
     func matchesWhole(line: UnsafeRawBufferPointer) -> Bool { has(.privateKey) && PrivateKey.isBodyLine(line) }
 
+    /// The same for any line of a text.
+    func matchesWholeLine(in text: UnsafeRawBufferPointer) -> Bool {
+        guard has(.privateKey), text.position(of: 0x0A, from: 0) != nil else { return matchesWhole(line: text) }
+        return text.split(separator: 0x0A).contains { matchesWhole(line: text.part($0.indices)) }
+    }
+
     /// - Parameter end: later candidates are not examined.
     /// - Parameter layout: keeps a match within the JSON string in which it is found.
     /// - Returns: whether the text has a candidate.

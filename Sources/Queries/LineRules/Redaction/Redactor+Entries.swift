@@ -135,7 +135,7 @@ private struct ColumnRewrite {
     mutating func hasCandidate(in row: Int, _ presets: PresetSearch) -> Bool {
         let range = range(row)
         if candidate < range.lowerBound { candidate = source.withUnsafeBytes { presets.nextCandidate(in: $0, from: range.lowerBound) } }
-        return candidate < range.upperBound || source.withUnsafeBytes { presets.matchesWhole(line: $0.part(range)) }
+        return candidate < range.upperBound || source.withUnsafeBytes { presets.matchesWholeLine(in: $0.part(range)) }
     }
 
     mutating func replace(_ row: Int, with write: (inout [UInt8]) -> Void) throws(BudgetError) {

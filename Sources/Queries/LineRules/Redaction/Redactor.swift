@@ -34,9 +34,25 @@ public struct Redactor: Sendable {
         self.isLineOnly = isLineOnly
     }
 
+    /// A text of several lines is searched as a whole and line by line, so that joining lines hides no match.
+    ///
     /// - Parameter found: gets the replaced text that only its context gives away, since a copy of it would not match.
     /// - Returns: ascending edits without overlaps.
     public func edits(in text: UnsafeRawBufferPointer, found: inout [Found]) -> [MaskedText.Edit] {
+        let whole = edits(inWhole: text, found: &found)
+        guard text.position(of: 0x0A, from: 0) != nil else { return whole }
+        var ofLines: [MaskedText.Edit] = []
+        for line in text.split(separator: 0x0A) {
+            for edit in edits(inWhole: text.part(line.indices), found: &found) {
+                ofLines.append(MaskedText.Edit(range: edit.range.shifted(by: line.startIndex), replacement: edit.replacement))
+            }
+        }
+        var result = MaskedText(text: [], edits: whole)
+        result.merge(ofLines)
+        return result.edits
+    }
+
+    private func edits(inWhole text: UnsafeRawBufferPointer, found: inout [Found]) -> [MaskedText.Edit] {
         if presets.matchesWhole(line: text) {
             return replacing([Match(range: 0..<text.count, preset: .privateKey)], in: text, found: &found)
         }
@@ -48,6 +64,7 @@ public struct Redactor: Sendable {
     /// - Parameter copies: text that was replaced in the line.
     /// - Returns: nil if the value stays as it is.
     public func redacted(_ value: UnsafeRawBufferPointer, name: UnsafeRawBufferPointer, copies: [Found]) -> [UInt8]? {
+        if JoinTag.isName(name) { return nil }
         let given = matches(of: copies, in: value) + matches(in: value, named: name)
         guard !given.isEmpty || hasMatch(value) else { return nil }
         var found: [Found] = []

@@ -25,8 +25,13 @@ struct IngestHook: Sendable {
     /// Whether the tenant has redaction rules, so that no error may quote its pushes.
     func redacts(_ limits: TenantLimits) -> Bool { limits.ingestRules.redacts }
 
-    func apply(to entries: inout PushedEntries, tenant: String, limits: TenantLimits) throws(APIError) -> Receipt {
-        Receipt(tenant: tenant, outcome: try limits.ingestRules.apply(to: &entries, validator: limits.validator))
+    /// - Parameter earlier: what the rules did to lines before they were joined.
+    func apply(to entries: inout PushedEntries, after earlier: [IngestRuleSet.Effect], tenant: String, limits: TenantLimits) throws(APIError)
+        -> Receipt
+    {
+        var outcome = try limits.ingestRules.apply(to: &entries, validator: limits.validator)
+        outcome.effects += earlier
+        return Receipt(tenant: tenant, outcome: outcome)
     }
 
     /// Counts a push that the client will not send again.

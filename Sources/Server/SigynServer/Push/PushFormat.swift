@@ -16,15 +16,10 @@ enum PushFormat: Sendable {
     /// Text or JSON lines.
     case lines
 
-    /// One for the process, so that no two requests get the same offsets.
-    private static let arrivalOffsets = ArrivalOffsets()
-
     func decode(
         _ body: UnsafeRawBufferPointer, of request: RouteRequest, limits: TenantLimits, options: PushDecodeOptions, now: Timestamp
     ) throws(APIError) -> DecodedPush {
         var push = try read(body, of: request, limits: limits, options: options, now: now)
-        try LineJoining(request, limits: limits).apply(to: &push, limits: limits)
-        Self.arrivalOffsets.apply(to: &push, now: now)
         return push
     }
 

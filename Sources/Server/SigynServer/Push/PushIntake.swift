@@ -70,6 +70,9 @@ final class PushIntake: Sendable {
     private let admission = PushAdmission()
     private let ruler: Ruler
     private let hook: IngestHook
+    private let joining: LineJoining
+    private let repetitions: RepeatedEntries
+    private let arrivalOffsets = ArrivalOffsets()
     let rejections: RejectionRecorder
     /// Nil unless the WAL is in a bucket.
     private let unbatched: UnbatchedClients?
@@ -93,6 +96,10 @@ final class PushIntake: Sendable {
         self.activity = activity
         self.ruler = ruler
         hook = IngestHook(context)
+        let neighbours = StoredNeighbours(store: store, memory: context.scheduler.pools.pushes, clock: clock, log: context.log)
+        let isStoreEmpty = store.cluster.segments.isEmpty && store.metrics.headEntries == 0
+        joining = LineJoining(neighbours: neighbours, traceTimes: TraceTimes(isStoreEmpty: isStoreEmpty, clock: clock))
+        repetitions = RepeatedEntries(neighbours: neighbours)
         unbatched = config.keepsLog ? nil : UnbatchedClients(objectInterval: config.wal.objectInterval, log: context.log)
         attempts = PushAttempts(store.failures)
         metrics = context.metrics
@@ -120,11 +127,13 @@ final class PushIntake: Sendable {
         let receipt: IngestHook.Receipt
         do throws(APIError) {
             push = try decode(body, format, attempt)
-            // Redaction gives equal entries one timestamp, which would lose their order.
+            let lineMasks = try await joining.apply(to: &push, of: origin, by: identity, limits: attempt.tenantLimits)
+            arrivalOffsets.apply(to: &push, now: clock.now())
+            // The hashes of `received` need the timestamps that the entries are stored with.
             if hook.redacts(attempt.tenantLimits) { attempt.tenantLimits.validator.separateDuplicates(in: &push) }
             let original = hook.redacts(attempt.tenantLimits) && writer.masksStoredEntries(tenant) ? push.entries : nil
             // The ingest rules come first: validation quotes labels, truncates values and derives fields from them.
-            receipt = try hook.apply(to: &push.entries, tenant: tenant, limits: attempt.tenantLimits)
+            receipt = try hook.apply(to: &push.entries, after: lineMasks, tenant: tenant, limits: attempt.tenantLimits)
             attempt.received = original.flatMap { receipt.received($0, limits: attempt.tenantLimits) }
             push.items?.removeRows(receipt.droppedRows)
         } catch {
@@ -154,6 +163,9 @@ final class PushIntake: Sendable {
             push.reject(for: .blocked, with: refusal)
             guard refusal.status == 200 else { throw refusal }
             return nil
+        }
+        if attempt.limits.push.keepDuplicateEntries && !attempt.origin.isInternal && !attempt.origin.isImport {
+            await repetitions.apply(to: &push.entries, tenant: attempt.tenant)
         }
         let streamRefusal = try await store(&push, verdict, attempt, bodyBytes: bodyBytes)
         return PushOutcome(verdict: verdict, rejections: push.rejections, items: push.items, streamRefusal: streamRefusal)
@@ -226,11 +238,7 @@ final class PushIntake: Sendable {
         let (entries, bytes) = (push.entries.count, push.entries.byteCount)
         unstoredBytes -= bytes
         if entries > 0 { attempts.stored(push.entries, tenant: tenant) }
-        if !isImport && !attempt.origin.isInternal {
-            activity.noteStored(push.entries, from: attempt.origin.client, tenant: tenant)
-            let joining = LineJoining(attempt.origin.request, limits: attempt.tenantLimits)
-            activity.noteSplitTraces(in: push.entries, joining: joining, tenant: tenant)
-        }
+        if !isImport && !attempt.origin.isInternal { activity.noteStored(push.entries, from: attempt.origin.client, tenant: tenant) }
         metrics.pushed(entries: entries, bytes: bytes, bodyBytes: bodyBytes)
         tenantMetrics.pushed(tenant, entries: entries, bytes: bytes)
         return refusal

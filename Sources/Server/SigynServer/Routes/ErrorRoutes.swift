@@ -86,30 +86,7 @@ enum ErrorRoutes {
             let listing = try await ErrorListing(
                 of: lines.request, filter: filter, order: order, page: offset..<offset + limit,
                 includesEarlier: includesEarlier, triage)
-            let notes = splitTraceNotes(
-                about: Set(listing.groups.map(\.key.service)), of: call, services)
-            return { object in
-                listing.write(filter: filter, to: &object)
-                if notes.isEmpty { return }
-                object.objects("notes", notes) { text, note in
-                    note.string("kind", "split_traces")
-                    note.string("text", text)
-                }
-            }
-        }
-    }
-
-    private static func splitTraceNotes(
-        about names: Set<String>, of call: Call, _ services: Services
-    ) -> [String] {
-        let activities = services.senders.activity.merged()
-        return call.tenants.flatMap { tenant -> [String] in
-            guard let activity = activities[tenant] else { return [] }
-            let advice = SplitTraceAdvice(
-                activity: activity, limits: call.server.tenants.limits(of: tenant).limits)
-            let sentences = advice.sentences(
-                naming: names, countsOthers: call.scope.streams(of: tenant).allowsAll)
-            return sentences.map { $0.prefix(1).uppercased() + $0.dropFirst() + "." }
+            return { listing.write(filter: filter, to: &$0) }
         }
     }
 

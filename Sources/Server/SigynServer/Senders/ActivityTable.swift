@@ -1,7 +1,6 @@
 import Documents
 import LogCatalog
 import LogModel
-import LogParsing
 import Logging
 import LokiAPI
 import Synchronization
@@ -109,27 +108,6 @@ final class ActivityTable: Sendable {
                 state.update(key, in: &own) { $0.add(delay: now.saturatingSubtract(time), at: now) }
             }
         }
-    }
-
-    /// Notes the services whose stack traces arrive line by line, and stay so.
-    func noteSplitTraces(in entries: PushedEntries, joining: LineJoining, tenant: String) {
-        guard joining == .off || joining == .leftToAgent else { return }
-        // With `detect`, logship may leave a single frame behind a pause.
-        let framesMin = joining == .off ? 1 : 2
-        let streams = entries.streams.filter {
-            TraceCue.loneFrameCount(in: $0.rows, of: entries.columns) >= framesMin
-        }
-        if streams.isEmpty { return }
-        let now = clock.now()
-        var isNew = false
-        change(tenant) { state, own in
-            for stream in streams {
-                state.update(ServiceKey(of: stream.labels), in: &own) {
-                    if $0.splitTraces.updateValue(now, forKey: joining) == nil { isNew = true }
-                }
-            }
-        }
-        if isNew { withProgress { $0.hasNews = true } }
     }
 
     /// Counts the entries by service, and notes that the client has to keep them.

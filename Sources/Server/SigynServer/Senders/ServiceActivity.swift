@@ -44,10 +44,8 @@ struct ServiceActivity: Equatable, Sendable {
     private(set) var delays: [Delay] = []
     /// By the raw value of their reason.
     private(set) var rejections: [String: Rejected] = [:]
-    /// When a stack trace last arrived line by line, by the reason why it was not joined.
-    var splitTraces: [LineJoining: Timestamp] = [:]
 
-    var isEmpty: Bool { delays.isEmpty && rejections.isEmpty && splitTraces.isEmpty }
+    var isEmpty: Bool { delays.isEmpty && rejections.isEmpty }
 
     /// The nanoseconds within which all lines of a typical minute arrive. It is a median, so a
     /// single backlog does not count.
@@ -83,7 +81,6 @@ struct ServiceActivity: Equatable, Sendable {
         sum.name = name ?? other.name
         for delay in other.delays { sum.add(delay) }
         for (reason, rejected) in other.rejections { sum.add(rejected, reason: reason) }
-        sum.splitTraces.merge(other.splitTraces, uniquingKeysWith: max)
         return sum
     }
 
@@ -93,7 +90,6 @@ struct ServiceActivity: Equatable, Sendable {
         var recent = self
         recent.delays.removeAll { $0.minute < oldest / Self.minute }
         recent.rejections = rejections.filter { $0.value.last > oldest }
-        recent.splitTraces = splitTraces.filter { $0.value > oldest }
         return recent.isEmpty ? nil : recent
     }
 }
@@ -111,9 +107,6 @@ extension ServiceActivity {
             else { return nil }
             add(Rejected(entries: entries, last: last), reason: reason)
         }
-        for joining in LineJoining.allCases {
-            splitTraces[joining] = json["splitTraces"]?[joining.rawValue]?.integer
-        }
     }
 
     fileprivate var json: JSONValue {
@@ -123,10 +116,6 @@ extension ServiceActivity {
         json.set("delays", delays.map { JSONValue.array(numbers($0.minute, $0.milliseconds)) })
         let rows = rejections.map { JSONValue.array([.text($0)] + numbers($1.entries, $1.last)) }
         json.set("rejections", rows)
-        if !splitTraces.isEmpty {
-            let times = splitTraces.map { (name: $0.rawValue, value: JSONValue.number("\($1)")) }
-            json.set("splitTraces", .members(times.sorted { $0.name < $1.name }))
-        }
         return json.value
     }
 }

@@ -13,6 +13,8 @@ struct EntryMarks: Equatable {
     var level: LogLevel?
     /// The ID of the request that a Lambda function was handling.
     var request: [UInt8]?
+    /// The nanoseconds from the first of several rows to the last.
+    var span: Int64?
 
     /// Drops what the tenant does not allow, and a level that the sender has stated otherwise.
     func allowed(by joiner: PushJoiner, row: Int, of pushed: PushedLines, in labels: Labels)
@@ -21,6 +23,7 @@ struct EntryMarks: Equatable {
         var marks = self
         marks.isFragment = isFragment && joiner.addsMetadata
         marks.isCut = isCut && joiner.addsMetadata
+        if !joiner.addsMetadata { marks.span = nil }
         guard level != nil, let fields = joiner.levelFields else {
             marks.level = nil
             return marks
@@ -48,6 +51,7 @@ struct EntryMarks: Equatable {
         if let request {
             added.append(Label("request_id", String(decoding: request, as: UTF8.self)))
         }
+        if let span { added.append(Label(JoinTag.spanName, "\(span)")) }
         MetadataPairs.forEach(in: metadata) { name, value in
             while let next = added.first, !name.lexicographicallyPrecedes(next.name.utf8) {
                 added.removeFirst()

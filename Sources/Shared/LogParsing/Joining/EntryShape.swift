@@ -83,12 +83,22 @@ public struct EntryShape: Sendable {
         state = line.role == .cause ? .cause : TraceFragment.isOfPython(body) ? .traceback : .trace
     }
 
-    /// Returns false if the line begins another entry.
+    /// Returns false if the line begins another entry, as each that ends a request or a job does.
     ///
     /// - Parameters:
     ///   - text: the line without color codes.
     ///   - entry: the entry so far.
     public mutating func accept(
+        _ line: EntryLine, _ text: UnsafeRawBufferPointer, _ marks: LineMarks, after entry: [UInt8]
+    ) -> Bool {
+        let before = (level, state, fragment, hasFrames)
+        guard acceptByShape(line, text, marks, after: entry) else { return false }
+        guard OutcomeReader.hasOwnOutcome(text, after: entry) else { return true }
+        (level, state, fragment, hasFrames) = before
+        return false
+    }
+
+    private mutating func acceptByShape(
         _ line: EntryLine, _ text: UnsafeRawBufferPointer, _ marks: LineMarks, after entry: [UInt8]
     ) -> Bool {
         defer { lineCount += 1 }

@@ -17,7 +17,8 @@ struct LineParts {
     let bytesMax: Int
 
     /// Docker cuts at 16 KiB, and Fluent Bit drops the bytes of a character that this divides.
-    private static let partBytesMin = (16 << 10) - 4
+    private static let partBytes = 16 << 10
+    private static let partBytesMin = partBytes - 4
     private static let ordinalDigitsMax = 6
     /// The encoded metadata of any part has one of these.
     private static let cues = ["part", "logtag", "\u{2}_p"].map { Array($0.utf8) }
@@ -29,13 +30,25 @@ struct LineParts {
                     || name.equals("partial_last") || name.equals("partial_message"))
     }
 
-    func links(in pushed: PushedLines) -> RowLinks {
+    /// Whether a row is a part of a line, rather than a whole one.
+    static func isPart(_ metadata: UnsafeRawBufferPointer) -> Bool {
+        guard let part = part(metadata) else { return false }
+        return part.isLast != true || part.ordinal ?? 1 > 1
+    }
+
+    /// - Parameter open: gets the streams that have a part.
+    func links(in pushed: PushedLines, open: inout Set<Int>) -> RowLinks {
         let columns = pushed.columns
         var links = RowLinks(rowCount: columns.count, joinsParts: true)
         columns.metadata.withUnsafeBytes { metadata in
             guard Self.cues.contains(where: { Bytes.find($0, in: metadata) != nil }) else { return }
             var writers = RowWriters()
-            for stream in pushed.entries.streams {
+            for (index, stream) in pushed.entries.streams.enumerated() {
+                let hasPart = stream.rows.contains {
+                    Self.isPart(metadata[columns.metadataRange($0)].buffer)
+                }
+                guard hasPart else { continue }
+                open.insert(index)
                 writers.forEach(in: stream.rows, of: columns) {
                     join($0, of: pushed, metadata: metadata, &links)
                 }
@@ -79,6 +92,8 @@ struct LineParts {
             let isDockers = end - start > 1 || size(start) >= Self.partBytesMin
             if isFragment || isLater && isDockers {
                 links.markFragment(rows[start])
+                // Without a number, its mark would let the next push continue it.
+                if first.ordinal == nil && last.isLast == true { links.markWholeLine(rows[start]) }
             } else if end - start > 1 && !continuesEntry && last.isLast != false {
                 links.markWholeLine(rows[start])
             }
@@ -92,7 +107,9 @@ struct LineParts {
         }
         if part.isDoubtful && size < partBytesMin { return false }
         guard let ordinal = part.ordinal else { return part.isLast == false && next.ordinal == nil }
-        return next.ordinal == ordinal + 1
+        // A stored entry has the number of its first part.
+        let count = (size + partBytes / 2) / partBytes
+        return next.ordinal == ordinal + 1 || count > 1 && next.ordinal == ordinal + count
     }
 
     private static func part(_ metadata: UnsafeRawBufferPointer) -> Part? {

@@ -20,16 +20,19 @@ struct PushedLines {
     ]
     .map { Array($0.utf8) }
 
-    init(_ entries: PushedEntries) {
+    /// - Parameter unwrapsAll: also unwraps the streams without a cue.
+    init(_ entries: PushedEntries, unwrapsAll: Bool = false) {
         self.entries = entries
         columns = entries.columns
         entries.columns.lines.withUnsafeBytes { lines in
             let wrapped = entries.streams.filter {
-                Self.mayBeWrapped($0.rows, of: entries.columns, lines)
+                Self.mayBeWrapped($0.rows, of: entries.columns, lines, needsCue: !unwrapsAll)
             }
             if !wrapped.isEmpty { unwrap(wrapped.map(\.rows), lines) }
         }
     }
+
+    var hasWrappedRows: Bool { !bodies.isEmpty }
 
     func body(ofRow row: Int) -> Range<Int>? { bodies.isEmpty ? nil : bodies[row] }
 
@@ -42,13 +45,14 @@ struct PushedLines {
     }
 
     private static func mayBeWrapped(
-        _ rows: Range<Int>, of columns: EntryColumns, _ lines: UnsafeRawBufferPointer
+        _ rows: Range<Int>, of columns: EntryColumns, _ lines: UnsafeRawBufferPointer,
+        needsCue: Bool
     ) -> Bool {
         guard let first = rows.first, let last = rows.last else { return false }
         let line = lines[columns.lineRange(first)]
         guard line.begins("{"), Bytes.find(key, in: line.buffer) != nil else { return false }
         let text = lines[line.startIndex..<columns.lineRange(last).upperBound].buffer
-        return cues.contains { Bytes.find($0, in: text) != nil }
+        return !needsCue || cues.contains { Bytes.find($0, in: text) != nil }
     }
 
     /// - Parameter streams: ascending.

@@ -28,6 +28,17 @@ struct RowLinks {
         }
     }
 
+    /// For each row, whether it is one of several in its entry; nil if none is.
+    var joinedRows: [Bool]? {
+        let rows = links.map { $0.next != nil || $0.isContinuation }
+        return rows.contains(true) ? rows : nil
+    }
+
+    /// Whether one of the rows is joined or marked.
+    func changes(_ rows: Range<Int>) -> Bool {
+        !links.isEmpty && links[rows].contains { $0.next != nil || $0.marks != EntryMarks() }
+    }
+
     /// Marks the first row of an entry whose beginning is in another entry.
     mutating func markFragment(_ row: Int) { self[row].marks.isFragment = true }
 
@@ -69,8 +80,10 @@ struct RowLinks {
                         let link = links[row]
                         let time = old.timestamps[row]
                         let metadata = allMetadata[old.metadataRange(row)].buffer
+                        var last = row
                         for member in sequence(first: row, next: { links[$0].next }) {
                             newRows[member] = columns.count
+                            last = member
                         }
                         if link.next == nil && link.marks == EntryMarks() {
                             columns.append(
@@ -79,7 +92,11 @@ struct RowLinks {
                             continue
                         }
                         writeEntry(at: row, of: pushed, lines, to: &text)
-                        let marks = link.marks.allowed(
+                        var marks = link.marks
+                        if last != row {
+                            marks.span = max(0, old.lastTime(ofRow: last).saturatingSubtract(time))
+                        }
+                        marks = marks.allowed(
                             by: joiner, row: row, of: pushed, in: streams[index].labels)
                         marked.removeAll(keepingCapacity: true)
                         marks.write(metadata, to: &marked)

@@ -8,7 +8,8 @@ struct RowWriters {
     private static let lineNames = Vocabulary(
         "eventid recordid logrecorduid offset logoffset logfilerecordnumber "
             + "logfilerecordoffset observedtimestamp eventingested eventcreated timestamp time "
-            + "date ts @timestamp eventoriginal logrecordoriginal detectedlevel fragment")
+            + "date ts @timestamp eventoriginal logrecordoriginal detectedlevel fragment "
+            + "ingestsamplerate sigynredactionid sigynjoinspan sigynjoinreplaces")
     /// Agents copy these out of a header, so the further lines of an entry lack them.
     private static let headerNames = Vocabulary(
         "level loglevel severity severitytext severitynumber traceid spanid flags requestid")
@@ -63,6 +64,7 @@ struct RowWriters {
         MetadataPairs.forEach(in: metadata) { name, value in
             if Self.lineNames.contains(name) || Self.headerNames.contains(name) { return }
             if name.equals("_id") || LineParts.isMark(name) { return }
+            if TraceFragment.isUnfinishedLabel(name, value) { return }
             key.append(counted: name.buffer, and: value.buffer)
         }
         return key.withUnsafeBytes { writers.number(of: $0).number }

@@ -12,8 +12,6 @@ public enum TraceCue {
         "\tat ", "  at ", ": at ", "] at ", "| at ", "\t/", "\tfrom ", "File \"", "#0 ", "#011",
         ":in ", " +0x", "Stack trace",
     ]
-    /// The first frames of a stream tell whether its traces are split.
-    private static let examinedLinesMax = 32
 
     /// Whether the line is empty or indented, begins like an exception or a crash report, or may have a
     /// frame behind a prefix.
@@ -29,23 +27,6 @@ public enum TraceCue {
         let head = line.prefix(searchedBytesMax).buffer
         return head.has("at ")
             || mayHaveFrame(head) && frameMarks.contains { head.end(of: $0) != nil }
-    }
-
-    /// Counts, up to a small limit, the rows that consist of a single frame.
-    public static func loneFrameCount(in rows: Range<Int>, of columns: EntryColumns) -> Int {
-        columns.lines.withUnsafeBytes { lines in
-            var examinedCount = 0
-            var frameCount = 0
-            for row in rows where examinedCount < examinedLinesMax {
-                let line = lines[columns.lineRange(row)]
-                guard line.first?.isOne(of: " \t#") == true else { continue }
-                examinedCount += 1
-                if line.trimmed.contains(0x0A) { continue }
-                let text = line.buffer
-                if TraceEvidence.isFrame(text, kind: TraceLine(text)) { frameCount += 1 }
-            }
-            return frameCount
-        }
     }
 
     private static func beginsWithException(_ line: UnsafeRawBufferPointer) -> Bool {

@@ -18,6 +18,10 @@ public enum TraceFragment: Sendable {
     public static let unfinishedLabel = Label(
         "error_group", "a traceback that was cut between two pushes")
 
+    static func isUnfinishedLabel(_ name: LineText, _ value: LineText) -> Bool {
+        name.equals("error_group") && value.elementsEqual(unfinishedLabel.value.utf8)
+    }
+
     /// - Parameter isFirst: no line of its writer precedes it in the batch.
     init(_ line: EntryLine, text: UnsafeRawBufferPointer, isFirst: Bool) {
         let trimmed = text[...].trimmed

@@ -19,7 +19,7 @@ public final class ArrivalOffsets: Sendable {
     /// Moves the entries without an ID whose timestamp is a whole second. A whole millisecond counts only if the push has no other entry:
     /// a client that sends each line on its own splits every repetition, but one that sends batches hardly ever does.
     public func apply(to push: inout DecodedPush, now: Timestamp) {
-        guard push.keepsDuplicates else { return }
+        guard push.movesCoarseTimes else { return }
         var columns = push.entries.columns
         let all = columns.timestamps.indices
         let isOneEntry = all.allSatisfy { columns.timestamps[$0] == columns.timestamps[0] && columns.sameContent(0, $0) }
@@ -44,7 +44,14 @@ public final class ArrivalOffsets: Sendable {
     /// Whether nothing tells a retry of the entry from a repetition.
     private static func isAmbiguous(_ row: Int, of columns: EntryColumns, step: Int64, identifierName: [UInt8]) -> Bool {
         guard columns.timestamps[row].isMultiple(of: step), columns.metadataValue(identifierName, of: row) == nil else { return false }
+        // It needs the timestamp of the stored entry that it replaces.
+        if columns.withMetadata(of: row..<row + 1, JoinTag.mayReplace) { return false }
         guard let observed = columns.metadataValue(observedTimeName, of: row) else { return true }
         return observed.withUnsafeBytes(DecimalTime.inAnyUnit)?.isMultiple(of: step) ?? true
     }
+}
+
+extension DecodedPush {
+    /// Whether ``ArrivalOffsets`` apply to its protocol.
+    public var movesCoarseTimes: Bool { keepsDuplicates }
 }

@@ -35,13 +35,19 @@ public struct PushItems: Sendable, Equatable {
 
     /// Follows the joining of lines.
     ///
-    /// - Parameter rows: for each row, the row that now has its text.
-    public mutating func joinRows(_ rows: [Int]) {
-        var firsts: [Int] = []
-        for (item, row) in zip(byRow, rows) {
-            if row == firsts.count { firsts.append(item) } else { leaders[item] = firsts[row] }
+    /// - Parameters:
+    ///   - rows: for each row, the row that now has its text; nil if that is stored already.
+    ///   - count: the rows that there are now. One that no item has brought shares the item of the row before it.
+    public mutating func joinRows(_ rows: [Int?], count: Int) {
+        var firsts = [Int?](repeating: nil, count: count)
+        for case (let item, let row?) in zip(byRow, rows) {
+            if let first = firsts[row] { leaders[item] = first } else { firsts[row] = item }
         }
-        byRow = firsts
+        var last = 0
+        byRow = firsts.map { item in
+            last = item ?? last
+            return last
+        }
     }
 
     /// Follows the ingest rules, whose dropped entries count as accepted.

@@ -33,9 +33,9 @@ public struct PushLimits: Sendable, Equatable {
     /// Names under which a level is looked for: in labels, metadata, JSON and logfmt keys.
     public var logLevelFields = LevelFields.standard
     /// Whether equal entries of one push are stored a nanosecond apart, instead of once.
-    public var keepDuplicateEntries = false
+    public var keepDuplicateEntries = true
     /// Whether the lines of a stack trace, and the parts of a long line, become one entry.
-    public var joinLines = false
+    public var joinLines = true
     /// How the documents of `_bulk` become entries.
     public var documentFields = DocumentFields.elasticCommonSchema
 

@@ -3,9 +3,8 @@ import LogModel
 extension PushedEntries {
     /// Returns timestamps with which deduplication keeps every entry, or nil if none has to move.
     ///
-    /// A repetition moves by a nanosecond, and the entries after it move along to keep their order:
-    /// `a b a c` at 0 0 0 0 get 0 0 1 1. The result depends only on the stream's entries in this
-    /// push, so a retry is still deduplicated.
+    /// Each repetition moves by another nanosecond: `a b a c` at 0 0 0 0 get 0 0 1 0. Other entries
+    /// stay in place, so they are deduplicated in whichever batch they are sent again.
     ///
     /// - Parameter isFixed: whether a row stays in place, and moves no other.
     package func timesSeparatingDuplicates(except isFixed: (Int) -> Bool = { _ in false }) -> [Timestamp]? {
@@ -50,12 +49,11 @@ extension PushedEntries {
         /// The latest row of each content.
         var latest: [Int] = []
         var hasMoved = false
-        var time = Timestamp.min
         for row in rows where !isFixed(row) {
-            time = max(time, times[row])
+            var time = times[row]
             let hash = contentHash(row)
-            if let number = index.number(hash, where: { columns.sameContent(latest[$0], row) }) {
-                if times[latest[number]] == time { time = time.saturatingAdd(1) }
+            if let number = index.number(hash, where: { columns.isSameEntry(latest[$0], row) }) {
+                time = max(time, times[latest[number]].saturatingAdd(1))
                 latest[number] = row
             } else {
                 index.add(hash)
@@ -69,12 +67,27 @@ extension PushedEntries {
 
     private func contentHash(_ row: Int) -> Int {
         let line = columns.lines[columns.lineRange(row)].withUnsafeBytes(KeyedHash.of)
-        let metadata = columns.metadata[columns.metadataRange(row)].withUnsafeBytes(KeyedHash.of)
+        let metadata = columns.sentMetadata(ofRow: row).withUnsafeBytes(KeyedHash.of)
         return line &* 31 &+ metadata
     }
 }
 
 extension EntryColumns {
+    /// Returns the metadata that counts for deduplication.
+    func sentMetadata(ofRow row: Int) -> ArraySlice<UInt8> {
+        guard withMetadata(of: row..<row + 1, JoinTag.mayBe) else {
+            return metadata[metadataRange(row)]
+        }
+        var sent = metadata(ofRow: row)
+        JoinTag.remove(from: &sent)
+        return sent.encoded[...]
+    }
+
+    fileprivate func isSameEntry(_ first: Int, _ second: Int) -> Bool {
+        lines[lineRange(first)] == lines[lineRange(second)]
+            && sentMetadata(ofRow: first) == sentMetadata(ofRow: second)
+    }
+
     /// Returns the value of a row's metadata by its name.
     func metadataValue(_ name: [UInt8], of row: Int) -> ArraySlice<UInt8>? {
         let encoded = metadata[metadataRange(row)]

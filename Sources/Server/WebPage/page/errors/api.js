@@ -10,7 +10,7 @@ import { short } from "../common/text.js";
  *     lastVersion: string, environments: string[], newIn: string[], headline: string, template: string,
  *     exception: string, place: string, function: string}} Group
  * @typedef {{groups: Group[], total: number, counts: Record<string, number>,
- *     services: string[], warnings: string[], notes?: {kind: string, text: string}[]}} Listing
+ *     services: string[], warnings: string[]}} Listing
  * @typedef {{field: string, lines: number, isSample: boolean, distinct: number,
  *     values: {value: string, count: number}[]}} Affected
  * @typedef {{group: Group, start: string, end: string, variants: Group[],

@@ -1,6 +1,6 @@
 // The inbox: the errors among the lines of a search.
 import { Refusal } from "../common/api.js";
-import { el, notice, say, withCode } from "../common/dom.js";
+import { el, notice, say } from "../common/dom.js";
 import { manualLink, pageLink } from "../common/links.js";
 import { address, linkTo, range, rangeState, shownRange } from "../common/state.js";
 import { number, plural } from "../common/text.js";
@@ -37,15 +37,6 @@ const sorts = new Map([
     ["first", "First seen"],
 ]);
 
-const manualOfNotes = new Map([["split_traces", "reference/entries:joining-in-the-server"]]);
-
-/** @type {(note: {kind: string, text: string}) => HTMLElement} advice about a complete list */
-function note({ kind, text }) {
-    const path = manualOfNotes.get(kind);
-    const link = path && manualLink("More in the manual", path);
-    return el("p", { class: "advice", role: "note" }, withCode(text), " ", link);
-}
-
 /** @type {Inbox | undefined} the one that was shown last, whose place Back restores */
 let previous;
 
@@ -61,7 +52,6 @@ class Inbox {
     #shownLoad = 0;
     #filters = el("div", { class: "filters", role: "group", "aria-label": "State" });
     #problems = el("div", {});
-    #notes = el("div", {});
     #bulk = el("div", { class: "bulk" });
     #foot = el("div", { class: "foot" });
     #all = el("input", {
@@ -115,7 +105,6 @@ class Inbox {
             listing.groups.sort((a, b) => Number(places.get(a.term)) - Number(places.get(b.term)));
         this.table.show(listing.groups);
         this.#problems.replaceChildren(...listing.warnings.map((text) => problem(text)));
-        this.#notes.replaceChildren(...(listing.notes ?? []).map(note));
         this.#showFilters();
         if (this.question.earlier && !this.context.search.text)
             showUnseen(listing.counts.new + listing.counts.returned);
@@ -319,7 +308,6 @@ class Inbox {
             el("div", { class: "top" }, this.#filters, notifications),
             this.#problems,
             staleNotes,
-            this.#notes,
             el("div", { class: "list" }, table),
             this.#foot,
             this.triage.box,

@@ -1,0 +1,203 @@
+"""However a log is divided into pushes, it gives the entries, outcomes and errors of one push.
+
+`FILES=DIRECTORY SEED=n` adds other logs, and another division.
+"""
+
+import contextlib
+import json
+import os
+import random
+from pathlib import Path
+
+import pytest
+
+from client import LOKI, PLAIN, SECOND
+from entries import clock, own_logs
+from entries.doors import Doors
+from entries.protocols import PROTOCOLS, Record
+from harness import ProcessTest
+from parameters import seed
+from server_process import LOOPBACK
+
+SECRET = "PLUM4711"
+RULES = [
+    {"name": "details", "action": "redact", "expression": "^DETAIL: (.*)"},
+    {"name": "pins", "action": "redact", "selector": '{service_name=~".+"} |~ "^pin "'}
+    | {"expression": r"PLUM\d+"},
+]
+FAILURE = [
+    "2026-03-01 10:00:03,120 ERROR django.request: Internal Server Error: /pay",
+    "Traceback (most recent call last):",
+    '  File "/srv/shop/middleware.py", line 20, in handle',
+    "    return view(request)",
+    '  File "/srv/shop/views.py", line 18, in pay',
+    '    total = cart["total"]',
+    "KeyError: 'total'",
+]
+JAVA = [
+    "2026-03-01 10:00:04.120 ERROR 1 --- [exec-1] shop.Web : request failed",
+    "java.lang.IllegalStateException: cannot pay",
+    *["\tat shop.Cart.total(Cart.java:12)"] * 3,
+    "Caused by: java.io.IOException: closed",
+    "\tat shop.Bank.call(Bank.java:7)",
+]
+PANIC = ["panic: no price", "", "goroutine 1 [running]:", "main.pay()", "\t/app/pay.go:5 +0x1d"]
+REQUESTS = [
+    "method=GET route=/orders/{id} status=500 duration=12ms",
+    '{"method":"POST","path":"/pay","status":200,"duration_ms":12}',
+    "job=nightly-export outcome=failed duration=12.5s",
+]
+
+
+def composed_log(directory):
+    """Has requests and secrets directly behind stack traces."""
+    lines = []
+    for request in REQUESTS:
+        lines += [*FAILURE, request, *FAILURE, f"DETAIL: {SECRET}", request, request]
+        lines += [*JAVA[:2], f"pin {SECRET}", *JAVA[2:], request, *PANIC, request]
+    path = directory / "composed.log"
+    path.write_text("\n".join(lines) + "\n")
+    return path
+
+
+def divided(records, rng):
+    """Yields batches. Some are retried, and the sender sometimes starts again from further back."""
+    position = 0
+    while position < len(records):
+        batch = records[position : position + rng.choice([1, 1, 2, 3, 5, 8, 40, 200])]
+        yield from [batch] * rng.choice([1] * 9 + [2])
+        position += len(batch)
+        if rng.random() < 0.1:
+            position = max(0, position - rng.randrange(1, 30))
+
+
+def outcomes(server, service, headers=None):
+    query = f'sum by (outcome) (count_over_time({{service_name="{service}"}} | outcomes [1d]))'
+    result = server.get(LOKI + "query", headers, query=query)["data"]["result"]
+    return {sample["metric"]["outcome"]: int(sample["value"][1]) for sample in result}
+
+
+@pytest.mark.parametrize("protocol", ["loki-json", "bulk"])
+def test_any_division_with_retries_and_kills_gives_the_whole_log(tmp_path, protocol):
+    own_seed = seed(default=1)
+    rng = random.Random(f"{own_seed} {protocol}")
+    overrides = tmp_path / "overrides.yaml"
+    overrides.write_text(json.dumps({"defaults": {"ingest_rules": RULES}}))
+    paths = [composed_log(tmp_path), *sorted(own_logs.FIXTURES.glob("crashes/*.log"))]
+    paths += rng.sample(own_logs.write_runtime_logs(tmp_path), 2)
+    if directory := os.environ.get("FILES"):
+        paths += sorted(Path(directory).iterdir())
+    settings = {"limits.per_tenant_override_config": overrides}
+    with contextlib.closing(Doors(tmp_path, settings)) as doors:
+        for path in paths:
+            check_division(doors, doors.open(path), protocol, rng, f"seed {own_seed}, {path.name}")
+
+
+def check_division(doors, log, protocol, rng, case):
+    offsets = clock.offsets(log, rate=None)
+    end = clock.recent_time()
+    start = end - offsets[-1] // SECOND * SECOND
+    whole, parts, apart = (doors.new_service() for _ in range(3))
+
+    def records(service):
+        return [Record(start + at, service, line) for at, line in zip(offsets, log.lines)]
+
+    doors.push(protocol, [records(whole)])
+    path, body, headers = PROTOCOLS[protocol](records(apart))
+    doors.server.send("POST", path, body, headers | {"X-Sigyn-Join-Lines": "false"}).checked(case)
+    batches = list(divided(records(parts), rng))
+    flushes, kills = (rng.choices(range(len(batches)), k=count) for count in (4, 1))
+    for number, batch in enumerate(batches):
+        doors.push(protocol, [batch])
+        if number in flushes:
+            doors.server.flush()
+        if number in kills:
+            doors.server.stop(kill=True)
+            doors.server.start()
+
+    expected = doors.stored(whole, start, end)
+    assert SECRET not in "".join(entry.text for entry in expected.entries), case
+    for _ in "partly in the head", "in segments":
+        found = doors.stored(parts, start, end)
+        assert found.entries == expected.entries, case
+        assert found.groups == expected.groups, case
+        counts = outcomes(doors.server, apart)
+        assert outcomes(doors.server, whole) == outcomes(doors.server, parts) == counts, case
+        doors.server.flush()
+    in_file = doors.run("logq", "--output", "jsonl", "is:outcome", log.path)
+    assert len(in_file) == sum(counts.values()), case
+    if log.path.name == "composed.log":
+        assert len(in_file) == 5 * len(REQUESTS)
+
+
+class DivisionTest(ProcessTest):
+    def entries(self, lines, service="shop", step=1000):
+        start = clock.recent_time()
+        labels = {"service_name": service}
+        return [(start + number * step, labels, line) for number, line in enumerate(lines)]
+
+    def test_a_cluster_joins_a_trace_that_its_nodes_share(self):
+        self.fake_aws()
+        settings = {
+            "storage.store": "s3://logs/a",
+            "s3.region": "us-east-1",
+            "s3.path_style": "true",
+            "catalog.store": "s3",
+            "cluster.listen": f"{LOOPBACK}:0",
+            "cluster.distribute_above": 0,
+        }
+        nodes = [self.serve(name=name, settings=settings) for name in ("one", "two")]
+        for number, entry in enumerate(self.entries(FAILURE + PANIC)):
+            nodes[number % 2].push([entry]).checked("the push")
+            if number in (2, 8):
+                nodes[0].flush()
+        selector = '{service_name="shop"}'
+        for _ in "in heads and segments", "in segments":
+            for node in nodes:
+                for mode in {}, PLAIN:
+                    traces = ["\n".join(FAILURE), "\n".join(PANIC)]
+                    self.assertEqual(node.lines(selector, mode), traces)
+                    self.assertEqual(node.lines(selector + ' != "KeyError"', mode), traces[1:])
+                    for stages in "", "| errors":
+                        count = f"sum(count_over_time({selector} {stages} [1h]))"
+                        self.assertEqual(node.number(count, mode), 2)
+            nodes[0].flush()
+
+    def test_the_rest_of_a_trace_may_arrive_before_its_beginning(self):
+        node = self.serve()
+        entries = self.entries(FAILURE)
+        for batch in entries[4:], entries[:4]:
+            node.push(batch).checked("the push")
+        self.assertEqual(node.lines('{service_name="shop"}'), ["\n".join(FAILURE)])
+
+    def test_a_card_number_that_two_pushes_divide_is_masked(self):
+        rule = {"name": "cards", "action": "redact", "presets": ["card_number"]}
+        overrides = self.write("overrides.yaml", {"defaults": {"ingest_rules": [rule]}})
+        node = self.serve(settings={"limits.per_tenant_override_config": overrides})
+        first, second = self.entries(["INFO card 4111 1111 ", "1111 1111 was declined"], step=0)
+        for _ in "sent", "sent again":
+            node.push([(*first, {"logtag": "P"})]).checked("the push")
+            node.push([(*second, {"logtag": "F"})]).checked("the push")
+            lines = node.lines('{service_name="shop"}')
+            self.assertEqual(lines, ["INFO card [REDACTED] was declined"])
+
+    def test_no_query_sees_a_tag_and_no_sender_sets_one(self):
+        node = self.serve()
+        entries = self.entries(FAILURE)
+        node.push(entries[:3]).checked("the push")
+        node.push([(*entry, {"sigyn_join_span": "9" * 12}) for entry in entries[3:]]).checked("push")
+        for _ in "in the head", "in a segment":
+            [entry] = node.entries('{service_name="shop"} | sigyn_join_span=""')
+            self.assertEqual(entry.labels, {"service_name": "shop", "detected_level": "error"})
+            self.assertEqual(node.lines('{service_name="shop"} | search "6000"'), [])
+            node.flush()
+
+    def test_equal_lines_of_one_second_all_count_in_any_batches(self):
+        node = self.serve()
+        start = clock.recent_time() // SECOND * SECOND
+        lines = ["GET /feed 200"] * 20 + ["GET /cart 502"] + ["GET /feed 200"] * 29
+        entries = [(start + n * SECOND, {"job": "web"}, line) for n in range(9) for line in lines]
+        for size in 70, 70, 110:
+            for first in range(0, len(entries), size):
+                node.push(entries[first : first + size]).checked("the push")
+            self.assertEqual(node.number('sum(count_over_time({job="web"} [1h]))'), len(entries))

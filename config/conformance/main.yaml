@@ -7,6 +7,9 @@ server:
   page: false
 
 limits:
+  repair_entries: false
+  join_lines: false
+  keep_duplicate_entries: false
   reject_old_samples: false
   creation_grace_period: 87600h
   ingestion_rate_mb: 1024

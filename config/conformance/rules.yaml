@@ -3,6 +3,9 @@
 auth_enabled: true
 
 limits:
+  repair_entries: false
+  join_lines: false
+  keep_duplicate_entries: false
   discover_service_name: []
   discover_log_levels: false
 

@@ -80,7 +80,7 @@ tests:
       - {series: 'up{job="sigyn", instance="a"}', values: 1x40}
       - {series: 'up{job="sigyn", instance="b"}', values: 1x40}
       - {series: 'sigyn_push_refused_entries_total{job="sigyn", instance="a", reason="rate_limited"}', values: _x20 7x20}
-      - {series: 'sigyn_push_refused_entries_total{job="sigyn", instance="b", reason="invalid"}', values: 0+9x40}
+      - {series: 'sigyn_push_refused_entries_total{job="sigyn", instance="b", reason="invalid"}', values: 9x40}
     alert_rule_test:
       - {alertname: SigynEntriesRejected, eval_time: 19m, exp_alerts: []}
       - alertname: SigynEntriesRejected

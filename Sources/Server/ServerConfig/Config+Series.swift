@@ -36,6 +36,7 @@ extension Config {
         config.limits.maxStoredBytes = 0
         config.limits.dailyIngestionQuota = 0
         config.limits.enforcedLabels = []
+        config.limits.push.repairEntries = false
         config.limits.push.rejectOldSamples = false
         config.limits.push.discoverServiceName = []
         config.limits.push.discoverLogLevels = false

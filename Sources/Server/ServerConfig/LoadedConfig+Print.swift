@@ -1,4 +1,5 @@
 import LogModel
+import LokiAPI
 
 extension LoadedConfig {
     /// The effective configuration as YAML that can be fed back, with the origin of each value behind it.
@@ -7,8 +8,9 @@ extension LoadedConfig {
     public func yaml(onlyChanged: Bool = false) -> String {
         Self.sections(of: SettingsTable.all.filter { !onlyChanged || origins[$0.key] != nil }) { setting in
             let value = setting.yaml(in: config)
-            let padding = String(repeating: " ", count: max(1, 60 - setting.yamlIndent.count - setting.yamlName.count - value.count))
-            return "\(setting.yamlIndent)\(setting.yamlName): \(value)\(padding)# \(origin(of: setting.key))\n"
+            let name = setting.yamlIndent + (setting.isUnset(in: config) ? "# " : "") + setting.yamlName
+            let padding = String(repeating: " ", count: max(1, 60 - name.count - value.count))
+            return "\(name): \(value)\(padding)# \(origin(of: setting.key))\n"
         }
     }
 
@@ -50,6 +52,8 @@ extension LoadedConfig {
 
             The defaults under `limits` are Loki's, except where the row gives a reason. The other sections configure a different design;
             their rows compare the timeouts and query queues with Loki's.
+            Entries beyond the default size, label and time limits are [repaired](limits.md#repairs). Setting such a limit, even to its
+            default, rejects them as Loki does.
             A rejected push gets Loki's error text, which often names no setting: look up a [400](limits.md#why-a-push-got-400) or a
             [429](limits.md#why-a-request-got-429) to find the one to change.
             With less than about 3 GiB of memory, default sizes are [scaled down](operating.md#memory).
@@ -91,6 +95,9 @@ extension Setting<Config> {
 
     fileprivate var yamlIndent: String { section == nil ? "" : "  " }
     var yamlName: String { key.split(separator: ".").last.map(String.init) ?? key }
+
+    /// Whether it is a push limit that would begin to reject entries if its value were written into a file.
+    func isUnset(in config: Config) -> Bool { PushLimits.Limit(rawValue: yamlName).map(config.limits.push.repairs) ?? false }
 
     private static func quoted(_ text: String) -> String { "\"" + text.flatMap { $0 == "\"" || $0 == "\\" ? ["\\", $0] : [$0] } + "\"" }
 

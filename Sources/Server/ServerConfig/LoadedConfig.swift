@@ -49,10 +49,10 @@ public struct LoadedConfig: Sendable {
     public mutating func reload(from next: LoadedConfig) -> [String] {
         config.server.logLevel = next.config.server.logLevel
         config.retention.period = next.config.retention.period
-        config.limits.push.rejectOldSamplesMaxAge = next.config.limits.push.rejectOldSamplesMaxAge
+        config.limits.push.takeMaxAge(from: next.config.limits.push)
         var remaining: [String] = []
         for setting in SettingsTable.all {
-            if setting.yaml(in: config) == setting.yaml(in: next.config) {
+            if setting.yaml(in: config) == setting.yaml(in: next.config) && setting.isUnset(in: config) == setting.isUnset(in: next.config) {
                 origins[setting.key] = next.origins[setting.key]
             } else {
                 remaining.append(setting.key)

@@ -339,39 +339,42 @@ public enum SettingsTable {
             key: "limits.deletion_mode", kind: .choice(\.limits.deletionMode, of: ["filter-and-delete", "filter-only", "disabled"]),
             meaning: "Effect of a tenant's delete requests: `filter-only` hides lines without erasing them, and `disabled` returns 403."),
         Setting(
+            key: "limits.repair_entries", kind: .flag(\.limits.push.repairEntries),
+            meaning: "Repairs entries that Loki would reject, except for limits that are set. With false, every limit counts as set."),
+        Setting(
             key: "limits.max_line_size", kind: .size(\.limits.push.maxLineSize, in: anySize),
-            meaning: "Maximum line size; longer lines get 400. 0 disables the limit."),
+            meaning: "Maximum line size. Longer lines are cut, or get 400 if this is set. 0 disables the limit."),
         Setting(
             key: "limits.max_line_size_truncate", kind: .flag(\.limits.push.maxLineSizeTruncate),
-            meaning: "Truncates lines above `limits.max_line_size` instead of rejecting them."),
+            meaning: "If set, decides whether lines above `limits.max_line_size` are cut or get 400."),
         Setting(
             key: "limits.max_label_name_length", kind: .size(\.limits.push.maxLabelNameLength, in: anySize),
-            meaning: "Maximum length of a label name."),
+            meaning: "Maximum length of a label name. Longer labels move to metadata, or get 400 if this is set."),
         Setting(
             key: "limits.max_label_value_length", kind: .size(\.limits.push.maxLabelValueLength, in: anySize),
-            meaning: "Maximum length of a label value."),
+            meaning: "Maximum length of a label value. Longer labels move to metadata, or get 400 if this is set."),
         Setting(
             key: "limits.max_label_names_per_series", kind: .count(\.limits.push.maxLabelNamesPerSeries, in: anyCount),
-            meaning: "Maximum labels per stream, excluding a discovered service_name."),
+            meaning: "Maximum labels per stream, excluding service_name. Others move to metadata, or get 400 if this is set."),
         Setting(
             key: "limits.reject_old_samples", kind: .flag(\.limits.push.rejectOldSamples),
-            meaning: "Rejects entries older than `limits.reject_old_samples_max_age`."),
+            meaning: "If set, true rejects entries older than `limits.reject_old_samples_max_age`, and false accepts any age."),
         Setting(
             key: "limits.reject_old_samples_max_age", kind: .duration(\.limits.push.rejectOldSamplesMaxAge, in: anyDuration),
-            meaning: "Maximum age of a pushed entry."),
+            meaning: "Maximum age of a pushed entry. Unless this or `limits.reject_old_samples` is set, the retention period applies instead."),
         Setting(
             key: "limits.creation_grace_period", kind: .duration(\.limits.push.creationGracePeriod, in: anyDuration),
-            meaning: "Maximum time that an entry's timestamp may be in the future."),
+            meaning: "Maximum time that a timestamp may be in the future. Later entries are dated by arrival, or get 400 if this is set."),
         Setting(
             key: "limits.allow_structured_metadata", kind: .flag(\.limits.push.allowStructuredMetadata),
             meaning: "Allows structured metadata in pushes."),
         Setting(
             key: "limits.max_structured_metadata_size", kind: .size(\.limits.push.maxStructuredMetadataSize, in: anySize),
-            meaning: "Maximum size of an entry's structured metadata; 0 disables the limit."),
+            meaning: "Maximum size of an entry's structured metadata. More is truncated, or gets 400 if this is set. 0 disables the limit."),
         Setting(
             key: "limits.max_structured_metadata_entries_count",
             kind: .count(\.limits.push.maxStructuredMetadataEntriesCount, in: anyCount),
-            meaning: "Maximum number of structured metadata pairs per entry; 0 disables the limit."),
+            meaning: "Maximum metadata pairs per entry. Others are folded into one, or get 400 if this is set. 0 disables the limit."),
         Setting(
             key: "limits.discover_service_name", kind: .list(\.limits.push.discoverServiceName),
             meaning: "Labels from which service_name is derived; the first one present is used. An empty list disables discovery."),

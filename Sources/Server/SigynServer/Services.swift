@@ -150,7 +150,7 @@ final class Services: Sendable {
         try ruler.load { [weak self, weak context] firing in
             guard let self, let context else { return [] }
             disk.withLock { $0.run() }
-            intake.attempts.reportOverdue()
+            intake.attempts.reportOverdue(seesRetries: store.cluster.neighbours.isEmpty)
             store.failures.record(.readiness, error: notReadyReason)
             let reading = HealthReading(
                 context: context, services: self, now: clock.now(), firing: firing, isDiskNearlyFull: disk.withLock { $0.isNearlyFull })

@@ -6,7 +6,7 @@ extension TenantLimits {
     public func yaml() -> String {
         var text = ""
         for setting in SettingsTable.all where setting.section == "limits" && !setting.key.contains("per_tenant_override") {
-            text += "\(setting.yamlName): \(setting.yaml(in: config))\n"
+            text += "\(setting.isUnset(in: config) ? "# " : "")\(setting.yamlName): \(setting.yaml(in: config))\n"
         }
         text += "retention_period: \(DurationText.prometheus(config.retention.period))\n"
         text += retentionStreams.isEmpty ? "retention_stream: []\n" : "retention_stream:\n"

@@ -35,9 +35,9 @@ public final class TenantLimits: Sendable {
         self.retentionStreams = retentionStreams
         self.periodSource = periodSource
         self.otlp = otlp
-        validator = PushValidator(config.limits.push)
         attributes = try OTLPAttributes(otlp)
         let rules = try RetentionRules(period: config.retention.period, streams: retentionStreams)
+        validator = PushValidator(config.limits.push) { rules.period(of: $0) }
         let keepsForever = periodSource == .file && config.retention.period == 0
         retention = try keepsForever ? rules.keepingOthersForever() : rules
     }

@@ -16,6 +16,7 @@ public final class ServerMetrics: Sendable {
         var pushedBytes = 0
         var bodyBytes = 0
         var refused: [String: Int] = [:]
+        var repaired: [String: Int] = [:]
         var queries = QueryStatistics()
         var tails = 0
         var tailEntriesDropped = 0
@@ -46,6 +47,9 @@ public final class ServerMetrics: Sendable {
         if count == 0 { return }
         state.withLock { $0.refused[reason, default: 0] += count }
     }
+
+    /// - Parameter kind: a fixed word, such as `line`.
+    public func repairedEntries(_ count: Int, kind: String) { state.withLock { $0.repaired[kind, default: 0] += count } }
 
     public func queried(_ statistics: QueryStatistics) {
         state.withLock { state in
@@ -82,6 +86,10 @@ public final class ServerMetrics: Sendable {
         page.family("sigyn_push_refused_entries_total", .counter, "Entries rejected, by reason.")
         for (reason, count) in state.refused.sorted(by: { $0.key < $1.key }) {
             page.sample("sigyn_push_refused_entries_total", Double(count), ["reason": reason])
+        }
+        page.family("sigyn_push_repaired_entries_total", .counter, "Entries repaired at ingestion, by kind of repair.")
+        for (kind, count) in state.repaired.sorted(by: { $0.key < $1.key }) {
+            page.sample("sigyn_push_repaired_entries_total", Double(count), ["kind": kind])
         }
         page.counter("sigyn_query_lines_total", "Lines read by queries.", state.queries.linesProcessed)
         page.counter("sigyn_query_bytes_total", "Bytes of lines read by queries.", state.queries.bytesProcessed)

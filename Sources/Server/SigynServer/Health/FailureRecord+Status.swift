@@ -41,25 +41,6 @@ extension FailureRecord {
             "Every push of tenant \(tenant) is rejected: \($0)"
         }
     }
-
-    /// Whether a tenant loses entries, or is throttled for long.
-    ///
-    /// - Parameter seesRetries: false if another node may store them.
-    func rejections(of tenant: String, seesRetries: Bool) -> HealthStatus {
-        let invalid = status(of: .validation(tenant), after: 30, attemptsMin: 3) {
-            "Every push of tenant \(tenant) is rejected: \($0)"
-        }
-        let throttled = status(
-            of: .limits(tenant), after: 30, attemptsMin: 3,
-            recurringSeconds: seesRetries ? 900 : 120
-        ) { "Pushes of tenant \(tenant) are rejected: \($0)" }
-        let lost = status(of: .retries(tenant), after: 10) {
-            "Entries of tenant \(tenant) are rejected, and no retry has stored them: \($0)"
-        }
-        // Single invalid entries are errors of a client, and keep no alert firing.
-        let worst = self[.validation(tenant)].failures > 1 ? invalid.or(throttled) : throttled
-        return seesRetries ? worst.or(lost) : worst
-    }
 }
 
 extension FailureRecord.Operation {

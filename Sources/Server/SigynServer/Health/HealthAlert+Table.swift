@@ -38,11 +38,11 @@ extension HealthAlert {
             """,
             "Requests have failed with 5xx."),
         HealthAlert(
-            "SigynEntriesRejected", .warning, .ofTenants(\.limitedTenants),
+            "SigynEntriesRejected", .warning, .losses,
             """
-            increase(sigyn_push_refused_entries_total{reason!="invalid"}[10m]) > 0
-              or ((sigyn_push_refused_entries_total{reason!="invalid"} > 0
-                  unless sigyn_push_refused_entries_total{reason!="invalid"} offset 10m)
+            increase(sigyn_push_refused_entries_total[10m]) > 0
+              or ((sigyn_push_refused_entries_total > 0
+                  unless sigyn_push_refused_entries_total offset 10m)
                 and on (job, instance) up offset 10m == 1)
             """,
             "Pushed entries are rejected; the label reason says why."),

@@ -28,6 +28,8 @@ public struct HealthAlert: Sendable {
         case ofTenants(TenantCheck, releasedAs: String? = nil)
         /// One for each pending destruction that does not wait for the grace period.
         case destruction
+        /// One for each service and reason with lost entries.
+        case losses
         /// One for each agent or source.
         case ofAgents(any KeyPath<HealthReading, [HealthReading.AgentFinding]> & Sendable)
         /// One for each user or token, with its summary.
@@ -70,7 +72,7 @@ public struct HealthAlert: Sendable {
     /// The `alertname` of its self-alert.
     var selfAlertName: String? {
         switch selfAlert {
-        case .check, .storage, .file, .destruction, .ofAgents, .ofCredentials: name
+        case .check, .storage, .file, .destruction, .losses, .ofAgents, .ofCredentials: name
         case .released(_, let released), .ofTenants(_, let released): released ?? name
         case .ruler(let released): released
         case .heartbeat, .covered, .alertsPage, .noLoss: nil
@@ -118,6 +120,7 @@ public struct HealthAlert: Sendable {
         case .ofCredentials(let check):
             return reading.conditions(ofCredentials: reading[keyPath: check], labels)
         case .destruction: return reading.pendingDestruction(labels)
+        case .losses: return reading.lostEntries(labels)
         case .ruler, .heartbeat, .covered, .alertsPage, .noLoss: return []
         }
     }

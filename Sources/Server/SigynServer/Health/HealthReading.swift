@@ -49,11 +49,6 @@ struct HealthReading {
         }
     }
 
-    var limitedTenants: [String: HealthStatus] {
-        let isAlone = store.cluster.neighbours.isEmpty
-        return byTenant { store.failures.rejections(of: $0, seesRetries: isAlone) }
-    }
-
     var stoppedTenants: [String: HealthStatus] { byTenant(store.failures.stoppage) }
 
     private func byTenant(_ status: (String) -> HealthStatus) -> [String: HealthStatus] {

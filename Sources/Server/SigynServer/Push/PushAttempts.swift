@@ -3,93 +3,153 @@ import LogStorage
 import LokiAPI
 import Synchronization
 
-/// Reports pushes to the failure record.
+/// Reports pushes to the failure record, and what they lose to ``LostEntries``.
 ///
-/// A limit loses nothing if the sender retries. So a sample of the rejected batches is remembered,
-/// and only one that is not stored in time counts as a failure of `retries`.
+/// A 429 or 503 loses nothing if the sender retries. So the rejected batches of each service are
+/// remembered, and only one that is not stored in time counts as lost.
 final class PushAttempts: Sendable {
     private struct Batch {
-        var reason: RejectionReason
+        var entries: Int
         /// The monotonic times of its rejections.
         var first: Int64
         var last: Int64
     }
 
+    /// The rejections of one service for one reason.
+    private struct Waiting {
+        /// By fingerprint.
+        var batches: [Int: Batch] = [:]
+        var rejections = Attempts()
+    }
+
     /// The wait for a first retry. It grows with the batch's age, as the backoff of senders does.
     private static let retryWait: Int64 = 45 * .nanosecondsPerSecond
-    /// A batch that is still rejected at this age is stuck.
+    /// A batch that a limit still rejects at this age is stuck.
     private static let ageMax: Int64 = 120 * .nanosecondsPerSecond
-    private static let sampleInterval: Int64 = 2 * .nanosecondsPerSecond
-    private static let batchesMax = 32
-    private static let tenantsMax = 1000
+    /// A service that is throttled for so long is reported, even if its retries succeed.
+    private static let throttlingMax: Int64 = 900 * .nanosecondsPerSecond
+    private static let throttlingGap: Int64 = 30 * .nanosecondsPerSecond
+    private static let batchesMax = 64
+    private static let servicesMax = 2000
 
+    let losses: LostEntries
     private let failures: FailureRecord
-    /// By tenant and fingerprint.
-    private let awaited = Mutex<[String: [Int: Batch]]>([:])
+    /// Each fingerprint names one batch, so a stored one is found without its service.
+    private let awaited = Mutex<(services: [LostEntries.Key: Waiting], keys: [Int: LostEntries.Key])>(
+        ([:], [:]))
 
-    init(_ failures: FailureRecord) { self.failures = failures }
+    init(_ failures: FailureRecord) {
+        self.failures = failures
+        losses = LostEntries(clock: failures.clock)
+    }
 
     func record(_ push: RejectedPush) {
         let (reason, tenant) = (push.part.reason, push.origin.tenant)
         // The limit on recorded series rejects no logs.
         if push.origin.isInternal && reason == .streamLimit { return }
-        if [.unavailable, .overloaded].contains(reason) {
+        if Self.isOutage(reason) {
             let suffix = tenant.isEmpty ? "" : " (tenant \(tenant))"
             return failures.record(.push, error: reason.explanation + suffix)
         }
-        if tenant.isEmpty || [.invalidRequest, .blocked].contains(reason) { return }
-        if [.quota, .rateLimited, .streamRateLimited, .streamLimit].contains(reason) {
+        if reason.status == 429 {
             failures.record(.limits(tenant), error: reason.explanation)
-        } else if [400, 413].contains(reason.status) {
-            failures.record(.validation(tenant), error: reason.explanation)
+            // No sender retries until the quota is renewed.
+            guard reason == .quota else { return }
+        }
+        if reason == .requestTooLarge && push.origin.dividesLargePushes { return }
+        let source = Rejection.Source(push.origin, reason: nil)
+        let sender = [source.credential, source.address].filter { !$0.isEmpty }.joined(separator: " at ")
+        let detail =
+            (sender.isEmpty ? "" : "The last sender was \(sender). ") + "See Admin › Rejected pushes"
+        for (service, entries) in push.entriesByService {
+            losses.record(
+                LostEntries.Key(tenant: tenant, service: service, reason: reason), entries: entries,
+                detail: detail)
         }
     }
 
-    func awaitRetry(of fingerprint: Int, _ reason: RejectionReason, tenant: String) {
+    /// Remembers streams that were rejected with 429 or 503.
+    func awaitRetry(
+        of streams: [PushedEntries.Stream], in columns: EntryColumns, _ reason: RejectionReason,
+        tenant: String
+    ) {
         let now = failures.clock.monotonic()
         awaited.withLock { awaited in
-            guard awaited[tenant] != nil || awaited.count < Self.tenantsMax else { return }
-            awaited[tenant]?[fingerprint]?.last = now
-            let batches = awaited[tenant] ?? [:]
-            guard batches[fingerprint] == nil && batches.count < Self.batchesMax else { return }
-            if batches.values.contains(where: { now - $0.first < Self.sampleInterval }) { return }
-            awaited[tenant, default: [:]][fingerprint] = Batch(
-                reason: reason, first: now, last: now)
+            for stream in streams {
+                let fingerprint = stream.fingerprint(in: columns, tenant: tenant)
+                let service = LostEntries.service(of: stream.labels)
+                var key =
+                    awaited.keys[fingerprint]
+                    ?? LostEntries.Key(tenant: tenant, service: service, reason: reason)
+                if awaited.services[key] == nil && awaited.services.count >= Self.servicesMax {
+                    key.service = ""
+                    if awaited.services.count >= 2 * Self.servicesMax { key.tenant = "" }
+                }
+                var waiting = awaited.services.removeValue(forKey: key) ?? Waiting()
+                waiting.rejections.fail(reason.rawValue, at: now, gapMax: Self.throttlingGap)
+                if waiting.batches[fingerprint] != nil {
+                    waiting.batches[fingerprint]?.last = now
+                } else if waiting.batches.count < Self.batchesMax {
+                    waiting.batches[fingerprint] = Batch(entries: stream.rows.count, first: now, last: now)
+                    awaited.keys[fingerprint] = key
+                }
+                awaited.services[key] = waiting
+            }
         }
     }
 
     func stored(_ entries: PushedEntries, tenant: String) {
         failures.record(.push, error: nil)
         failures.record(.limits(tenant), error: nil)
-        failures.record(.validation(tenant), error: nil)
-        guard awaited.withLock({ $0[tenant] != nil }) else { return }
-        let stored = Set(entries.streams.map { $0.fingerprint(in: entries.columns) })
-        awaited.withLock { $0[tenant] = $0[tenant]?.filter { !stored.contains($0.key) } }
-    }
-
-    /// Reports the batches that their senders have given up, and those that are stuck.
-    func reportOverdue() {
-        let now = failures.clock.monotonic()
+        if awaited.withLock({ $0.keys.isEmpty }) { return }
+        let stored = entries.streams.map { $0.fingerprint(in: entries.columns, tenant: tenant) }
         awaited.withLock { awaited in
-            for (tenant, batches) in awaited {
-                for (fingerprint, batch) in batches {
-                    let age = batch.last - batch.first
-                    let isGivenUp = now - batch.last > Self.retryWait + min(age, Self.ageMax)
-                    guard isGivenUp || age > Self.ageMax else { continue }
-                    failures.record(.retries(tenant), error: batch.reason.explanation)
-                    if isGivenUp { awaited[tenant]?[fingerprint] = nil }
-                }
-                if batches.isEmpty { awaited[tenant] = nil }
+            for fingerprint in stored {
+                guard let key = awaited.keys.removeValue(forKey: fingerprint) else { continue }
+                awaited.services[key]?.batches[fingerprint] = nil
             }
         }
+    }
+
+    /// Reports the batches that their senders have given up, those that are stuck, and long throttling.
+    ///
+    /// - Parameter seesRetries: false if another node may store them.
+    func reportOverdue(seesRetries: Bool) {
+        let now = failures.clock.monotonic()
+        awaited.withLock { awaited in
+            for (key, waiting) in awaited.services {
+                // An outage has its own alert for as long as senders retry.
+                let isLimit = !Self.isOutage(key.reason)
+                let isCurrent = waiting.rejections.quietTime(at: now) <= Self.throttlingGap
+                let throttlingMax = seesRetries ? Self.throttlingMax : Self.ageMax
+                if isLimit && isCurrent && waiting.rejections.episode >= throttlingMax {
+                    losses.record(key, entries: 0, detail: "Its pushes keep being throttled")
+                }
+                for (fingerprint, batch) in waiting.batches {
+                    let age = batch.last - batch.first
+                    let isGivenUp = now - batch.last > Self.retryWait + min(age, FailureRecord.silenceMax)
+                    if seesRetries && (isGivenUp || isLimit && age > Self.ageMax) {
+                        losses.record(
+                            key, entries: isGivenUp ? batch.entries : 0, detail: "No retry has stored them")
+                    }
+                    guard isGivenUp else { continue }
+                    awaited.services[key]?.batches[fingerprint] = nil
+                    awaited.keys[fingerprint] = nil
+                }
+                if waiting.batches.isEmpty && !isCurrent { awaited.services[key] = nil }
+            }
+        }
+    }
+
+    private static func isOutage(_ reason: RejectionReason) -> Bool {
+        reason == .unavailable || reason == .overloaded
     }
 }
 
 extension PushedEntries.Stream {
     /// A hash of its labels and first line. Timestamps are left out: a retry may get new ones.
-    func fingerprint(in columns: EntryColumns) -> Int {
-        guard let row = rows.first else { return hash }
-        let checksum = columns.lines[columns.lineRange(row)].withUnsafeBytes { CRC32C.checksum($0) }
-        return hash ^ Int(checksum)
+    fileprivate func fingerprint(in columns: EntryColumns, tenant: String) -> Int {
+        let line = rows.first.map { columns.lines[columns.lineRange($0)].withUnsafeBytes(KeyedHash.of) }
+        return hash ^ tenant.hashValue ^ (line ?? 0)
     }
 }

@@ -20,9 +20,14 @@ enum PushFormat: Sendable {
     private static let arrivalOffsets = ArrivalOffsets()
 
     func decode(
-        _ body: UnsafeRawBufferPointer, of request: RouteRequest, limits: TenantLimits, options: PushDecodeOptions, now: Timestamp
+        _ body: UnsafeRawBufferPointer, of request: RouteRequest, limits: TenantLimits, options: PushDecodeOptions, now: Timestamp,
+        zones: LocalZones, tenant: String
     ) throws(APIError) -> DecodedPush {
+        var options = options
+        options.repairs = limits.validator.limits.repairEntries
+        options.marksRepairs = limits.validator.limits.allowStructuredMetadata
         var push = try read(body, of: request, limits: limits, options: options, now: now)
+        zones.apply(to: &push, tenant: tenant, limits: limits.validator.limits, now: now)
         try LineJoining(request, limits: limits).apply(to: &push, limits: limits)
         Self.arrivalOffsets.apply(to: &push, now: now)
         return push

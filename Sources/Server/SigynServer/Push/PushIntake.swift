@@ -68,6 +68,7 @@ final class PushIntake: Sendable {
     private let tenants: TenantTable
     private let options: PushDecodeOptions
     private let admission = PushAdmission()
+    private let repairs: IntakeRepairs
     private let ruler: Ruler
     private let hook: IngestHook
     let rejections: RejectionRecorder
@@ -90,6 +91,7 @@ final class PushIntake: Sendable {
         self.internalStreams = internalStreams
         self.clock = clock
         self.ledger = ledger
+        repairs = IntakeRepairs(context)
         self.activity = activity
         self.ruler = ruler
         hook = IngestHook(context)
@@ -149,7 +151,7 @@ final class PushIntake: Sendable {
             throw error
         }
         // Also if the push fails: its client may never send it again.
-        defer { rejections.record(push.rejections, of: attempt.origin) }
+        defer { rejections.record(push.rejections, of: attempt.origin, beside: push.entries.streams) }
         if let refusal = admission.blocked(attempt.limits, tenant: attempt.tenant, now: clock.now()) {
             push.reject(for: .blocked, with: refusal)
             guard refusal.status == 200 else { throw refusal }
@@ -162,13 +164,16 @@ final class PushIntake: Sendable {
     private func decode(_ body: ByteBuffer, _ format: PushFormat, _ attempt: Attempt) throws(APIError) -> DecodedPush {
         let result = body.withUnsafeReadableBytes { bytes in
             Result { () throws(APIError) in
-                try format.decode(bytes, of: attempt.origin.request, limits: attempt.tenantLimits, options: options, now: clock.now())
+                try format.decode(
+                    bytes, of: attempt.origin.request, limits: attempt.tenantLimits, options: options, now: clock.now(),
+                    zones: repairs.zones, tenant: attempt.tenant)
             }
         }
         switch result {
         case .success(var push):
             if !push.refusals.isEmpty && hook.redacts(attempt.tenantLimits) {
-                push.refusals = push.refusals.map { _ in RejectionReason.duplicateLabel.explanation }
+                let reason = push.refusalReason
+                push.refusals = push.refusals.map { reason == .duplicateLabel ? reason.explanation : UnquotedError.text($0) }
             }
             return push
         case .failure(let error):
@@ -183,7 +188,8 @@ final class PushIntake: Sendable {
 
     private func validate(_ push: inout DecodedPush, _ attempt: Attempt) throws(APIError) -> PushVerdict {
         let limits = attempt.origin.isInternal ? tenants.limits(of: InternalTenant.series.name(of: attempt.tenant)) : attempt.tenantLimits
-        var verdict = limits.validator.validate(&push, now: clock.now())
+        let context = repairs.context(tenant: attempt.tenant, identity: attempt.identity, limits: limits)
+        var verdict = try limits.validator.repairAndValidate(&push, now: clock.now(), context: context)
         var filter = StreamFilter(identity: attempt.identity, tenant: attempt.tenant, enforcedLabels: limits.limits.enforcedLabels)
         if attempt.origin.isInternal && !attempt.identity.streams(of: attempt.tenant).allowsAll {
             filter.rules = ruler.inputs(of: attempt.tenant)
@@ -213,15 +219,15 @@ final class PushIntake: Sendable {
         }
         defer { ledger.refund(unstoredBytes, to: tenant) }
         if let refusal = admission.admit(verdict, limits, tenant: tenant, servers: store.cluster.work.living.count, now: now) {
-            if let stream = push.entries.streams.first {
-                attempts.awaitRetry(of: stream.fingerprint(in: push.entries.columns), .rateLimited, tenant: tenant)
-            }
+            attempts.awaitRetry(of: push.entries.streams, in: push.entries.columns, .rateLimited, tenant: tenant)
             throw push.reject(for: .rateLimited, with: refusal)
         }
         let refusal: APIError?
         do throws(StorageError) { refusal = try await append(&push, attempt, now: now) } catch {
             if error.kind == .overloaded { bounds.refused(.pushQueue) }
-            throw push.reject(for: error.kind == .overloaded ? .overloaded : .unavailable, with: APIError(error))
+            let reason: RejectionReason = error.kind == .overloaded ? .overloaded : .unavailable
+            attempts.awaitRetry(of: push.entries.streams, in: push.entries.columns, reason, tenant: tenant)
+            throw push.reject(for: reason, with: APIError(error))
         }
         let (entries, bytes) = (push.entries.count, push.entries.byteCount)
         unstoredBytes -= bytes
@@ -232,6 +238,7 @@ final class PushIntake: Sendable {
             activity.noteSplitTraces(in: push.entries, joining: joining, tenant: tenant)
         }
         metrics.pushed(entries: entries, bytes: bytes, bodyBytes: bodyBytes)
+        for (kind, count) in push.repairs where entries > 0 { metrics.repairedEntries(count, kind: kind.rawValue) }
         tenantMetrics.pushed(tenant, entries: entries, bytes: bytes)
         return refusal
     }
@@ -240,7 +247,7 @@ final class PushIntake: Sendable {
     private func append(_ push: inout DecodedPush, _ attempt: Attempt, now: Timestamp) async throws(StorageError) -> APIError? {
         guard attempt.origin.isInternal else {
             let refusal = admission.removeRefused(&push, attempt.limits, tenant: attempt.tenant, store: store, now: now) {
-                attempts.awaitRetry(of: $1.fingerprint(in: $2), $0, tenant: attempt.tenant)
+                attempts.awaitRetry(of: [$1], in: $2, $0, tenant: attempt.tenant)
             }
             let start = clock.monotonic()
             try await writer.append(push.entries, received: attempt.received, tenant: attempt.tenant)

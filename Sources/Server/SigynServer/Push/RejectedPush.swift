@@ -19,6 +19,9 @@ struct PushOrigin {
 
     var isImport: Bool { request.header(ImportHeader.name) == "1" }
 
+    /// logship and imports send a push again in halves after 413.
+    var dividesLargePushes: Bool { isImport || request.header("User-Agent") == "logship" }
+
     /// See ``StreamProgress/client``.
     var client: Int64 {
         let address = request.header("X-Forwarded-For") ?? Connection.current?.address ?? ""
@@ -32,6 +35,19 @@ struct RejectedPush {
     let origin: PushOrigin
     /// It has no entries if the request was not decoded, and no streams if they were not validated.
     let part: PushRejections.Group
+    /// The accepted streams of the same push.
+    var others: [PushedEntries.Stream] = []
+
+    /// Entries without a stream belong to the service of the others, if that is one.
+    var entriesByService: [String: Int] {
+        guard part.streams.isEmpty else {
+            return Dictionary(part.streams.map { (LostEntries.service(of: $0.labels), $0.count) }, uniquingKeysWith: +)
+        }
+        // A push that was rejected as a whole may have had no entries left.
+        if part.count == 0 && [.blocked, .quota].contains(part.reason) { return [:] }
+        let services = Set(others.map { LostEntries.service(of: $0.labels) })
+        return [services.count == 1 ? services.first ?? "" : "": part.count]
+    }
 
     /// The label `reason` of `sigyn_push_refused_entries_total`, which groups the reasons.
     var metricLabel: String {
@@ -55,9 +71,9 @@ struct RejectionRecorder: Sendable {
     var activity: ActivityTable?
     var clock = WallClock.system
 
-    func record(_ rejections: PushRejections, of origin: PushOrigin) {
+    func record(_ rejections: PushRejections, of origin: PushOrigin, beside others: [PushedEntries.Stream] = []) {
         for part in rejections.groups {
-            let push = RejectedPush(origin: origin, part: part)
+            let push = RejectedPush(origin: origin, part: part, others: others)
             metrics.refusedEntries(part.count, reason: push.metricLabel)
             let source = Rejection.Source(origin, reason: part.reason)
             log.record(source, entries: part.count, message: part.example, now: clock.now())

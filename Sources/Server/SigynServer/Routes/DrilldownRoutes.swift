@@ -101,7 +101,7 @@ enum DrilldownRoutes {
         shown.discoverLogLevels = limits.push.discoverLogLevels
         shown.discoverServiceName = limits.push.discoverServiceName
         shown.maxEntriesLimitPerQuery = limits.maxEntriesLimitPerQuery
-        shown.maxLineSizeTruncate = limits.push.maxLineSizeTruncate
+        shown.maxLineSizeTruncate = limits.push.maxLineSizeTruncate || limits.push.cutsLines
         shown.maxQueryBytesRead = "\(limits.maxQueryBytesRead)B"
         shown.maxQueryLength = DurationText.prometheus(limits.maxQueryLength)
         shown.maxQueryLookback = DurationText.prometheus(limits.maxQueryLookback)

@@ -46,6 +46,9 @@ public struct StreamPolicy: Sendable, Equatable {
 
     public var allowsAll: Bool { clauses.isEmpty }
 
+    /// The matchers of all its selectors.
+    public var matchers: [Matcher] { clauses.joined().flatMap(\.matchers) }
+
     /// The selectors of which a stream must match one, for display; nil if all streams are visible.
     public var selectors: [String]? {
         guard let first = clauses.first else { return nil }

@@ -47,7 +47,7 @@ public enum BulkRequest {
 
     private static func decode(text: UnsafeRawBufferPointer, _ request: LineRequest, index: String?) throws(APIError) -> DecodedPush {
         let layout = try DocumentLayout(request.limits.documentFields.overridden(by: request.parameters), constants: [])
-        var reader = DocumentReader(text, layout: layout, limits: request.limits, now: request.now)
+        var reader = DocumentReader(text, layout: layout, limits: request.limits, options: request.options, now: request.now)
         reader.json.builder.metadataBytesMax = request.options.decodedBytesMax
         reader.json.builder.items = PushItems()
         let rejections = try readItems(&reader, index: Array((index ?? "").utf8))

@@ -16,6 +16,8 @@ struct DocumentLayout {
     private(set) var time: [Int] = []
     /// Sorted by name.
     private(set) var labels: [LabelSource] = []
+    /// Whether the names of labels from the URL were invalid.
+    var hasCorrectedNames = false
     /// A bit for each length of a name, modulo 64.
     private var lengths: UInt64 = 0
 

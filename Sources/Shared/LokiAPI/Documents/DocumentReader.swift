@@ -45,11 +45,11 @@ struct DocumentReader: ~Copyable {
     private var labels: [UInt8] = []
     private var openLabels: [UInt8] = []
 
-    init(_ body: UnsafeRawBufferPointer, layout: DocumentLayout, limits: PushLimits, now: Timestamp) {
+    init(_ body: UnsafeRawBufferPointer, layout: DocumentLayout, limits: PushLimits, options: PushDecodeOptions, now: Timestamp) {
         self.body = body
         self.layout = layout
-        json = PushJSON(body)
-        metadataBytesMax = limits.maxStructuredMetadataSize > 0 ? limits.maxStructuredMetadataSize : .max
+        json = PushJSON(body, options: options)
+        metadataBytesMax = limits.metadataBytesMax
         let pairsMax = limits.maxStructuredMetadataEntriesCount > 0 ? limits.maxStructuredMetadataEntriesCount : Self.pairsMax
         metadataPairsMax = limits.allowStructuredMetadata ? pairsMax : 0
         keepsBlankLines = limits.joinLines
@@ -198,7 +198,8 @@ struct DocumentReader: ~Copyable {
 
     private mutating func addMetadata(_ name: UnsafeRawBufferPointer, _ value: Text) {
         if isKeptWhole { return }
-        json.addMetadata(normal: name, value)
+        // A document's keys are distinct, so equal names were spelled differently.
+        json.addMetadata(normal: name, value, spelling: json.builder.metadata.count + 1)
         isKeptWhole = json.builder.metadata.count > metadataPairsMax || json.builder.metadata.byteCount > metadataBytesMax
     }
 
@@ -215,6 +216,7 @@ struct DocumentReader: ~Copyable {
             guard let value = values[slot] else { continue }
             guard let time = json.withBytes(value, DocumentTime.read) else { continue }
             isUsed[slot] = true
+            if json.builder.repairs && json.withBytes(value, DocumentTime.isLocal) { json.builder.noteLocalTimeOfNextRow() }
             return time
         }
         receiveTime = receiveTime.saturatingAdd(1)
@@ -244,6 +246,6 @@ struct DocumentReader: ~Copyable {
 
     private mutating func endStream() throws(APIError) {
         let labels = openLabels.withUnsafeBytes { Labels(encodedUnchecked: $0) }
-        try json.builder.endStream(labels)
+        try json.builder.endStream(layout.hasCorrectedNames ? StreamLabels.corrected(labels) : .valid(labels))
     }
 }

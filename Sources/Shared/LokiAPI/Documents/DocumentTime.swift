@@ -11,6 +11,14 @@ enum DocumentTime {
         RFC3339(text, .logs)?.clampedTimestamp ?? DecimalTime.inAnyUnit(text) ?? shortened(text)
     }
 
+    /// Whether a valid time has a time of day, but no zone.
+    static func isLocal(_ text: UnsafeRawBufferPointer) -> Bool {
+        guard text.count >= "2026-08-20T10:00".utf8.count, text[4] == UInt8(ascii: "-"), Bytes.isDigit(text[text.count - 1]) else {
+            return false
+        }
+        return !text[dateBytes...].contains { $0 == UInt8(ascii: "+") || $0 == UInt8(ascii: "-") }
+    }
+
     /// `2026-08-20T10:00+01` is `2026-08-20T10:00:00+01:00`.
     private static func shortened(_ text: UnsafeRawBufferPointer) -> Timestamp? {
         guard (dateBytes...textBytesMax).contains(text.count) else { return nil }

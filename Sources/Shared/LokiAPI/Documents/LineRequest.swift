@@ -34,9 +34,12 @@ public struct LineRequest {
         if contentType?.lowercased().hasPrefix("multipart/") == true {
             throw APIError(400, "multipart bodies are not supported: send the file itself, as `curl --data-binary @FILE` does")
         }
-        let layout = try DocumentLayout(DocumentFields.jsonLines.overridden(by: parameters), constants: try labels())
+        let given = try labels()
+        let constants = options.repairs ? LabelNameRepair.corrected(given).pairs : given
+        var layout = try DocumentLayout(DocumentFields.jsonLines.overridden(by: parameters), constants: constants)
+        layout.hasCorrectedNames = !Set(constants).isSubset(of: given)
         return try withDecompressed(body) { (body) throws(APIError) in
-            var reader = DocumentReader(body, layout: layout, limits: limits, now: now)
+            var reader = DocumentReader(body, layout: layout, limits: limits, options: options, now: now)
             while let line = reader.nextLine() {
                 if reader.isAtEndOfLine { continue }
                 reader.beginDocument()
@@ -53,13 +56,13 @@ public struct LineRequest {
     private func labels() throws(APIError) -> [Label] {
         var labels: [Label] = []
         for (name, value) in parameters.pairs where name != DocumentFields.timeParameter && name != DocumentFields.labelParameter {
-            guard LabelName.isValid(name), !name.hasPrefix("_") else {
-                let options = "\(DocumentFields.timeParameter) or \(DocumentFields.labelParameter)"
-                throw APIError(400, "invalid parameter \(GoQuoted.text(name)): expected a label name that begins with a letter, \(options)")
+            guard LabelName.isValid(name) || options.repairs, !name.hasPrefix("_") else {
+                let known = "\(DocumentFields.timeParameter) or \(DocumentFields.labelParameter)"
+                throw APIError(400, "invalid parameter \(GoQuoted.text(name)): expected a label name that begins with a letter, \(known)")
             }
             labels.append(Label(name, value))
         }
-        if Set(labels.map(\.name)).count < labels.count { throw APIError(400, "the URL has a label name twice") }
+        if !options.repairs && Set(labels.map(\.name)).count < labels.count { throw APIError(400, "the URL has a label name twice") }
         return labels
     }
 

@@ -22,7 +22,7 @@ struct LevelMetadata {
     private static let name = Array("detected_level".utf8)
     private static let severityNumber = Array("severity_number".utf8)
     /// Bytes of a level that is no ``LogLevel``. A label stands once for all its entries, what is written here stands in each.
-    private static let wordBytesMax = 32
+    static let wordBytesMax = 32
 
     init(_ detector: LevelDetector) {
         self.detector = detector

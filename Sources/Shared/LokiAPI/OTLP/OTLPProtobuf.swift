@@ -25,15 +25,16 @@ struct OTLPProtobuf {
     private var labelBytes = 0
     private var scratch: [UInt8] = []
     private var lineScratch: [UInt8] = []
+    private static let pathBytesMax = 1024
     /// The last field of `ResourceLogs` and `ScopeLogs`.
     private static let schemaURLField: UInt64 = 3
 
-    init(_ bytes: UnsafeRawBufferPointer, attributes: OTLPAttributes, now: Timestamp, expandedBytesMax: Int) {
+    init(_ bytes: UnsafeRawBufferPointer, attributes: OTLPAttributes, now: Timestamp, options: PushDecodeOptions) {
         self.bytes = bytes
         self.attributes = attributes
         self.now = now
-        self.expandedBytesMax = expandedBytesMax
-        builder = PushBuilder(bodyBytes: bytes.count)
+        expandedBytesMax = options.decodedBytesMax
+        builder = PushBuilder(bodyBytes: bytes.count, options: options)
         builder.metadataBytesMax = expandedBytesMax
     }
 
@@ -53,7 +54,7 @@ struct OTLPProtobuf {
 
     private mutating func resourceLogs(_ message: UnsafeRawBufferPointer) throws(APIError) {
         var labels: [Label] = []
-        builder.metadata = MetadataRow()
+        builder.metadata = MetadataRow(keepsCollisions: builder.repairs)
         // Fields may come in any order: what holds for all records is read first.
         var reader = ProtobufReader(message)
         while let (field, wire) = try reader.key() {
@@ -211,23 +212,26 @@ struct OTLPProtobuf {
     private mutating func add(_ pair: Pair, _ action: OTLPConfig.Action, _ labels: inout [Label]) throws(APIError) {
         if action == .drop { return }
         let value = try OTLPValue(pair.value)
-        if let map = value.map {
+        if let map = value.map, !keepsAsJSON(below: pair.key.count) {
             try flatten(map, below: Array(pair.key), depth: 1, action, &labels)
         } else {
             try add(pair.key, value, action, &labels)
         }
     }
 
+    /// Whether a map stays one value, because its name is too long to be repeated.
+    private func keepsAsJSON(below nameBytes: Int) -> Bool { builder.repairs && nameBytes > Self.pathBytesMax }
+
     private mutating func flatten(
         _ map: UnsafeRawBufferPointer, below path: [UInt8], depth: Int, _ action: OTLPConfig.Action, _ labels: inout [Label]
     ) throws(APIError) {
         // A long name above many values would take more memory than the request had.
-        if path.count > 1024 { throw APIError(400, "the name of a nested attribute is longer than 1024 bytes") }
+        if path.count > Self.pathBytesMax { throw APIError(400, "the name of a nested attribute is longer than 1024 bytes") }
         var pairs = OTLPPairs(map, field: 1)
         while let pair = try pairs.next() {
             let name = path + [UInt8(ascii: "_")] + pair.key
             let value = try OTLPValue(pair.value, depth: depth)
-            if let inner = value.map {
+            if let inner = value.map, !keepsAsJSON(below: name.count) {
                 try flatten(inner, below: name, depth: depth + 1, action, &labels)
             } else {
                 try name.withBytes { (name) throws(APIError) in try add(name, value, action, &labels) }

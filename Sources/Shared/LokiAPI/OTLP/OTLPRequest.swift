@@ -45,14 +45,13 @@ public enum OTLPRequest {
     private static func decode(
         message: UnsafeRawBufferPointer, _ attributes: OTLPAttributes, _ now: Timestamp, _ options: PushDecodeOptions
     ) throws(APIError) -> DecodedPush {
-        var decoder = OTLPProtobuf(message, attributes: attributes, now: now, expandedBytesMax: options.decodedBytesMax)
+        var decoder = OTLPProtobuf(message, attributes: attributes, now: now, options: options)
         try decoder.decode()
         var push = decoder.builder.finish()
         if push.entries.isEmpty && decoder.hasUnknownMessage {
             throw APIError(400, "the request has unknown fields instead of log records: expected resourceLogs, scopeLogs and logRecords")
         }
         push.decodedBytes = message.count
-        push.truncatesMetadata = true
         push.keepsDuplicates = true
         push.identifierName = Array("log_record_uid".utf8)
         return push

@@ -4,7 +4,9 @@ import LogModel
 struct EntryCheck {
     /// Why an entry may not be stored.
     private enum Fault {
-        case tooOld, tooNew
+        /// With the oldest acceptable timestamp.
+        case tooOld(Timestamp)
+        case tooNew
         case lineTooLong(Int)
         case metadataDisallowed
         case metadataTooLarge(Int)
@@ -26,15 +28,22 @@ struct EntryCheck {
     private(set) var bad: [Int] = []
     /// Whether some lines are longer than they are stored.
     private(set) var mustCut = false
+    /// Whether some rows would be stored with a timestamp that needs a repair.
+    private(set) var hasUnusableTime = false
     private let limits: PushLimits
-    private let oldest: Timestamp
+    private let now: Timestamp
+    private let timeRepair: TimeRepair
+    /// Nil unless the maximum age is the stream's retention period.
+    private let retention: (@Sendable (Labels) -> Int64)?
     private let newest: Timestamp
     private let cutAt: Int
     private let lineMax: Int
 
-    init(_ limits: PushLimits, now: Timestamp) {
+    init(_ limits: PushLimits, now: Timestamp, retention: @escaping @Sendable (Labels) -> Int64) {
         self.limits = limits
-        oldest = limits.rejectOldSamples ? now.saturatingSubtract(limits.rejectOldSamplesMaxAge) : .min
+        self.now = now
+        timeRepair = TimeRepair(limits, now: now)
+        self.retention = limits.ageFollowsRetention ? retention : nil
         newest = now.saturatingAdd(limits.creationGracePeriod)
         cutAt = limits.maxLineSizeTruncate && limits.maxLineSize > 0 ? limits.maxLineSize : .max
         lineMax = limits.maxLineSize > 0 && !limits.maxLineSizeTruncate ? limits.maxLineSize : .max
@@ -43,12 +52,13 @@ struct EntryCheck {
     mutating func look(at entries: EntryColumns, _ stream: PushedEntries.Stream, _ reasons: inout RefusalReasons) {
         /// The stream as errors name it, made when the first one needs it.
         var name: String?
+        let oldest = oldest(of: stream.labels)
         for row in stream.rows {
             let time = entries.timestamps[row]
             let lineBytes = entries.lineRange(row).count
             var fault: Fault?
             if time < oldest {
-                fault = .tooOld
+                fault = .tooOld(oldest)
             } else if time > newest {
                 fault = .tooNew
             } else if lineBytes > lineMax {
@@ -56,6 +66,7 @@ struct EntryCheck {
             } else if !entries.metadataEnds.isEmpty {
                 fault = metadataFault(entries, row)
             }
+            if time < TimeRepair.earliestPlausible && timeRepair.isNeeded(for: time) { hasUnusableTime = true }
             if lineBytes > cutAt { mustCut = true }
             guard let fault else { continue }
             bad.append(row)
@@ -65,12 +76,18 @@ struct EntryCheck {
         }
     }
 
+    private func oldest(of labels: Labels) -> Timestamp {
+        guard let retention else { return limits.rejectOldSamples ? now.saturatingSubtract(limits.rejectOldSamplesMaxAge) : .min }
+        let period = retention(labels)
+        return period > 0 ? now.saturatingSubtract(period) : .min
+    }
+
     private func metadataFault(_ entries: EntryColumns, _ row: Int) -> Fault? {
         let range = entries.metadataRange(row)
         if range.isEmpty { return nil }
         if !limits.allowStructuredMetadata { return .metadataDisallowed }
-        let sizeMax = limits.maxStructuredMetadataSize > 0 ? limits.maxStructuredMetadataSize : .max
-        let countMax = limits.maxStructuredMetadataEntriesCount > 0 ? limits.maxStructuredMetadataEntriesCount : .max
+        let sizeMax = limits.metadataBytesMax
+        let countMax = limits.metadataPairsMax
         // A pair takes at least three bytes: most rows are far below both limits, and need no walk.
         if range.count <= sizeMax && range.count / 3 <= countMax { return nil }
         return entries.metadata.withUnsafeBytes { metadata in
@@ -86,6 +103,7 @@ struct EntryCheck {
                     hasLevel = true
                     continue
                 }
+                if RepairMark.isMark(name: name, value: value) { continue }
                 count += 1
                 size += name.count + value.count
             }
@@ -123,7 +141,7 @@ struct EntryCheck {
 
     private func sentence(_ fault: Fault, _ labels: String, time: Timestamp) -> String {
         switch fault {
-        case .tooOld:
+        case .tooOld(let oldest):
             "entry for stream '\(labels)' has timestamp too old: \(shown(time)), oldest acceptable timestamp is: \(shown(oldest))"
         case .tooNew: "entry for stream '\(labels)' has timestamp too new: \(shown(time))"
         case .lineTooLong(let count):

@@ -24,13 +24,16 @@ public struct LabelText {
 
     private let bytes: UnsafeRawBufferPointer
     private var at = 0
+    private var allowsAnyName = false
 
     /// The pairs in the order written, names possibly repeated, empty values included. No text at all is the empty set.
     ///
     /// - Throws: 400 `couldn't parse labels: 1:3: parse error: …`; the column counts bytes from 1.
-    public static func parse(_ bytes: UnsafeRawBufferPointer) throws(APIError) -> [Label] {
+    /// - Parameter allowsAnyName: a name may be quoted, or have any bytes before its `=`.
+    public static func parse(_ bytes: UnsafeRawBufferPointer, allowsAnyName: Bool = false) throws(APIError) -> [Label] {
         if bytes.isEmpty { return [] }
         var parser = LabelText(bytes)
+        parser.allowsAnyName = allowsAnyName
         return try parser.parse()
     }
 
@@ -49,7 +52,7 @@ public struct LabelText {
             // Far beyond any limit on labels, which is applied later; sorting copies each pair several times.
             if pairs.count & 0xFF == 0xFF { try Budget.current?.memory.reserve(push: 256 * 256) }
             var start = position()
-            var token = try next()
+            var token = allowsAnyName ? try anyName() : try next()
             if case .close = token { break }
             guard case .identifier(let name) = token else {
                 throw failure(start, "unexpected \(token.shown) in label set, expected identifier or \"}\"")
@@ -71,6 +74,17 @@ public struct LabelText {
         skipSpace()
         if at < bytes.count { throw failure(at, "unexpected character: \(quotedCharacter(at))") }
         return pairs
+    }
+
+    private mutating func anyName() throws(APIError) -> Token {
+        let start = at
+        while at < bytes.count, !#"=,"{}!"#.utf8.contains(bytes[at]) { at += 1 }
+        var name = bytes[start..<at]
+        while name.last == UInt8(ascii: " ") { name = name.dropLast() }
+        if !name.isEmpty { return .identifier(String(decoding: name, as: UTF8.self)) }
+        let token = try next()
+        if case .string(let quoted) = token { return .identifier(quoted) }
+        return token
     }
 
     private mutating func position() -> Int {

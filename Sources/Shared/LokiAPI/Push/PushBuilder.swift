@@ -12,7 +12,14 @@ struct PushBuilder {
     /// By that number the first stream that has them.
     private var firsts: [Int] = []
     private var index = HashIndex()
-    var metadata = MetadataRow()
+    var metadata: MetadataRow
+    /// See ``PushDecodeOptions/repairs``.
+    let repairs: Bool
+    private let marksRepairs: Bool
+    /// The rows that the decoder has corrected.
+    private var repairedRows: [RepairKind: [Range<Int>]] = [:]
+    /// The rows whose time had no zone, ascending.
+    private var localTimeRows: [Int] = []
     /// Its rows are those that were appended.
     var items: PushItems?
     /// Bytes of metadata that all entries together may take.
@@ -24,7 +31,9 @@ struct PushBuilder {
     private static let rowBytes = 96
 
     /// - Parameter bodyBytes: lines take no more, and mostly not much less.
-    init(bodyBytes: Int = 0) {
+    init(bodyBytes: Int = 0, options: PushDecodeOptions = PushDecodeOptions()) {
+        (repairs, marksRepairs) = (options.repairs, options.marksRepairs)
+        metadata = MetadataRow(keepsCollisions: options.repairs)
         // Untouched capacity is not resident; it is reserved as it fills.
         columns.reserve(rows: 0, bytes: bodyBytes)
         let memory = Budget.reservation()
@@ -49,6 +58,7 @@ struct PushBuilder {
         try reserve(Self.rowBytes + line.count * 5 / 2)
         if hasMetadata {
             metadata.encode()
+            if metadata.hasCollision { markNextRow(as: .metadataName) }
             try reserve(3 * metadata.encoded.count)
             try room(columns.metadata.count, metadata.encoded.count)
             metadataBytes += metadata.encoded.count
@@ -57,6 +67,24 @@ struct PushBuilder {
             metadata.clear()
         } else {
             columns.append(time: time, line: line, metadata: UnsafeRawBufferPointer(start: nil, count: 0))
+        }
+    }
+
+    mutating func markNextRow(as kind: RepairKind) {
+        repairedRows[kind, default: []].append(columns.count..<columns.count + 1)
+    }
+
+    mutating func noteLocalTimeOfNextRow() { localTimeRows.append(columns.count) }
+
+    /// Ends the stream at hand as its labels say.
+    mutating func endStream(_ labels: StreamLabels) throws(APIError) {
+        switch labels {
+        case .valid(let labels): try endStream(labels)
+        case .corrected(let labels):
+            try reserve(Self.rowBytes * openRows.count)
+            repairedRows[.labelName, default: []].append(openRows)
+            try endStream(labels)
+        case .refused(let reason): try endStream(refusedFor: reason)
         }
     }
 
@@ -81,24 +109,37 @@ struct PushBuilder {
     }
 
     /// Ends the stream at hand without keeping its entries.
-    mutating func endStream(refusedFor reason: String) throws(APIError) {
+    ///
+    /// - Parameter entriesMin: for a stream that was not read to its end.
+    mutating func endStream(refusedFor reason: String, entriesMin: Int = 0) throws(APIError) {
         streamsSeen += 1
-        if openRows.isEmpty { return }
+        if openRows.isEmpty && entriesMin == 0 { return }
         try reserve(reason.utf8.count + 64)
         push.refusals.append(reason)
-        push.refusedEntries += openRows.count
-        columns.keepFirst(openRows.lowerBound)
+        push.refusedEntries += max(entriesMin, openRows.count)
+        // With repairs, a label name that is given twice refuses nothing.
+        if repairs { push.refusalReason = .invalidStream }
+        let end = openRows.lowerBound
+        for kind in RepairKind.allCases {
+            while let last = repairedRows[kind]?.last, last.lowerBound >= end { repairedRows[kind]?.removeLast() }
+        }
+        columns.keepFirst(end)
+        metadata.clear()
     }
 
     /// The push; the builder is of no use afterwards.
     ///
     /// - Parameter packed: the lines of all entries that were appended.
     mutating func finish(packed: PackedLines? = nil) -> DecodedPush {
+        markRepairedRows()
+        if !localTimeRows.isEmpty { push.hasLocalTime = Array(repeating: false, count: columns.count) }
+        for row in localTimeRows { push.hasLocalTime[row] = true }
         columns.trim()
         push.entries = PushedEntries(streams: streams, columns: columns, packed: packed?.starts.count == columns.count ? packed : nil)
         if firsts.count < streams.count {
             let order = streams.indices.sorted { (numbers[$0], $0) < (numbers[$1], $1) }
             push.entries = together(order)
+            if !localTimeRows.isEmpty { push.hasLocalTime = order.flatMap { push.hasLocalTime[streams[$0].rows] } }
             if let byRow = items?.byRow {
                 let ordered = order.flatMap { byRow[streams[$0].rows] }
                 items?.byRow = ordered
@@ -106,6 +147,15 @@ struct PushBuilder {
         }
         push.items = items
         return push
+    }
+
+    private mutating func markRepairedRows() {
+        for (kind, ranges) in repairedRows {
+            let rows = Set(ranges.joined())
+            if rows.isEmpty { continue }
+            push.repairs[kind] = rows.count
+            if marksRepairs { columns.mark(as: kind) { rows.contains($0) ? Labels() : nil } }
+        }
     }
 
     /// Rows of equal labels side by side, in the order in which the labels came first.

@@ -2,15 +2,13 @@ import LogModel
 
 /// The older JSON, which `/api/prom/push` introduced.
 extension PushJSON {
-    mutating func legacyLabels() throws(Problem) -> Labels {
-        if literal("null") { return Labels() }
+    mutating func legacyLabels() throws(Problem) -> StreamLabels {
+        if literal("null") { return .valid(Labels()) }
         if peek() == UInt8(ascii: "{") { return try streamLabels() }
         let value = try stringValue()
+        let repairs = builder.repairs
         do {
-            let text = text(value)
-            let pairs = try Array(text.utf8).withBytes { (text) throws(APIError) in try LabelText.parse(text) }
-            duplicateLabel = PushedLabels.duplicate(pairs, in: text)
-            return PushedLabels.make(pairs)
+            return try copy(value).withBytes { (text) throws(APIError) in try StreamLabels(text: text, repairs: repairs) }
         } catch { throw .whole(error) }
     }
 
@@ -20,10 +18,10 @@ extension PushJSON {
         if literal("null") { return }
         try open(UInt8(ascii: "["), orSay: Self.malformed)
         var isFirst = true
-        while try nextElement(&isFirst) { try legacyEntry() }
+        while try nextElement(&isFirst) { try entryOrRepair(isLegacy: true) }
     }
 
-    private mutating func legacyEntry() throws(Problem) {
+    mutating func legacyEntry() throws(Problem) {
         try open(UInt8(ascii: "{"), orSay: Self.noObject)
         decoded.removeAll(keepingCapacity: true)
         var time = Self.noTimestamp

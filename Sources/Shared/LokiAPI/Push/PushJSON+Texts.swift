@@ -19,10 +19,10 @@ extension PushJSON {
         withBytes(text) { out.append(contentsOf: $0) }
     }
 
-    mutating func addMetadata(normal name: UnsafeRawBufferPointer, _ value: Text) {
+    mutating func addMetadata(normal name: UnsafeRawBufferPointer, _ value: Text, spelling: Int = 0) {
         switch value {
-        case .plain(let range): builder.metadata.add(normal: name, value: UnsafeRawBufferPointer(rebasing: bytes[range]))
-        case .decoded(let range): decoded[range].withUnsafeBytes { builder.metadata.add(normal: name, value: $0) }
+        case .plain(let range): builder.metadata.add(normal: name, value: UnsafeRawBufferPointer(rebasing: bytes[range]), spelling: spelling)
+        case .decoded(let range): decoded[range].withUnsafeBytes { builder.metadata.add(normal: name, value: $0, spelling: spelling) }
         }
     }
 

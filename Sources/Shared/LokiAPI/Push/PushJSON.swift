@@ -36,12 +36,10 @@ struct PushJSON: ~Copyable {
     /// Strings of the stream's labels or of the entry at hand, one behind the other, as far as they cannot be taken as they stand.
     var decoded: [UInt8] = []
     var builder: PushBuilder
-    /// Why the stream at hand is refused: its label text names a label twice.
-    var duplicateLabel: String?
 
-    init(_ bytes: UnsafeRawBufferPointer) {
+    init(_ bytes: UnsafeRawBufferPointer, options: PushDecodeOptions) {
         self.bytes = bytes
-        builder = PushBuilder(bodyBytes: bytes.count)
+        builder = PushBuilder(bodyBytes: bytes.count, options: options)
         isUTF8 = UTF8Text.isValid(bytes)
     }
 
@@ -120,7 +118,9 @@ struct PushJSON: ~Copyable {
                 // Loki's decoder has taken the stream object off the body before it reads it, so its position is the object's end.
                 at = start
                 try skipValue()
-                throw .whole(failure(Self.streamsPath + "unmarshalerDecoder: \(reason)"))
+                let problem = failure(Self.streamsPath + "unmarshalerDecoder: \(reason)")
+                guard builder.repairs else { throw .whole(problem) }
+                do throws(APIError) { try builder.endStream(refusedFor: problem.message, entriesMin: 1) } catch { throw .whole(error) }
             }
             skipSpace()
             switch peek() {
@@ -136,9 +136,8 @@ struct PushJSON: ~Copyable {
     // MARK: a stream
 
     mutating func stream() throws(Problem) {
-        var labels = Labels()
+        var labels = StreamLabels.valid(Labels())
         var isFirst = true
-        duplicateLabel = nil
         decoded.removeAll(keepingCapacity: true)
         try open(UInt8(ascii: "{"), orSay: Self.noObject)
         var hasStreamKey = false
@@ -149,7 +148,6 @@ struct PushJSON: ~Copyable {
             if isEqual(key, "stream", ignoringCase: true) {
                 labels = try streamLabels()
                 hasStreamKey = true
-                duplicateLabel = nil
             } else if isEqual(key, "values", ignoringCase: true) {
                 try values()
                 hasEntriesKey = true
@@ -164,12 +162,10 @@ struct PushJSON: ~Copyable {
             }
         }
         if hasUnknownKey && !hasEntriesKey { throw .inStream("a stream has unknown keys instead of `values` or `entries`") }
-        do throws(APIError) {
-            if let duplicateLabel { try builder.endStream(refusedFor: duplicateLabel) } else { try builder.endStream(labels) }
-        } catch { throw .whole(error) }
+        do throws(APIError) { try builder.endStream(labels) } catch { throw .whole(error) }
     }
 
-    mutating func streamLabels() throws(Problem) -> Labels {
+    mutating func streamLabels() throws(Problem) -> StreamLabels {
         var pairs: [Label] = []
         var isFirst = true
         try open(UInt8(ascii: "{"), orSay: Self.noObject)
@@ -188,11 +184,12 @@ struct PushJSON: ~Copyable {
                 pairs.append(Label(name, String(decoding: bytes[start..<at], as: UTF8.self)))
             }
         }
-        if pairs.allSatisfy({ LabelName.isValid($0.name) }) { return PushedLabels.make(pairs) }
+        if pairs.allSatisfy({ LabelName.isValid($0.name) }) { return .valid(PushedLabels.make(pairs)) }
+        if builder.repairs { return .corrected(LabelNameRepair.corrected(pairs)) }
         // A bad name refuses the request in the words of the parser of label texts, so it is asked.
         let shown = Array(PushedLabels.text(pairs).utf8)
         do {
-            return PushedLabels.make(try shown.withBytes { (text) throws(APIError) in try LabelText.parse(text) })
+            return .valid(PushedLabels.make(try shown.withBytes { (text) throws(APIError) in try LabelText.parse(text) }))
         } catch { throw .whole(error) }
     }
 
@@ -201,7 +198,7 @@ struct PushJSON: ~Copyable {
         if literal("null") { return }
         try open(UInt8(ascii: "["), orSay: Self.malformed)
         var isFirst = true
-        while try nextElement(&isFirst) { try entry() }
+        while try nextElement(&isFirst) { try entryOrRepair(isLegacy: false) }
     }
 
     /// `["1787000000000000001", "paid order 7", {"user": "u1"}]`

@@ -11,15 +11,11 @@ struct PushProtobuf {
     /// By entry where its line begins in the message.
     private(set) var lineStarts: [UInt32] = []
     /// Label texts of this request already read: clients repeat them, one stream object per line.
-    private var labelsOfText: [[UInt8]: Result<Labels, DuplicateLabel>] = [:]
+    private var labelsOfText: [[UInt8]: StreamLabels] = [:]
 
-    private struct DuplicateLabel: Error {
-        var reason: String
-    }
-
-    init(_ bytes: UnsafeRawBufferPointer) {
+    init(_ bytes: UnsafeRawBufferPointer, options: PushDecodeOptions) {
         self.bytes = bytes
-        builder = PushBuilder(bodyBytes: Self.entryBytes(bytes) ?? bytes.count)
+        builder = PushBuilder(bodyBytes: Self.entryBytes(bytes) ?? bytes.count, options: options)
     }
 
     /// - Throws: 400 when the message is cut short or a field has the wrong wire type, or its labels cannot be parsed.
@@ -68,10 +64,8 @@ struct PushProtobuf {
             default: try reader.skip(wire)
             }
         }
-        switch try parsed(labels) {
-        case .success(let labels): try builder.endStream(labels)
-        case .failure(let duplicate): try builder.endStream(refusedFor: duplicate.reason)
-        }
+        let read = try parsed(labels)
+        try builder.endStream(read)
     }
 
     private mutating func entry(_ message: UnsafeRawBufferPointer) throws(APIError) {
@@ -139,15 +133,12 @@ struct PushProtobuf {
         try builder.metadata.add(name: name, value: value)
     }
 
-    private mutating func parsed(_ text: UnsafeRawBufferPointer) throws(APIError) -> Result<Labels, DuplicateLabel> {
-        if let labels = PlainLabelText.labels(text) { return .success(labels) }
+    private mutating func parsed(_ text: UnsafeRawBufferPointer) throws(APIError) -> StreamLabels {
+        if let labels = PlainLabelText.labels(text) { return .valid(labels) }
         let key = Array(text)
         if let known = labelsOfText[key] { return known }
         try builder.reserve(3 * text.count + 128)
-        let pairs = try LabelText.parse(text)
-        let duplicate = PushedLabels.duplicate(pairs, in: String(decoding: text, as: UTF8.self))
-        let result: Result<Labels, DuplicateLabel> =
-            duplicate.map { .failure(DuplicateLabel(reason: $0)) } ?? .success(PushedLabels.make(pairs))
+        let result = try StreamLabels(text: text, repairs: builder.repairs)
         labelsOfText[key] = result
         return result
     }

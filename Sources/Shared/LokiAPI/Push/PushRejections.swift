@@ -13,6 +13,7 @@ public enum RejectionReason: String, Sendable, CaseIterable {
     case labelNameTooLong = "label_name_too_long"
     case labelValueTooLong = "label_value_too_long"
     case duplicateLabel = "duplicate_label_names"
+    case invalidStream = "invalid_stream"
     case missingEnforcedLabels = "missing_enforced_labels"
     case blocked = "blocked_ingestion"
     case rateLimited = "rate_limited"
@@ -55,7 +56,7 @@ public enum RejectionReason: String, Sendable, CaseIterable {
     /// The cause and its setting. It quotes nothing of the push.
     public var explanation: String {
         switch self {
-        case .tooOld: "the timestamp is older than limits.reject_old_samples_max_age"
+        case .tooOld: "the timestamp is older than the retention period, or than limits.reject_old_samples_max_age"
         case .tooNew: "the timestamp is further in the future than limits.creation_grace_period"
         case .lineTooLong: "the line is longer than limits.max_line_size"
         case .metadataDisallowed: "limits.allow_structured_metadata is false"
@@ -66,6 +67,7 @@ public enum RejectionReason: String, Sendable, CaseIterable {
         case .labelNameTooLong: "a label name is longer than limits.max_label_name_length"
         case .labelValueTooLong: "a label value is longer than limits.max_label_value_length"
         case .duplicateLabel: "the stream has a label name twice"
+        case .invalidStream: "the stream or its labels cannot be decoded"
         case .missingEnforcedLabels: "the stream lacks one of limits.enforced_labels"
         case .blocked: "ingestion is blocked by limits.block_ingestion_until"
         case .rateLimited: "the tenant exceeds limits.ingestion_rate_mb"

@@ -3,8 +3,9 @@ import LogModel
 /// What a push brought, ready for ``PushValidator``: one stream per distinct label set, in the order of first appearance.
 public struct DecodedPush: Sendable, Equatable {
     public var entries = PushedEntries()
-    /// Reasons of streams that were left out while decoding (a label named twice); the rest is stored and the answer is 400.
+    /// Reasons of streams that were left out while decoding (see `refusalReason`); the rest is stored and the answer is 400.
     public var refusals: [String] = []
+    public internal(set) var refusalReason = RejectionReason.duplicateLabel
     /// The entries of those streams.
     var refusedEntries = 0
     /// Bytes of the body after decompression.
@@ -13,13 +14,15 @@ public struct DecodedPush: Sendable, Equatable {
     public var rejections = PushRejections()
     /// Nil unless the response has a status for each item.
     public var items: PushItems?
-    /// Whether metadata above the size limit is truncated, instead of rejecting its entry.
-    var truncatesMetadata = false
+    public internal(set) var repairs = RepairCounts()
+    /// By row, whether its time had no zone; empty if none had, and after ``LocalZones``.
+    var hasLocalTime: [Bool] = []
     /// Whether equal entries are kept apart whatever the limits say.
     var keepsDuplicates = false
     /// The name of the metadata that identifies an entry; empty if the protocol has none.
     var identifierName: [UInt8] = []
     var memory = PushMemory()
+    var repairMemory = PushMemory()
 
     public init() {}
 
@@ -54,6 +57,10 @@ public struct PushDecodeOptions: Sendable, Equatable {
     /// A body may not become more than so many times as large, unless it stays below `ratioFreeBytes`; 0 is no limit.
     public var decompressionRatioMax = 0
     public static let ratioFreeBytes = 16 << 20
+    /// Whether names and types are corrected, and an invalid stream is rejected without the rest of its push.
+    public var repairs = false
+    /// Whether such corrections are marked in metadata.
+    public var marksRepairs = true
 
     public init() {}
 
@@ -118,7 +125,7 @@ public enum PushRequest {
         var push: DecodedPush
         let streamsSeen: Int
         if isJSON {
-            var decoder = PushJSON(body)
+            var decoder = PushJSON(body, options: options)
             try decoder.decode()
             (push, streamsSeen) = (decoder.builder.finish(), decoder.builder.streamsSeen)
             push.decodedBytes = body.count
@@ -127,7 +134,7 @@ public enum PushRequest {
             defer { withExtendedLifetime(memory) {} }
             let message = try Snappy.decode(body, limit: options.decodedBytesMax, memory: memory)
             (push, streamsSeen) = try message.withBytes { (bytes) throws(APIError) in
-                var decoder = PushProtobuf(bytes)
+                var decoder = PushProtobuf(bytes, options: options)
                 try decoder.decode()
                 let packed = PackedLines(block: Array(body), starts: decoder.lineStarts)
                 return (decoder.builder.finish(packed: packed), decoder.builder.streamsSeen)

@@ -9,9 +9,24 @@ import LogModel
 public struct PushValidator: Sendable {
     public let limits: PushLimits
     private let levels: LevelMetadata?
+    /// The retention period of a stream; 0 keeps it forever.
+    private let retention: @Sendable (Labels) -> Int64
 
-    public init(_ limits: PushLimits) {
+    /// What a look at the limits has found.
+    private struct Findings {
+        var reasons: RefusalReasons
+        var check: EntryCheck
+        /// Those whose labels are valid, with `service_name`.
+        var streams: [PushedEntries.Stream] = []
+        /// The entries of the others.
+        var refusedLines = 0
+
+        var isWhole: Bool { refusedLines == 0 && check.bad.isEmpty && !check.mustCut }
+    }
+
+    public init(_ limits: PushLimits, retention: @escaping @Sendable (Labels) -> Int64 = { _ in 0 }) {
         self.limits = limits
+        self.retention = retention
         levels =
             limits.discoverLogLevels && limits.allowStructuredMetadata ? LevelMetadata(LevelDetector(fields: limits.logLevelFields)) : nil
     }
@@ -19,32 +34,49 @@ public struct PushValidator: Sendable {
     /// Nil unless it detects levels.
     public var levelFields: LevelFields? { levels?.detector.fields }
 
+    /// Repairs what the limits allow, and validates the result. A push that needs no repair is read once.
+    ///
+    /// - Throws: 413 or 429 if the repaired push needs too much memory.
+    public func repairAndValidate(_ push: inout DecodedPush, now: Timestamp, context: RepairContext) throws(APIError) -> PushVerdict {
+        var findings = inspect(push, now: now)
+        if limits.repairEntries && (!findings.isWhole || findings.check.hasUnusableTime) {
+            try PushRepair.apply(to: &push, entries: withDerivedFields(push.entries), limits: limits, context: context, now: now)
+            findings = inspect(push, now: now)
+        }
+        return apply(findings, to: &push)
+    }
+
     /// Removes bad entries and streams from `push` and tells why; what stays is to be stored.
     public func validate(_ push: inout DecodedPush, now: Timestamp) -> PushVerdict {
-        var verdict = PushVerdict()
-        var reasons = RefusalReasons(push)
-        push.refusals = []
-        push.refusedEntries = 0
-        if push.truncatesMetadata { MetadataTruncation(bytesMax: limits.maxStructuredMetadataSize).apply(to: &push.entries) }
-        var streams: [PushedEntries.Stream] = []
-        streams.reserveCapacity(push.entries.streams.count)
-        var check = EntryCheck(limits, now: now)
+        apply(inspect(push, now: now), to: &push)
+    }
+
+    private func inspect(_ push: DecodedPush, now: Timestamp) -> Findings {
+        var findings = Findings(reasons: RefusalReasons(push), check: EntryCheck(limits, now: now, retention: retention))
+        findings.streams.reserveCapacity(push.entries.streams.count)
         for var stream in push.entries.streams {
             if let labels = withServiceName(stream.labels) { stream = PushedEntries.Stream(labels: labels, rows: stream.rows) }
-            if let (reason, text) = rejection(of: stream.labels) {
-                reasons.add(reason, rows: stream.rows, of: stream.labels, text)
-                verdict.refusedLines += stream.rows.count
+            if let (reason, text) = limits.rejection(of: stream.labels) {
+                findings.reasons.add(reason, rows: stream.rows, of: stream.labels, text)
+                findings.refusedLines += stream.rows.count
             } else {
-                check.look(at: push.entries.columns, stream, &reasons)
-                streams.append(stream)
+                findings.check.look(at: push.entries.columns, stream, &findings.reasons)
+                findings.streams.append(stream)
             }
         }
-        verdict.refusedLines += check.bad.count
+        return findings
+    }
+
+    private func apply(_ findings: Findings, to push: inout DecodedPush) -> PushVerdict {
+        let (reasons, check, streams) = (findings.reasons, findings.check, findings.streams)
+        var verdict = PushVerdict()
+        push.refusals = []
+        push.refusedEntries = 0
+        verdict.refusedLines = findings.refusedLines + check.bad.count
         push.rejections = reasons.rejections
         push.items?.group(by: streams, except: check.bad)
-        let isWhole = check.bad.isEmpty && !check.mustCut && streams.count == push.entries.streams.count
         push.entries =
-            isWhole
+            findings.isWhole
             ? PushedEntries(streams: streams, columns: push.entries.columns, packed: push.entries.packed)
             : check.passed(of: push.entries.columns, streams)
         verdict.lines = push.entries.count
@@ -82,19 +114,21 @@ public struct PushValidator: Sendable {
         named["service_name"] = limits.discoverServiceName.first { labels.has($0) }.flatMap { labels[$0] } ?? "unknown_service"
         return named
     }
+}
 
-    private func rejection(of labels: Labels) -> (RejectionReason, String)? {
+extension PushLimits {
+    func rejection(of labels: Labels) -> (RejectionReason, String)? {
         if labels.isEmpty { return (.missingLabels, "error at least one label pair is required per stream") }
         let count = labels.count - (labels.has("service_name") ? 1 : 0)
-        if count > limits.maxLabelNamesPerSeries {
-            return (.tooManyLabels, "entry for stream '\(labels)' has \(count) label names; limit \(limits.maxLabelNamesPerSeries)")
+        if count > maxLabelNamesPerSeries {
+            return (.tooManyLabels, "entry for stream '\(labels)' has \(count) label names; limit \(maxLabelNamesPerSeries)")
         }
         var rejection: (RejectionReason, String)?
         labels.forEach { name, value in
             if rejection != nil { return }
-            if name.count > limits.maxLabelNameLength {
+            if name.count > maxLabelNameLength {
                 rejection = (.labelNameTooLong, "stream '\(labels)' has label name too long: '\(String(decoding: name, as: UTF8.self))'")
-            } else if value.count > limits.maxLabelValueLength {
+            } else if value.count > maxLabelValueLength {
                 rejection = (.labelValueTooLong, "stream '\(labels)' has label value too long: '\(String(decoding: value, as: UTF8.self))'")
             }
         }

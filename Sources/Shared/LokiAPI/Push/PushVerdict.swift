@@ -31,7 +31,7 @@ struct RefusalReasons {
         rejections = push.rejections
         items = push.items?.byRow ?? []
         for refusal in push.refusals { add(refusal) }
-        if let first = push.refusals.first { rejections.add(.duplicateLabel, count: push.refusedEntries, example: first) }
+        if let first = push.refusals.first { rejections.add(push.refusalReason, count: push.refusedEntries, example: first) }
     }
 
     mutating func add(_ reason: RejectionReason, rows: Range<Int>, of stream: Labels, _ text: @autoclosure () -> String) {

@@ -11,16 +11,14 @@ public final class FailureRecord: Sendable {
         case maintenance(MaintenanceTask)
         /// Only in a cluster.
         case bucketRead, bucketWrite, sharedCatalog, clock, failover
-        /// The pushes of a tenant, and the retries of those that its limits have rejected.
+        /// The pushes of a tenant, as its rate limits, stream limits and quota see them.
         case limits(String)
-        case validation(String)
-        case retries(String)
 
         /// Its failures are over when there has been none for this time.
         public var recoveryTime: Int64 {
             switch self {
             case .push, .wal, .limits: 30 * .nanosecondsPerSecond
-            case .diskForecast, .failover, .retries: FailureRecord.silenceMax
+            case .diskForecast, .failover: FailureRecord.silenceMax
             case .backupSpace: 3600 * .nanosecondsPerSecond
             default: 0
             }
@@ -28,7 +26,7 @@ public final class FailureRecord: Sendable {
 
         public var tenant: String? {
             switch self {
-            case .limits(let tenant), .validation(let tenant), .retries(let tenant): tenant
+            case .limits(let tenant): tenant
             default: nil
             }
         }

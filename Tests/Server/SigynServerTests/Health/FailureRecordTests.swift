@@ -105,25 +105,24 @@ extension HealthStatus {
         batch.entries.append(time: failures.clock.now(), line: line)
         let entries = PushedEntries([batch])
         if isStored { return pushes.stored(entries, tenant: "a") }
-        let fingerprint = entries.streams[0].fingerprint(in: entries.columns)
         pushes.record(RejectedPush(.rateLimited, tenant: "a"))
-        pushes.awaitRetry(of: fingerprint, .rateLimited, tenant: "a")
+        pushes.awaitRetry(of: entries.streams, in: entries.columns, .rateLimited, tenant: "a")
     }
 
     private func reportsRejections(seesRetries: Bool = true) -> Bool {
-        pushes.reportOverdue()
-        return failures.rejections(of: "a", seesRetries: seesRetries).fires
+        pushes.reportOverdue(seesRetries: seesRetries)
+        return !pushes.losses.sweep().isEmpty
     }
 
     @Test(arguments: [false, true])
     func `a throttled job is reported once, and only if it loses entries`(retries: Bool) {
-        let seen = changes(within: 1500) { second in
+        let seen = changes(within: 1600) { second in
             if second < 900 && second % 120 < 40 {
                 push("row \(retries ? second / 2 : second)", isStored: second % 2 == 1)
             }
             return reportsRejections() || failures.stoppage(of: "a").fires
         }
-        #expect(seen == (retries ? [] : [56, 1225]))
+        #expect(seen == (retries ? [] : [46, 1524]))
     }
 
     @Test(arguments: [false, true])
@@ -133,13 +132,14 @@ extension HealthStatus {
             push("row \(second)", isStored: true)
             return reportsRejections(seesRetries: seesRetries)
         }
-        #expect(seen == [seesRetries ? 131 : 120])
+        #expect(seen == [seesRetries ? 121 : 120])
     }
 
     @Test func `tenants are bounded and forgotten`() {
         for tenant in 0..<5000 { pushes.record(RejectedPush(.quota, tenant: "\(tenant)")) }
         #expect(failures.sweepTenants().count == 3000)
-        seconds.withLock { $0 = 301 }
-        #expect(failures.sweepTenants().isEmpty)
+        #expect(pushes.losses.sweep().count == 2 * LostEntries.keysMax + 1)
+        seconds.withLock { $0 = 601 }
+        #expect(failures.sweepTenants().isEmpty && pushes.losses.sweep().isEmpty)
     }
 }

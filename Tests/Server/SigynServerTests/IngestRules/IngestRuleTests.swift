@@ -95,7 +95,7 @@ import Testing
             ("/loki/api/v1/push", #"{"streams":[{"labels":"{\#(card)}","entries":[]}]}"#, "couldn't parse labels"),
             ("/otlp/v1/logs", #"{"resourceLogs":"\#(card)"}"#, "invalid OTLP JSON"),
             ("/elasticsearch/_bulk", #"{"\#(card)":{}}"#, "invalid action on line 1"),
-            ("/sigyn/api/v1/push?app=shop", "\n", "has no lines"), ("/sigyn/api/v1/push?\(card)=x", "x", "invalid parameter"),
+            ("/sigyn/api/v1/push?app=shop", "\n", "has no lines"), ("/sigyn/api/v1/push?_\(card)=x", "x", "invalid parameter"),
         ]
         for (path, body, reason) in pushes {
             let response = await server.harness.send(

@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test func `rejections of every stage are listed, without text of the body`() async throws {
-        let harness = try RouteHarness("server: {push_body_max: 1KiB}\nlimits: {max_line_size: 10B}")
+        let harness = try RouteHarness("server: {push_body_max: 1KiB}\nlimits: {max_line_size: 10B, repair_entries: false}")
         let agent = ["User-Agent": "agent/1"]
         #expect(await post(harness, "/loki/api/v1/push", Self.oldPush, agent).status == 400)
         #expect(await post(harness, "/loki/api/v1/push", #"{"streams":[{"values":[[1,"private"]]}]}"#, agent).text.contains("private"))

@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func `what is refused says why, with a newline at the end`() async throws {
-        let harness = try RouteHarness("server: {push_body_max: 200B}")
+        let harness = try RouteHarness("server: {push_body_max: 200B}\nlimits: {reject_old_samples: true}")
         let cases: [(body: String, headers: [String: String], status: Int, word: String)] = [
             ("{}", json, 422, "at least one valid stream"), ("not json", json, 400, "expect"), ("{}", [:], 400, "mime"),
             ("{}", ["Content-Type": "application/json", "Content-Encoding": "br"], 400, "not supported"),

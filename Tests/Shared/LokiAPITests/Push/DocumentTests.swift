@@ -109,6 +109,7 @@ import Testing
         var random = SeededRandom(seed: seed)
         var limits = PushLimits()
         limits.maxLabelValueLength = 20
+        limits.rejectOldSamples = true
         var body: [String] = []
         var expected: [String] = []
         for number in 0..<30 {

@@ -31,18 +31,18 @@ import Testing
     @Test(arguments: SeededRandom.seeds(100)) func `the longest attributes are truncated until the entry fits`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         var limits = PushLimits()
-        limits.maxStructuredMetadataSize = 2000
         limits.discoverLogLevels = false
-        let sent = (0..<5).map { Label("key\($0)", String(repeating: "aé😀", count: .random(in: 1...($0 < 3 ? 200 : 10), using: &random))) }
+        let sent = (0..<5).map { Label("key\($0)", String(repeating: "aé😀", count: .random(in: 1...($0 < 3 ? 6000 : 10), using: &random))) }
         var stream = StreamBatch(labels: Labels([Label("a", "b")]))
         stream.entries.append(time: PushSamples.now, line: "x", metadata: sent)
         var push = DecodedPush()
         push.streams = [stream]
-        push.truncatesMetadata = true
-        try #require(PushValidator(limits).validate(&push, now: PushSamples.now).error == nil, "seed \(seed)")
+        let context = RepairContext(tenant: "a", arrivals: ArrivalTimes())
+        let verdict = try PushValidator(limits).repairAndValidate(&push, now: PushSamples.now, context: context)
+        try #require(verdict.error == nil, "seed \(seed)")
         let stored = Labels(PushSamples.rows(push.streams[0])[0].metadata)
         let changed = sent.filter { stored[$0.name] != $0.value }
-        #expect(changed.isEmpty == (sent.reduce(0) { $0 + $1.name.utf8.count + $1.value.utf8.count } <= 2000), "seed \(seed)")
+        #expect(changed.isEmpty == (sent.reduce(0) { $0 + $1.name.utf8.count + $1.value.utf8.count } <= 64 << 10), "seed \(seed)")
         #expect(stored["truncated_attributes"] ?? "" == changed.map(\.name).joined(separator: ","), "seed \(seed)")
         for pair in changed {
             let value = try #require(stored[pair.name])

@@ -7,12 +7,13 @@ import Testing
     private static let now = PushSamples.now
     private static let hour: Int64 = 3600 * Timestamp.nanosecondsPerSecond
 
-    /// One stream through the default limits, or changed ones.
+    /// One stream through Loki's default limits, or changed ones.
     private func validate(
         labels: [Label] = [Label("app", "shop")], _ rows: [(Timestamp, String, [Label])], _ change: (inout PushLimits) -> Void = { _ in }
     ) -> (push: DecodedPush, verdict: PushVerdict) {
         var limits = PushLimits()
         limits.discoverLogLevels = false
+        limits.repairEntries = false
         change(&limits)
         var push = DecodedPush()
         var stream = StreamBatch(labels: Labels(labels))

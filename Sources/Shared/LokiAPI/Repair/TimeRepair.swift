@@ -1,0 +1,69 @@
+import LogModel
+
+/// Finds new timestamps for entries from the future, and for those without a usable time.
+struct TimeRepair {
+    /// 1973. Earlier timestamps come from a clock that was never set, or have the wrong unit.
+    static let earliestPlausible: Timestamp = 100_000_000 * .nanosecondsPerSecond
+
+    private let limits: PushLimits
+    private let now: Timestamp
+    private let newest: Timestamp
+
+    init(_ limits: PushLimits, now: Timestamp) {
+        self.limits = limits
+        self.now = now
+        newest = now.saturatingAdd(limits.creationGracePeriod)
+    }
+
+    /// Whether the sender gave no time, or one that a timestamp cannot hold.
+    static func isMissing(_ time: Timestamp) -> Bool {
+        time == PushJSON.noTimestamp || time == 0 || time == .min || time == .max
+    }
+
+    func isNeeded(for time: Timestamp) -> Bool {
+        if time > newest { return limits.repairs(.gracePeriod) }
+        if time == PushJSON.noTimestamp { return limits.repairEntries }
+        return time < Self.earliestPlausible && now > Self.earliestPlausible
+            && limits.ageFollowsRetention
+    }
+
+    /// Returns the new timestamps by row.
+    func times(
+        of stream: PushedEntries.Stream, in columns: EntryColumns, _ context: RepairContext
+    ) -> [Int: Timestamp] {
+        let old = columns.timestamps
+        var times: [Int: Timestamp] = [:]
+        var undated: [Int] = []
+        for row in stream.rows where isNeeded(for: old[row]) {
+            if let time = inAnotherUnit(old[row]) { times[row] = time } else { undated.append(row) }
+        }
+        if undated.isEmpty { return times }
+        undated.sort { (old[$0], $0) < (old[$1], $1) }
+        var repetitions: [Int: Int] = [:]
+        let hashes = undated.map { row -> Int? in
+            if Self.isMissing(old[row]) { return nil }
+            var hasher = Hasher()
+            hasher.combine(context.tenant)
+            hasher.combine(stream.hash)
+            hasher.combine(old[row])
+            hasher.combine(columns.lines[columns.lineRange(row)].withUnsafeBytes(KeyedHash.of))
+            hasher.combine(columns.metadata[columns.metadataRange(row)].withUnsafeBytes(KeyedHash.of))
+            let hash = hasher.finalize()
+            repetitions[hash, default: 0] += 1
+            return hash &+ repetitions[hash, default: 0]
+        }
+        for (row, time) in zip(undated, context.arrivals.times(for: hashes, now: now)) {
+            times[row] = time
+        }
+        return times
+    }
+
+    /// Reads a number of seconds, milliseconds or microseconds that was sent as nanoseconds.
+    private func inAnotherUnit(_ time: Timestamp) -> Timestamp? {
+        guard time > 0, time < Self.earliestPlausible else { return nil }
+        // Only the last year, so that hardly any uptime is taken for a date.
+        let earliest = now.saturatingSubtract(365 * UTCDay.nanoseconds)
+        let factors: [Int64] = [1000, 1_000_000, .nanosecondsPerSecond]
+        return factors.map { time.saturatingMultiply(by: $0) }.first { $0 >= earliest && $0 <= newest }
+    }
+}

@@ -110,7 +110,9 @@ public struct ImportTarget {
         if isTooLarge, rows.count > 1 { return try push(Array(rows[..<(rows.count / 2)])) + push(Array(rows[(rows.count / 2)...])) }
         // These two settings would reject nearly everything.
         guard isTooLarge || error.kind == .refused(status: 400), !error.message.contains(/too old|feature is disallowed/) else {
-            let advice = error.message.contains("too old") ? "set limits.reject_old_samples: false there during the import" : "fix this"
+            let advice =
+                error.message.contains("too old")
+                ? "raise the retention period there, or set limits.reject_old_samples: false during the import" : "fix this"
             throw CommandFailure(sentence: "\(error.message); \(advice), then rerun the command to resume")
         }
         // The valid entries of a push are stored, whatever its status.

@@ -85,8 +85,7 @@ extension EndToEnd {
             let now = nowNanoseconds()
             let pushes: [(body: String, headers: [String: String], status: Int)] = [
                 ("{\"streams\":[{\"stream\":{\"app\":\"x\"},\"values\":[[", json, 400), ("not json", json, 400), ("{}", json, 422),
-                ("{\"streams\":[{\"stream\":{\"1-a\":\"x\"},\"values\":[[\"\(now)\",\"l\"]]}]}", json, 400),
-                ("{\"streams\":[{\"stream\":{\"app\":\"x\"},\"values\":[[\"yesterday\",\"l\"]]}]}", json, 400),
+                ("{\"streams\":[{\"stream\":7,\"values\":[[\"\(now)\",\"l\"]]}]}", json, 400),
                 ("\u{1}\u{2}\u{3}", ["Content-Type": "application/x-protobuf"], 400),
                 ("plain", json.merging(["Content-Encoding": "gzip"]) { $1 }, 400), ("x", ["Content-Type": "text/plain"], 415),
             ]

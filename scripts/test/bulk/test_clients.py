@@ -33,7 +33,7 @@ class ClientTests(ProcessTest):
 
     def setUp(self):
         super().setUp()
-        self.server = self.serve()
+        self.server = self.serve({"retention": {"period": "30d"}})
 
     def test_python_client(self):
         start = int(time.time() - 60) * 1000 + 1

@@ -94,7 +94,8 @@ class CopiesTest(StoreTest):
 
     def test_late_lines_and_rejected_pushes_on_every_node(self):
         # The list of rejections omits a peer that times out.
-        nodes = [self.node(name, "a", cluster=True, **{"cluster.head_timeout": "30s"}) for name in ("one", "two")]
+        settings = {"cluster.head_timeout": "30s", "limits.creation_grace_period": "10m"}
+        nodes = [self.node(name, "a", cluster=True, **settings) for name in ("one", "two")]
         self.push_secrets(nodes[0])
         for node in nodes:
             entry = (self.past + 100 * HOUR, {"app": "shop", "user": IN_LABEL}, "from the future", {})

@@ -40,7 +40,7 @@ def waiting_messages(client):
 
 class SingleNodeTests(ProcessTest):
     def test_services_keep_their_figures_through_a_restart(self):
-        node = self.serve({"limits": {"max_line_size": "100B"}})
+        node = self.serve({"limits": {"max_line_size": "100B", "reject_old_samples": True}})
         now = int(time.time()) * SECOND
         late = now - 3600 * SECOND
         entries = [(late, {"app": "cdn"}, "late"), (now, {"app": "shop"}, "live")]
@@ -95,7 +95,10 @@ class SingleNodeTests(ProcessTest):
             for name, entry in entries.items()
         ]
         path = self.write("credentials.yaml", {"credentials": credentials})
-        node = self.serve({"auth_enabled": True, "auth": {"credentials_file": path}})
+        limits = {"reject_old_samples": True}
+        node = self.serve(
+            {"auth_enabled": True, "auth": {"credentials_file": path}, "limits": limits}
+        )
         pusher, reader, other, team, dev = (
             Client(node.url, {"Authorization": f"Bearer {name}"}) for name in entries
         )
@@ -135,6 +138,7 @@ class ClusterTests(HealthTest):
     def test_one_message_for_a_failure_and_one_for_its_end(self):
         receivers = {"chats": [{"name": "team", "url": self.chat.url}]}
         self.settings["ruler.receivers_file"] = self.write("receivers.yaml", receivers)
+        self.settings["limits.reject_old_samples"] = "true"
         nodes = [self.start(name) for name in "ab"]
         self.until(lambda: all(node.metric("sigyn_nodes") == 2 for node in nodes))
         for node in nodes:

@@ -172,9 +172,11 @@ class RejectionTests(ProcessTest):
         texts = {setting: text for text, setting in re.findall(r"(?m)^\| `(.*?)` \| `limits\.(\w+)`", section)}
         self.assertCountEqual(texts, [*cases, "allow_structured_metadata"])
         default = self.serve()
+        unrepaired = self.serve({"limits": {"repair_entries": False}}, "unrepaired")
         raised = self.serve({"limits": {setting: value for setting, (value, _) in cases.items()}}, "raised")
         for setting, (_, entry) in cases.items():
-            self.assertIn(texts[setting], default.push([entry]).text)
+            self.assertIn(texts[setting], unrepaired.push([entry]).text)
+            default.push([entry]).checked(setting)
             raised.push([entry]).checked(setting)
         strict = self.serve({"limits": {"allow_structured_metadata": False}}, "strict")
         self.assertIn(texts["allow_structured_metadata"], strict.push([(now, app, "x", {"n": "x"})]).text)

@@ -94,7 +94,7 @@ class ExportTests(ClientTest):
         self.assertCountEqual(self.lines(), map(str, range(150)))
 
     def test_partial_success(self):
-        self.start()
+        self.start({"retention.period": "7d"})
         partial = self.method()(logs(("old", time.time_ns() - 2 * WEEK), "new"), timeout=PATIENCE).partial_success
         self.assertEqual(partial.rejected_log_records, 1)
         self.assertIn("too old", partial.error_message)
@@ -123,7 +123,7 @@ class ExportTests(ClientTest):
 
 class RetryTests(ClientTest):
     def test_permanent_errors_are_not_retried(self):
-        self.start({"server.push_body_max": "100KiB", "server.push_decoded_max": "200KiB"})
+        self.start({"server.push_body_max": "100KiB", "server.push_decoded_max": "200KiB", "retention.period": "7d"})
         with self.assertLogs(EXPORTER_LOG) as logged:
             self.assertFalse(self.export("x" * 150_000))
         self.assertEqual([record.levelname for record in logged.records], ["ERROR"])

@@ -160,9 +160,9 @@ class RedactionTests(GRPCTest):
         """Errors quote labels, and the text around a syntax error."""
         self.push_everywhere(ANCIENT)
         self.push_everywhere(now, lambda body, _: body[: body.index(self.secrets.markers[-1]) + len(self.secrets.markers[-1])])
-        for labels in ['{{a="{}", a="b"}}', '{{a="{}"', '{{a="{}' + "x" * 3000 + '"}}']:
+        for labels, status in [('{{a="{}", a="b"}}', 204), ('{{a="{}"', 400), ('{{a="{}' + "x" * 3000 + '"}}', 204)]:
             stream = {"labels": labels.format(self.secrets.text() + " "), "entries": [{"ts": timestamp(now), "line": "x"}]}
-            self.assertEqual(self.send("POST", "/api/prom/push", json.dumps({"streams": [stream]}).encode(), JSON).status, 400)
+            self.assertEqual(self.send("POST", "/api/prom/push", json.dumps({"streams": [stream]}).encode(), JSON).status, status)
 
     def push_unused_text(self, now):
         """A stream without entries is in the body, but in none of its entries. Repeated lines make the body worth keeping."""

@@ -201,7 +201,7 @@ class AuditTest(SharingTest):
 
 class RejectionTest(SharingTest):
     def test_the_rejections_of_all_nodes_are_added_up(self):
-        nodes = self.cluster(2)
+        nodes = self.cluster(2, limits__creation_grace_period="10m")
         for node in nodes:
             self.assert_response(User(node, tenant="a").push([(2 * time.time_ns(), {"app": "x"}, "early")]), 400)
 

@@ -25,7 +25,7 @@ def first_line(web):
 @test
 def rejected_push(web):
     """an empty store says that a push was rejected, and why"""
-    server = web.server("rejecting")
+    server = web.server("rejecting", limits={"reject_old_samples": True})
     assert server.push([(1, {"service": "test"}, "too old")]).status == 400
     page = web.view(server.url + "/#/search").page
     page.get_by_text("1 push was rejected").wait_for()

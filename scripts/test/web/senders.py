@@ -13,7 +13,7 @@ HOSTILE = "<img src=x onerror=alert(1)>"
 @test
 def services_and_agents(web):
     """the home page shows a late and a rejected service, and leads to a failing source"""
-    server = web.server("senders")
+    server = web.server("senders", limits={"reject_old_samples": True})
     now = time.time_ns()
     times = {"shop": now, "cloudfront": now - 480 * SECOND, HOSTILE: 1}
     server.push([(at, {"service": name}, "line") for name, at in times.items()])

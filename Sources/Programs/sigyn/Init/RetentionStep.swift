@@ -71,7 +71,7 @@ struct RetentionStep {
             return true
         }
 
-        // With the last two, the WAL may hold old lines that the catalog does not show.
+        // Each of these shows that somebody has decided which lines the store keeps.
         let choices = [
             "retention.period", "retention.size_max", "limits.max_stored_bytes",
             "limits.per_tenant_override_config", "limits.reject_old_samples",

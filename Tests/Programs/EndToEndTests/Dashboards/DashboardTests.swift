@@ -96,7 +96,7 @@ extension EndToEnd {
                 in: folder, configuration: Repository.text("config/test/soak.yaml"),
                 environment: [
                     "SIGYN_RULER_ALERTMANAGER_URL": nobody, "SIGYN_RULER_REMOTE_WRITE_URL": nobody, "SIGYN_RULER_EVALUATION_INTERVAL": "1s",
-                    "SIGYN_RULER_BATCH_SEND_DEADLINE": "200ms",
+                    "SIGYN_RULER_BATCH_SEND_DEADLINE": "200ms", "SIGYN_LIMITS_REJECT_OLD_SAMPLES": "true",
                 ])
             try server.start()
             defer { _ = server.terminate() }

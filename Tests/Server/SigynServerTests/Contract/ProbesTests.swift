@@ -55,7 +55,7 @@ import Testing
     }
 
     @Test func `a row that is too old is refused, the good one beside it is stored`() async throws {
-        let harness = try await ContractHarness()
+        let harness = try await ContractHarness("retention: {period: 7d}")
         let answer = await harness.push(["app": "x"], [(-8 * 86_400, "old", [:]), (5, "good", [:])])
         #expect(answer.status == 400 && answer.text.contains("has timestamp too old"))
         #expect(await harness.lines(#"{app="x"}"#) == ["good"])

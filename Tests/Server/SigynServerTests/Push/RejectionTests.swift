@@ -96,7 +96,7 @@ import Testing
         ]
         let lines = grants.map { name, grant in "  - {token: \(name), token_sha256: \(Self.sha256(name)), \(grant)}\n" }
         let path = folder.write("credentials.yaml", "credentials:\n" + lines.joined())
-        let harness = try RouteHarness("auth_enabled: true\nauth: {credentials_file: \(path)}")
+        let harness = try RouteHarness("auth_enabled: true\nauth: {credentials_file: \(path)}\nlimits: {reject_old_samples: true}")
         #expect(
             await post(harness, "/loki/api/v1/push", Self.oldPush, ["Authorization": "Bearer boss", "X-Scope-OrgID": "a"]).status == 400)
         #expect(await post(harness, "/loki/api/v1/push", Self.oldPush, ["X-Scope-OrgID": "b"]).status == 401)

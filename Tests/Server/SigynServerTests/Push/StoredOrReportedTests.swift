@@ -2,6 +2,7 @@ import HTTPTypes
 import LogModel
 import Ruler
 import Rules
+import ServerSupport
 import TestSupport
 import Testing
 

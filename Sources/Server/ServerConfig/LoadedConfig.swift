@@ -52,7 +52,8 @@ public struct LoadedConfig: Sendable {
         config.limits.push.takeMaxAge(from: next.config.limits.push)
         var remaining: [String] = []
         for setting in SettingsTable.all {
-            if setting.yaml(in: config) == setting.yaml(in: next.config) && setting.isUnset(in: config) == setting.isUnset(in: next.config) {
+            if setting.yaml(in: config) == setting.yaml(in: next.config) && setting.isUnset(in: config) == setting.isUnset(in: next.config)
+            {
                 origins[setting.key] = next.origins[setting.key]
             } else {
                 remaining.append(setting.key)

@@ -361,7 +361,8 @@ public enum SettingsTable {
             meaning: "If set, true rejects entries older than `limits.reject_old_samples_max_age`, and false accepts any age."),
         Setting(
             key: "limits.reject_old_samples_max_age", kind: .duration(\.limits.push.rejectOldSamplesMaxAge, in: anyDuration),
-            meaning: "Maximum age of a pushed entry. Unless this or `limits.reject_old_samples` is set, the retention period applies instead."),
+            meaning:
+                "Maximum age of a pushed entry. Unless this or `limits.reject_old_samples` is set, the retention period applies instead."),
         Setting(
             key: "limits.creation_grace_period", kind: .duration(\.limits.push.creationGracePeriod, in: anyDuration),
             meaning: "Maximum time that a timestamp may be in the future. Later entries are dated by arrival, or get 400 if this is set."),

@@ -52,7 +52,8 @@ final class LostEntries: Sendable {
                 if isFull { key.service = "" }
             }
             if losses[key] == nil && losses.count >= 2 * Self.keysMax { key.tenant = "" }
-            losses[key] = Loss(entries: (losses[key]?.entries ?? 0) &+ entries, detail: detail, last: now)
+            losses[key] = Loss(
+                entries: (losses[key]?.entries ?? 0) &+ entries, detail: detail, last: now)
         }
     }
 

@@ -35,7 +35,9 @@ final class PushAttempts: Sendable {
     let losses: LostEntries
     private let failures: FailureRecord
     /// Each fingerprint names one batch, so a stored one is found without its service.
-    private let awaited = Mutex<(services: [LostEntries.Key: Waiting], keys: [Int: LostEntries.Key])>(
+    private let awaited = Mutex<
+        (services: [LostEntries.Key: Waiting], keys: [Int: LostEntries.Key])
+    >(
         ([:], [:]))
 
     init(_ failures: FailureRecord) {
@@ -58,9 +60,11 @@ final class PushAttempts: Sendable {
         }
         if reason == .requestTooLarge && push.origin.dividesLargePushes { return }
         let source = Rejection.Source(push.origin, reason: nil)
-        let sender = [source.credential, source.address].filter { !$0.isEmpty }.joined(separator: " at ")
+        let sender = [source.credential, source.address].filter { !$0.isEmpty }.joined(
+            separator: " at ")
         let detail =
-            (sender.isEmpty ? "" : "The last sender was \(sender). ") + "See Admin › Rejected pushes"
+            (sender.isEmpty ? "" : "The last sender was \(sender). ")
+            + "See Admin › Rejected pushes"
         for (service, entries) in push.entriesByService {
             losses.record(
                 LostEntries.Key(tenant: tenant, service: service, reason: reason), entries: entries,
@@ -90,7 +94,8 @@ final class PushAttempts: Sendable {
                 if waiting.batches[fingerprint] != nil {
                     waiting.batches[fingerprint]?.last = now
                 } else if waiting.batches.count < Self.batchesMax {
-                    waiting.batches[fingerprint] = Batch(entries: stream.rows.count, first: now, last: now)
+                    waiting.batches[fingerprint] = Batch(
+                        entries: stream.rows.count, first: now, last: now)
                     awaited.keys[fingerprint] = key
                 }
                 awaited.services[key] = waiting
@@ -127,10 +132,12 @@ final class PushAttempts: Sendable {
                 }
                 for (fingerprint, batch) in waiting.batches {
                     let age = batch.last - batch.first
-                    let isGivenUp = now - batch.last > Self.retryWait + min(age, FailureRecord.silenceMax)
+                    let isGivenUp =
+                        now - batch.last > Self.retryWait + min(age, FailureRecord.silenceMax)
                     if seesRetries && (isGivenUp || isLimit && age > Self.ageMax) {
                         losses.record(
-                            key, entries: isGivenUp ? batch.entries : 0, detail: "No retry has stored them")
+                            key, entries: isGivenUp ? batch.entries : 0,
+                            detail: "No retry has stored them")
                     }
                     guard isGivenUp else { continue }
                     awaited.services[key]?.batches[fingerprint] = nil
@@ -149,7 +156,9 @@ final class PushAttempts: Sendable {
 extension PushedEntries.Stream {
     /// A hash of its labels and first line. Timestamps are left out: a retry may get new ones.
     fileprivate func fingerprint(in columns: EntryColumns, tenant: String) -> Int {
-        let line = rows.first.map { columns.lines[columns.lineRange($0)].withUnsafeBytes(KeyedHash.of) }
+        let line = rows.first.map {
+            columns.lines[columns.lineRange($0)].withUnsafeBytes(KeyedHash.of)
+        }
         return hash ^ tenant.hashValue ^ (line ?? 0)
     }
 }

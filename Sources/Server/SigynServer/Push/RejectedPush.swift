@@ -41,7 +41,9 @@ struct RejectedPush {
     /// Entries without a stream belong to the service of the others, if that is one.
     var entriesByService: [String: Int] {
         guard part.streams.isEmpty else {
-            return Dictionary(part.streams.map { (LostEntries.service(of: $0.labels), $0.count) }, uniquingKeysWith: +)
+            return Dictionary(
+                part.streams.map { (LostEntries.service(of: $0.labels), $0.count) },
+                uniquingKeysWith: +)
         }
         // A push that was rejected as a whole may have had no entries left.
         if part.count == 0 && [.blocked, .quota].contains(part.reason) { return [:] }
@@ -71,7 +73,10 @@ struct RejectionRecorder: Sendable {
     var activity: ActivityTable?
     var clock = WallClock.system
 
-    func record(_ rejections: PushRejections, of origin: PushOrigin, beside others: [PushedEntries.Stream] = []) {
+    func record(
+        _ rejections: PushRejections, of origin: PushOrigin,
+        beside others: [PushedEntries.Stream] = []
+    ) {
         for part in rejections.groups {
             let push = RejectedPush(origin: origin, part: part, others: others)
             metrics.refusedEntries(part.count, reason: push.metricLabel)

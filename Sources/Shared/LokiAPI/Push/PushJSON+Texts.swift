@@ -21,7 +21,8 @@ extension PushJSON {
 
     mutating func addMetadata(normal name: UnsafeRawBufferPointer, _ value: Text, spelling: Int = 0) {
         switch value {
-        case .plain(let range): builder.metadata.add(normal: name, value: UnsafeRawBufferPointer(rebasing: bytes[range]), spelling: spelling)
+        case .plain(let range):
+            builder.metadata.add(normal: name, value: UnsafeRawBufferPointer(rebasing: bytes[range]), spelling: spelling)
         case .decoded(let range): decoded[range].withUnsafeBytes { builder.metadata.add(normal: name, value: $0, spelling: spelling) }
         }
     }

@@ -73,7 +73,8 @@ enum LineCut {
             at = endOfCharacter(at, in: text)
         }
         let space = UInt8(ascii: " ")
-        headEnd = text[..<headEnd].suffix(wordBytesMax).lastIndex(of: space).map { $0 + 1 } ?? headEnd
+        headEnd =
+            text[..<headEnd].suffix(wordBytesMax).lastIndex(of: space).map { $0 + 1 } ?? headEnd
         let tailStart = text[at...].prefix(wordBytesMax).firstIndex(of: space) ?? at
         return Array(text[..<headEnd]) + gap + text[tailStart...]
     }
@@ -84,7 +85,8 @@ enum LineCut {
         if text[start] == backslash && end < text.endIndex {
             let digits = text[(end + 1)...].prefix(2).map { $0 | 0x20 }
             let isHighSurrogate =
-                digits.count == 2 && digits[0] == UInt8(ascii: "d") && "89ab".utf8.contains(digits[1])
+                digits.count == 2 && digits[0] == UInt8(ascii: "d")
+                && "89ab".utf8.contains(digits[1])
             let length = text[end] == UInt8(ascii: "u") ? (isHighSurrogate ? 12 : 6) : 2
             end = min(start + length, text.endIndex)
         }

@@ -42,7 +42,9 @@ public final class LocalZones: Sendable {
     public init() {}
 
     /// Call it before rows are joined or removed.
-    public func apply(to push: inout DecodedPush, tenant: String, limits: PushLimits, now: Timestamp) {
+    public func apply(
+        to push: inout DecodedPush, tenant: String, limits: PushLimits, now: Timestamp
+    ) {
         let isLocal = exchange(&push.hasLocalTime, with: [])
         guard limits.repairEntries, !isLocal.isEmpty else { return }
         var columns = push.entries.columns
@@ -68,7 +70,8 @@ public final class LocalZones: Sendable {
     private func offset(of key: Key, _ newest: Timestamp, now: Timestamp) -> Int64 {
         let lead = newest.saturatingSubtract(now)
         let fitting = Self.offsets.first { offset in
-            (offset - (offset < 0 ? Self.delayWest : Self.delayEast)...offset + Self.skew).contains(lead)
+            (offset - (offset < 0 ? Self.delayWest : Self.delayEast)...offset + Self.skew).contains(
+                lead)
         }
         return learned.withLock { learned in
             if let known = learned[key], known.offset != fitting, lead <= known.offset + Self.skew,

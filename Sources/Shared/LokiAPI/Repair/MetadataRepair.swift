@@ -33,7 +33,9 @@ struct MetadataRepair {
             !isTooLarge || limits.repairs(.metadataSize)
         else { return nil }
         if pairs.count < countMax, let shorter = truncated(pairs) { return shorter + exempt }
-        return truncated(folded(pairs, keeping: min(countMax, Self.pairsMax) - 2)).map { $0 + exempt }
+        return truncated(folded(pairs, keeping: min(countMax, Self.pairsMax) - 2)).map {
+            $0 + exempt
+        }
     }
 
     /// Validation does not count these.
@@ -92,6 +94,7 @@ struct MetadataRepair {
         let (text, bytesMax) = (Array(value.utf8), bytes - LineCut.gap.count)
         let trace = TruncatedEntry.keepingException(of: text, bytesMax: bytesMax)
         return String(
-            decoding: trace ?? Array(text.characters(within: bytesMax)) + LineCut.gap, as: UTF8.self)
+            decoding: trace ?? Array(text.characters(within: bytesMax)) + LineCut.gap, as: UTF8.self
+        )
     }
 }

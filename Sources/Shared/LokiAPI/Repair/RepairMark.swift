@@ -27,7 +27,9 @@ enum RepairMark {
     /// Adds kinds to those that the metadata lists already.
     static func add(_ kinds: [RepairKind], to metadata: inout Labels) {
         let listed = (metadata[kindsName] ?? "").split(separator: ",")
-        let all = RepairKind.allCases.filter { kinds.contains($0) || listed.contains($0.rawValue[...]) }
+        let all = RepairKind.allCases.filter {
+            kinds.contains($0) || listed.contains($0.rawValue[...])
+        }
         metadata[kindsName] = all.map(\.rawValue).joined(separator: ",")
     }
 }

@@ -47,7 +47,8 @@ struct TimeRepair {
             hasher.combine(stream.hash)
             hasher.combine(old[row])
             hasher.combine(columns.lines[columns.lineRange(row)].withUnsafeBytes(KeyedHash.of))
-            hasher.combine(columns.metadata[columns.metadataRange(row)].withUnsafeBytes(KeyedHash.of))
+            hasher.combine(
+                columns.metadata[columns.metadataRange(row)].withUnsafeBytes(KeyedHash.of))
             let hash = hasher.finalize()
             repetitions[hash, default: 0] += 1
             return hash &+ repetitions[hash, default: 0]
@@ -64,6 +65,8 @@ struct TimeRepair {
         // Only the last year, so that hardly any uptime is taken for a date.
         let earliest = now.saturatingSubtract(365 * UTCDay.nanoseconds)
         let factors: [Int64] = [1000, 1_000_000, .nanosecondsPerSecond]
-        return factors.map { time.saturatingMultiply(by: $0) }.first { $0 >= earliest && $0 <= newest }
+        return factors.map { time.saturatingMultiply(by: $0) }.first {
+            $0 >= earliest && $0 <= newest
+        }
     }
 }

@@ -28,7 +28,9 @@ import Testing
 
         init(_ service: String, _ flaw: Flaw, now: Timestamp) {
             self.service = service
-            (labels, line, time) = ([Label("service_name", service)], "ERROR \(service) failed ", now)
+            (labels, line, time) = (
+                [Label("service_name", service)], "ERROR \(service) failed ", now
+            )
             switch flaw {
             case .none: break
             case .longLine: line += String(repeating: "é", count: 140_000)
@@ -69,18 +71,22 @@ import Testing
         switch door {
         case .json:
             let time = sample.time.map { "\($0)" } ?? ""
-            return #"{"stream":{\#(members(sample.labels))},"values":[["\#(time)","\#(line)",{\#(pairs)}]]}"#
+            return
+                #"{"stream":{\#(members(sample.labels))},"values":[["\#(time)","\#(line)",{\#(pairs)}]]}"#
         case .legacy:
-            let labels = sample.labels.map { #"\#($0.name)=\"\#($0.value)\""# }.joined(separator: ",")
+            let labels = sample.labels.map { #"\#($0.name)=\"\#($0.value)\""# }.joined(
+                separator: ",")
             let entry = #"{\#(stamp)"line":"\#(line)","structuredMetadata":{\#(pairs)}}"#
             return #"{"labels":"{\#(labels)}","entries":[\#(entry)]}"#
         case .otlp:
             let record =
                 #"{"timeUnixNano":"\#(sample.time ?? 0)","body":{"stringValue":"\#(line)"},"#
                 + #""attributes":[\#(attributes(sample.pairs))]}"#
-            return #"{"resource":{"attributes":[\#(attributes(sample.labels))]},"scopeLogs":[{"logRecords":[\#(record)]}]}"#
+            return
+                #"{"resource":{"attributes":[\#(attributes(sample.labels))]},"scopeLogs":[{"logRecords":[\#(record)]}]}"#
         case .bulk, .lines, .protobuf:
-            let document = #"{\#(stamp)"message":"\#(line)",\#(members(sample.labels + sample.pairs))}"#
+            let document =
+                #"{\#(stamp)"message":"\#(line)",\#(members(sample.labels + sample.pairs))}"#
             return (door == .bulk ? "{\"index\":{}}\n" : "") + document + "\n"
         }
     }
@@ -92,16 +98,20 @@ import Testing
         let labels = sample.labels.map { "\($0.name)=\"\($0.value)\"" }.joined(separator: ",")
         var entry = field(2, sample.line)
         if let time = sample.time {
-            entry += OTLPAnswer.field(1, OTLPAnswer.field(1, number: Int(time / .nanosecondsPerSecond)))
+            entry += OTLPAnswer.field(
+                1, OTLPAnswer.field(1, number: Int(time / .nanosecondsPerSecond)))
         }
-        for pair in sample.pairs { entry += OTLPAnswer.field(3, field(1, pair.name) + field(2, pair.value)) }
+        for pair in sample.pairs {
+            entry += OTLPAnswer.field(3, field(1, pair.name) + field(2, pair.value))
+        }
         return OTLPAnswer.field(1, field(1, "{\(labels)}") + OTLPAnswer.field(2, entry))
     }
 
     private func send(_ samples: [Sample], through door: Door, to harness: RouteHarness) async {
         let texts = samples.map { text($0, for: door) }
         let list = texts.joined(separator: ",")
-        let fields = "?_label_fields=service_name," + (0..<20).map { "l\($0)" }.joined(separator: ",")
+        let fields =
+            "?_label_fields=service_name," + (0..<20).map { "l\($0)" }.joined(separator: ",")
         let (path, body): (String, [UInt8]) =
             switch door {
             case .json: ("/loki/api/v1/push", Array(#"{"streams":[\#(list)]}"#.utf8))
@@ -127,9 +137,11 @@ import Testing
 
     /// By service, the number of its stored errors.
     private func storedCounts(_ harness: RouteHarness) async throws -> [String: String] {
-        let query = #"sum by (service_name) (count_over_time({service_name=~".+"} |= "ERROR" [29d]))"#
+        let query =
+            #"sum by (service_name) (count_over_time({service_name=~".+"} |= "ERROR" [29d]))"#
         let time = WallClock.system.now() + .nanosecondsPerSecond
-        let answer = await harness.get("/loki/api/v1/query?time=\(time)&query=" + URLEscape.escaped(query))
+        let answer = await harness.get(
+            "/loki/api/v1/query?time=\(time)&query=" + URLEscape.escaped(query))
         var counts: [String: String] = [:]
         for row in try #require(JSONValue(parsing: answer.text)["data"]?["result"]?.array) {
             counts[row["metric"]?["service_name"]?.string ?? ""] = row["value"]?[1]?.string
@@ -138,10 +150,13 @@ import Testing
     }
 
     @Test(arguments: SeededRandom.seeds(4), [false, true])
-    func `each line is stored once, or its service alerts`(seed: UInt64, setsLimits: Bool) async throws {
+    func `each line is stored once, or its service alerts`(seed: UInt64, setsLimits: Bool)
+        async throws
+    {
         var random = SeededRandom(seed: seed)
         let limits = Self.strictLimits.filter { _ in setsLimits && Bool.random(using: &random) }
-        let harness = try RouteHarness("retention: {period: 30d}\nlimits: {\(limits.joined(separator: ", "))}")
+        let harness = try RouteHarness(
+            "retention: {period: 30d}\nlimits: {\(limits.joined(separator: ", "))}")
         var flaws: [String: Flaw] = [:]
         for door in Door.allCases {
             // Not a whole millisecond, so that every protocol recognizes a retry.
@@ -151,20 +166,27 @@ import Testing
                 return Sample("\(door)-\(flaw)", flaw, now: now)
             }
             await send(samples, through: door, to: harness)
-            await send(samples.filter { $0.time != nil }.shuffled(using: &random), through: door, to: harness)
+            await send(
+                samples.filter { $0.time != nil }.shuffled(using: &random), through: door,
+                to: harness)
         }
         let counts = try await storedCounts(harness)
         let alerted = Set(alerts(harness).map { $0["service_name"] ?? "" })
         #expect(alerted == Set(flaws.keys).subtracting(counts.keys), "seed \(seed)")
         #expect(counts.filter { $0.value != "1" } == [:], "seed \(seed)")
         if !setsLimits {
-            #expect(alerted == Set(flaws.filter { $0.value == .beyondRetention }.keys), "seed \(seed)")
+            #expect(
+                alerted == Set(flaws.filter { $0.value == .beyondRetention }.keys), "seed \(seed)")
         }
     }
 
-    @Test func `a request that is not decoded alerts, and stored pushes do not reset that`() async throws {
+    @Test func `a request that is not decoded alerts, and stored pushes do not reset that`()
+        async throws
+    {
         let harness = try RouteHarness("server: {push_body_max: 1KiB}")
-        #expect(await harness.push([["app": "a"]], line: String(repeating: "x", count: 2000)).status == 413)
+        #expect(
+            await harness.push([["app": "a"]], line: String(repeating: "x", count: 2000)).status
+                == 413)
         #expect(await harness.push([["app": "a"]], line: "\"").status == 400)
         let body = "{\"index\":{}}\nno JSON\n{\"index\":{}}\n{\"service.name\":\"b\"}\n"
         #expect(await harness.send(.post, "/elasticsearch/_bulk", body: body).status == 200)
@@ -175,7 +197,8 @@ import Testing
             ])
     }
 
-    @Test func `the age limit is the retention of each stream, and labels of selectors do not move`()
+    @Test
+    func `the age limit is the retention of each stream, and labels of selectors do not move`()
         async throws
     {
         let folder = TemporaryFolder()
@@ -188,17 +211,21 @@ import Testing
               - {token: part, token_sha256: \(digest.reversed().map(String.init).joined()), rights: [read], selectors: ['{zone!="x"}']}
             """)
         let overrides = folder.write(
-            "overrides.yaml", #"defaults: {retention_stream: [{selector: '{tier="long"}', period: 90d}]}"#)
+            "overrides.yaml",
+            #"defaults: {retention_stream: [{selector: '{tier="long"}', period: 90d}]}"#)
         let harness = try RouteHarness(
             "retention: {period: 30d}\nauth: {credentials_file: \(credentials)}\n"
                 + "limits: {per_tenant_override_config: \(overrides)}")
         let headers = ["Authorization": "Bearer secret", "Content-Type": "application/json"]
         for (tier, status) in [("long", 204), ("short", 400)] {
-            var sample = Sample(tier, .manyLabels, now: WallClock.system.now() - 40 * UTCDay.nanoseconds)
+            var sample = Sample(
+                tier, .manyLabels, now: WallClock.system.now() - 40 * UTCDay.nanoseconds)
             sample.labels += [Label("tier", tier), Label("zone", "x")]
             let body = #"{"streams":[\#(text(sample, for: .json))]}"#
-            let answer = await harness.send(.post, "/loki/api/v1/push", headers: headers, body: body)
-            #expect(answer.status == status && (status == 204 || answer.text.contains(#"zone="x""#)))
+            let answer = await harness.send(
+                .post, "/loki/api/v1/push", headers: headers, body: body)
+            #expect(
+                answer.status == status && (status == 204 || answer.text.contains(#"zone="x""#)))
         }
         // A stranger raises no alert.
         #expect(await harness.push([["app": "stranger"]]).status == 401)

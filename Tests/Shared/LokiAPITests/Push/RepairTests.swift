@@ -21,7 +21,9 @@ import Testing
         limits: PushLimits = PushLimits(), selected: Set<String> = [], at now: Timestamp = now
     ) throws -> (push: DecodedPush, verdict: PushVerdict) {
         var stream = StreamBatch(labels: Labels(labels))
-        for row in rows { stream.entries.append(time: row.time, line: row.line, metadata: row.metadata) }
+        for row in rows {
+            stream.entries.append(time: row.time, line: row.line, metadata: row.metadata)
+        }
         var push = DecodedPush()
         push.streams = [stream]
         let context = RepairContext(tenant: "a", arrivals: arrivals) { selected }
@@ -42,7 +44,8 @@ import Testing
                 parts[Int.random(in: parts.indices, using: &random)]
             }.joined()
         }
-        let line = #"{"a":"\#(texts[0])","level":"error","b":["\#(texts[1])","\#(texts[2])"],"status":500}"#
+        let line =
+            #"{"a":"\#(texts[0])","level":"error","b":["\#(texts[1])","\#(texts[2])"],"status":500}"#
         let bytesMax = Int.random(in: 900...1500, using: &random)
         let cut = LineCut.cut(Array(line.utf8), to: bytesMax)
         #expect(cut.count <= bytesMax && cut.withUnsafeBytes(UTF8Text.isValid), "seed \(seed)")
@@ -58,12 +61,16 @@ import Testing
         #expect(verdict.error == nil && push.repairs == [.line: 1])
         #expect(rows(push)[0].line.utf8.count <= 256 << 10 && rows(push)[1].line == "short")
         #expect(
-            rows(push)[0].metadata == [Label("detected_level", "error"), Label("sigyn_repaired", "line")])
+            rows(push)[0].metadata == [
+                Label("detected_level", "error"), Label("sigyn_repaired", "line"),
+            ])
     }
 
-    @Test func `surplus labels move to metadata, except the identifying and selected ones`() throws {
+    @Test func `surplus labels move to metadata, except the identifying and selected ones`() throws
+    {
         let surplus = (10..<40).map { Label("a\($0)", "v") }
-        let labels = surplus + [Label("service", "shop"), Label("env", "prod"), Label("zone", "eu")]
+        let labels =
+            surplus + [Label("service", "shop"), Label("env", "prod"), Label("zone", "eu")]
         let sent = [PushSamples.Row(Self.now, "x", [Label("a39", "own")])]
         let push = try repaired(sent, labels: labels, selected: ["zone"]).push
         let kept = Array(surplus[..<12]) + labels.suffix(3) + [Label("service_name", "shop")]
@@ -78,7 +85,9 @@ import Testing
         let push = try repaired([.init(Self.now, "x")], labels: labels).push
         #expect(push.streams[0].labels.pairs.map(\.value.utf8.count) == [2048, 2048])
         #expect(Labels(rows(push)[0].metadata)["url"] == long)
-        #expect(try repaired([.init(Self.now, "x")], labels: labels, selected: ["url"]).verdict.lines == 0)
+        #expect(
+            try repaired([.init(Self.now, "x")], labels: labels, selected: ["url"]).verdict.lines
+                == 0)
     }
 
     @Test func `surplus metadata is folded into one object`() throws {
@@ -89,7 +98,8 @@ import Testing
         #expect(metadata["trace_id"] == "7" && metadata["sigyn_repaired"] == "metadata")
     }
 
-    @Test func `future lines are dated by arrival, in their order, and a retry gets the same times`()
+    @Test
+    func `future lines are dated by arrival, in their order, and a retry gets the same times`()
         throws
     {
         let ahead = Self.now + 1000 * Self.second
@@ -102,10 +112,14 @@ import Testing
         #expect(retry[0] == first[3] && retry[1].time == later)
     }
 
-    @Test func `lines without a time are all kept, and a time in another unit is converted`() throws {
+    @Test func `lines without a time are all kept, and a time in another unit is converted`() throws
+    {
         let sent: [PushSamples.Row] = [.init(0, "x"), .init(Self.now / 1_000_000 - 5, "y")]
         for attempt: Int64 in 0..<2 {
-            #expect(rows(try repaired(sent).push).map(\.time) == [Self.now + attempt, Self.now - 5_000_000])
+            #expect(
+                rows(try repaired(sent).push).map(\.time) == [
+                    Self.now + attempt, Self.now - 5_000_000,
+                ])
         }
     }
 
@@ -115,7 +129,8 @@ import Testing
         limits.creationGracePeriod = PushLimits().creationGracePeriod
         limits.rejectOldSamples = true
         let sent: [PushSamples.Row] = [
-            .init(Self.now, String(repeating: "x", count: 300_000)), .init(.max, "x"), .init(1, "x"),
+            .init(Self.now, String(repeating: "x", count: 300_000)), .init(.max, "x"),
+            .init(1, "x"),
         ]
         #expect(try repaired(sent, limits: limits).verdict.refusedLines == 3)
         #expect(try repaired(sent).verdict.lines == 3)
@@ -156,7 +171,8 @@ import Testing
         }
         let arrival = Self.now + delay * Self.second
         let request = try LineRequest(
-            query: "app=a", contentEncoding: nil, limits: PushLimits(), options: options, now: arrival)
+            query: "app=a", contentEncoding: nil, limits: PushLimits(), options: options,
+            now: arrival)
         var push = try Array(lines.joined(separator: "\n").utf8).withUnsafeBytes {
             try request.decodeLines(body: $0, contentType: nil)
         }
@@ -169,7 +185,8 @@ import Testing
         throws
     {
         for delay: Int64 in [0, 1000, 3600] {
-            #expect(try ages([7200, 3600, 2], minutesEast: minutes, delay: delay) == [7200, 3600, 2])
+            #expect(
+                try ages([7200, 3600, 2], minutesEast: minutes, delay: delay) == [7200, 3600, 2])
         }
     }
 

@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test func `rejections of every stage are listed, without text of the body`() async throws {
-        let harness = try RouteHarness("server: {push_body_max: 1KiB}\nlimits: {max_line_size: 10B}")
+        let harness = try RouteHarness("server: {push_body_max: 1KiB}\nlimits: {max_line_size: 10B, repair_entries: false}")
         let agent = ["User-Agent": "agent/1"]
         #expect(await post(harness, "/loki/api/v1/push", Self.oldPush, agent).status == 400)
         #expect(await post(harness, "/loki/api/v1/push", #"{"streams":[{"values":[[1,"private"]]}]}"#, agent).text.contains("private"))
@@ -96,7 +96,7 @@ import Testing
         ]
         let lines = grants.map { name, grant in "  - {token: \(name), token_sha256: \(Self.sha256(name)), \(grant)}\n" }
         let path = folder.write("credentials.yaml", "credentials:\n" + lines.joined())
-        let harness = try RouteHarness("auth_enabled: true\nauth: {credentials_file: \(path)}")
+        let harness = try RouteHarness("auth_enabled: true\nauth: {credentials_file: \(path)}\nlimits: {reject_old_samples: true}")
         #expect(
             await post(harness, "/loki/api/v1/push", Self.oldPush, ["Authorization": "Bearer boss", "X-Scope-OrgID": "a"]).status == 400)
         #expect(await post(harness, "/loki/api/v1/push", Self.oldPush, ["X-Scope-OrgID": "b"]).status == 401)

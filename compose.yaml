@@ -12,8 +12,6 @@ services:
     image: sigyn
     restart: unless-stopped
     logging: *logging
-    # A new volume gets limits.join_lines: true. The variable SIGYN_LIMITS_JOIN_LINES overrides that.
-    command: [sh, /with-initial-settings, /var/lib/sigyn, sigyn, serve]
     environment:
       SIGYN_RETENTION_PERIOD: 30d
       SIGYN_RETENTION_SIZE_MAX: 20GiB
@@ -23,7 +21,6 @@ services:
       SIGYN_SERVER_OTLP_GRPC: "true"
     ports: ["127.0.0.1:3100:3100"]
     volumes:
-      - ./packaging/with-initial-settings:/with-initial-settings:ro
       - sigyn:/var/lib/sigyn
     stop_grace_period: 20s
 

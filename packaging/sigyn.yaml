@@ -3,6 +3,3 @@
 # Add settings at the end, in this form or as sections. The last value of a setting applies.
 
 storage.directory: /var/lib/sigyn
-
-# A stack trace that is pushed line by line becomes one entry.
-limits.join_lines: true

@@ -42,11 +42,6 @@ Parameters:
     Default: 30d
     AllowedPattern: '0|[1-9][0-9]*[hdwy]'
     Description: Older logs are deleted; 0 keeps them forever.
-  JoinLines:
-    Type: String
-    Default: "false"
-    AllowedPattern: 'true|false'
-    Description: Turns on limits.join_lines. Choose true for a new stack, as packaging/aws/deploy does; the default leaves an older stack unchanged.
   LogGroups:
     Type: String
     Default: ""

@@ -52,11 +52,6 @@ Parameters:
     Default: 30d
     AllowedPattern: '0|[1-9][0-9]*[hdwy]'
     Description: Older logs are deleted; 0 keeps them forever.
-  JoinLines:
-    Type: String
-    Default: "false"
-    AllowedPattern: 'true|false'
-    Description: Turns on limits.join_lines. Choose true for a new stack, as packaging/aws/deploy does; the default leaves an older stack unchanged.
   KmsKeyArn:
     Type: String
     Default: ""
@@ -150,8 +145,6 @@ Conditions:
   HasOverrides: !Not [!Equals [!Ref OverridesSecretArn, ""]]
   HasCredentials: !Not [!Equals [!Ref CredentialsSecretArn, ""]]
   CreatesBucket: !Equals [!Ref DataBucket, ""]
-  JoinsLines: !Equals [!Ref JoinLines, "true"]
-  KeepsForever: !Equals [!Ref RetentionPeriod, "0"]
   HasAlbLogs: !Not [!Equals [!Ref AlbLogBucket, ""]]
   HasCloudFrontLogs: !Not [!Equals [!Ref CloudFrontLogBucket, ""]]
   HasLogBuckets: !Or [!Not [!Equals [!Ref AlbLogBucket, ""]], !Not [!Equals [!Ref CloudFrontLogBucket, ""]]]
@@ -442,8 +435,6 @@ Resources:
             - {Name: SIGYN_STORAGE_DIRECTORY, Value: /var/lib/sigyn}
             - {Name: SIGYN_STORAGE_STORE, Value: !If [CreatesBucket, !Sub "s3://${Bucket}/sigyn", !Sub "s3://${DataBucket}/sigyn"]}
             - {Name: SIGYN_WAL_OBJECT_INTERVAL, Value: !Ref WalObjectInterval}
-            - {Name: SIGYN_LIMITS_REJECT_OLD_SAMPLES_MAX_AGE, Value: !If [KeepsForever, 3650d, !Ref RetentionPeriod]}
-            - !If [JoinsLines, {Name: SIGYN_LIMITS_JOIN_LINES, Value: "true"}, !Ref AWS::NoValue]
             - {Name: SIGYN_STORAGE_HEAD_MAX, Value: 32MiB}
             - {Name: SIGYN_STORAGE_HEAD_AGE_MAX, Value: 2m}
             - {Name: SIGYN_CATALOG_STORE, Value: !Sub "dynamodb://${Table}/sigyn"}

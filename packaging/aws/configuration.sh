@@ -160,9 +160,6 @@ build_configuration() {
     for key in RetentionPeriod LogGroups CloudWatchMetrics AlbLogBucket CloudFrontLogBucket; do
         get $key >"$work/new/parameters/$key"
     done
-    # An upgrade must leave the archive of an older stack as it is.
-    rm -f "$work/new/parameters/JoinLines"
-    [ "$(get JoinLines)" = false ] || touch "$work/new/parameters/JoinLines"
     put AppliedRetention "$(get RetentionPeriod)"
     case $action in
         rotate) prepare_rotation ;;

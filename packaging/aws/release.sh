@@ -25,9 +25,6 @@ choose_release() {
     elif [ -n "$package" ]; then
         echo "The stack keeps its programs: only \`deploy upgrade\` uses --package."
     fi
-    if is_given JoinLines && ! $has_new_release && ! has JoinLines previous; then
-        fail "the stack's release has no JoinLines: pass it to \`deploy upgrade\`"
-    fi
     if is_deployed && has CodeBucket previous && [ "$kind" = node ]; then
         [ "$(get CodeBucket)" = "$(get CodeBucket previous)" ] || $has_new_release ||
             fail "another CodeBucket needs \`deploy upgrade\`"

@@ -109,8 +109,6 @@ load_parameters() {
                 cp "$file" "$work/parameters"
             fi
         done
-    else
-        put JoinLines true
     fi
     for file in "$work"/given/* "$work"/files/*; do
         [ -e "$file" ] || continue

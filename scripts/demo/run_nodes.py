@@ -25,10 +25,8 @@ def main():
     host, port = a.listen.rsplit(":", 1)
     binary, config = os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "sigyn.cluster.yaml")
     rules = {} if a.demo == "0" else {"SIGYN_RULER_DIRECTORY": os.path.join(ROOT, "scripts", "demo", "rules")}
-    # The bucket is new at every start.
-    joins = os.environ.get("SIGYN_LIMITS_JOIN_LINES", "true")
     nodes = [cluster_node(a.binaries, config, Path(ROOT, ".work", "nodes"), "node-%d" % (i + 1), "nodes", SIGYN_CLUSTER_DEAD_AFTER="10s",
-                          SIGYN_S3_CACHE_SIZE="0", SIGYN_S3_REGION="us-east-1", SIGYN_LIMITS_JOIN_LINES=joins, **rules)
+                          SIGYN_S3_CACHE_SIZE="0", SIGYN_S3_REGION="us-east-1", **rules)
              for i in range(a.nodes)]
     demo = None
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))

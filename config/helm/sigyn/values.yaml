@@ -35,8 +35,6 @@ server:
     # server: {otlp_grpc: true}
     # Turns off the image's recommended rules. The web UI then offers a copy that you can edit.
     # ruler: {directory: ""}
-    # `helm install` turns this on, and `helm upgrade` keeps it as it was. With Argo CD or `helm template`, set it yourself.
-    # limits: {join_lines: true}
     retention:
       period: 30d
       # With segments on the volume, size_max defaults to 80% of volume.size.
@@ -104,7 +102,7 @@ logship:
       - source_labels: [__meta_kubernetes_pod_label_app, __meta_kubernetes_pod_label_app_kubernetes_io_name]
         regex: ";*([^;]+).*"
         target_label: app
-  # On the node, for read positions. Two releases on one node need different directories.
+  # On the node, for read positions and unsent lines. Two releases on one node need different directories.
   stateDirectory: /var/lib/logship
   resources:
     requests: {cpu: 50m, memory: 128Mi}

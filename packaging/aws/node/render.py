@@ -82,12 +82,10 @@ def stack_settings() -> dict[str, str]:
 
 
 def default_settings() -> dict[str, str]:
-    retention = parameter("RetentionPeriod")
     memory_mib = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") >> 20
     return {
         # The rest is for logship, the backup, the AWS CLI and the system.
         "memory.max": f"{int(memory_mib * 0.6)}MiB",
-        "limits.reject_old_samples_max_age": "3650d" if retention == "0" else retention,
         "ruler.sns_topic_arn": STACK["TOPIC"],
         # A closed stack is reached through the tunnel.
         "ruler.external_url": STACK["URL"] if STACK["DOMAIN"] else "http://localhost:3100",
@@ -115,8 +113,6 @@ def write_settings() -> None:
         file.set(key, value)
     for key, value in default_settings().items():
         file.set_default(key, value)
-    if (GIVEN / "parameters/JoinLines").exists():
-        file.set_default("limits.join_lines", True)
     (SERVER / "sigyn.yaml").write_text(file.text, "utf-8")
 
 

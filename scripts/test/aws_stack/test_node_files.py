@@ -61,18 +61,11 @@ class NodeFilesTest(ProcessTest):
         self.render({"chats": [{"name": "team", "form": "slack", "uri": "http://127.0.0.1:1/"}]})
         self.assertIn("uri", self.check(status=1))
 
-    def test_an_older_archive_joins_no_lines(self):
+    def test_the_stack_sets_no_limit_that_rejects_lines(self):
+        """A limit that is set replaces the intake's repair by a rejection."""
         self.render({})
-        self.assertIn("join_lines: false", self.check(status=0))
-
-    def test_the_parameter_joins_lines(self):
-        self.render({}, {"given/parameters/JoinLines": ""})
-        self.assertIn("join_lines: true", self.check(status=0))
-
-    def test_the_own_file_overrides_the_parameter(self):
-        own = {"given/files/sigyn.yaml": "limits: {join_lines: false}"}
-        self.render({}, {"given/parameters/JoinLines": ""} | own)
-        self.assertIn("join_lines: false", self.check(status=0))
+        settings = (self.directory / "sigyn/sigyn.yaml").read_text()
+        self.assertNotRegex(settings, "reject_old_samples|max_line_size|creation_grace_period")
 
     def test_only_aws_logs_are_taken_from_the_buckets(self):
         self.render({})

@@ -51,7 +51,7 @@ class StackTest(AccountTest):
         self.assertIn("Test push: passed", output)
         own = {"Authorization": "Bearer own"}
         settings = request(self.first.url, "GET", "/config", None, own).text
-        for setting in "max_query_series.*4321", "object_interval.*300ms", "reject_old_samples_max_age.*30d":
+        for setting in "max_query_series.*4321", "object_interval.*300ms":
             self.assertRegex(settings, setting)
         path = '/loki/api/v1/query_range?query={job="a"}&limit=2000'
         self.assert_response(request(self.first.url, "GET", path, None, own), 400, "1234")

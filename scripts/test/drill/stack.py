@@ -14,7 +14,6 @@ from manual.pages import ROOT
 from server_process import LOOPBACK, free_port
 
 PARAMETERS = {
-    "JoinLines": "",
     "RetentionPeriod": "30d",
     "AlbLogBucket": BUCKET,
     "LogGroups": "",

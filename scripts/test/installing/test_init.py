@@ -129,14 +129,6 @@ class SetupTests(InitTest):
         for name in login, "etc/logship/local-token", "var/backups/sigyn":
             self.assertEqual((self.directory / name).stat().st_mode & 0o027, 0, name)
 
-    def test_only_a_new_store_gets_joining(self):
-        self.config.write_text(re.sub(r"(?m)^.*join_lines.*\n", "", self.base))
-        self.init()
-        self.assertIn("join_lines: true", self.config.read_text())
-        self.config.write_text(re.sub(r"(?m)^.*join_lines.*\n", "", self.config.read_text()))
-        self.init()
-        self.assertNotIn("join_lines", self.config.read_text())
-
     def test_a_second_run_changes_nothing(self):
         self.start_agent(f"{{url: '{self.node.url}'}}")
         self.init()
@@ -313,11 +305,11 @@ class ExistingTests(InitTest):
         os.utime(self.node.data / "host-check", (created, created))
         self.assert_stays_unlimited()
 
-    def test_a_store_with_unflushed_history(self):
+    def test_a_new_store_keeps_its_unflushed_history(self):
         self.node.environment["SIGYN_LIMITS_REJECT_OLD_SAMPLES"] = "false"
         self.node.start()
         self.node.push_line("imported", age=60 * DAY, app="old").checked("the push")
-        self.assert_stays_unlimited()
+        self.assertIn("retention: no age limit, at most", self.init())
 
     def test_a_crashed_store_with_unflushed_history(self):
         self.node.environment["SIGYN_LIMITS_REJECT_OLD_SAMPLES"] = "false"

@@ -13,7 +13,6 @@ from pathlib import Path
 from client import Client, timestamp
 from fake_aws import FakeAWS
 from harness import ProcessTest
-from installing.joining import joins_lines
 from kubernetes.api_server import ADMIN, Cluster
 from kubernetes.kubelet import NODE, Kubelet, Pod
 from listener import Handler, Listener
@@ -227,46 +226,6 @@ class ChartTests(ProcessTest):
             container, = self.get("statefulset/sigyn")["spec"]["template"]["spec"]["containers"]
             self.assertEqual([port["containerPort"] for port in container["ports"]], [3100, *expected])
             self.assertEqual([port["port"] for port in self.get("service/sigyn")["spec"]["ports"]], [3100, *expected])
-
-    def joins_after(self, *values):
-        self.install(SINGLE_NODE, "auth: {enabled: false}", *values)
-        server = self.start("statefulset/sigyn", self.kubelet.port)
-        result = joins_lines(Client(self.url))
-        server.process.stop()
-        return result
-
-    def remove_claim(self):
-        """No controller removes its finalizer."""
-        self.shell("""for claim in $(kubectl -n sigyn get pvc -o name); do
-            kubectl -n sigyn patch $claim -p '{"metadata": {"finalizers": null}}'
-            kubectl -n sigyn delete $claim --ignore-not-found
-        done""")
-
-    def test_a_new_release_joins_lines_for_good(self):
-        self.remove_claim()
-        self.assertTrue(self.joins_after())
-        self.assertFalse(self.joins_after("server: {config: {limits: {join_lines: false}}}"))
-        self.assertTrue(self.joins_after("server: {overrideDefaults: {max_query_series: 9}}"))
-        self.shell("helm uninstall sigyn --namespace sigyn")
-        self.assertTrue(self.joins_after())
-
-    def test_a_new_cluster_joins_lines_for_good(self):
-        self.remove_claim()
-        for _ in "install", "upgrade":
-            self.install(CLUSTER)
-            self.assertIn("join_lines: true", self.get("configmap/sigyn")["data"]["sigyn.yaml"])
-
-    def test_an_older_release_joins_lines_only_if_asked(self):
-        self.remove_claim()
-        # The chart of 0.7.0 has no default for the setting.
-        self.shell(f"cp -r {CHART}/ older && sed -i 's/include \"sigyn.joinsLines\" [.]/print/' older/templates/*")
-        self.write("values.yaml", SINGLE_NODE)
-        self.shell(INSTALL.replace(CHART, "./older"))
-        self.assertFalse(self.joins_after())
-        self.assertTrue(self.joins_after("server: {config: {limits: {join_lines: true}}}"))
-        self.shell("helm uninstall sigyn --namespace sigyn")
-        self.assertFalse(self.joins_after())
-        self.assertNotIn("join_lines", self.render(SINGLE_NODE)["ConfigMap/sigyn"]["data"]["sigyn.yaml"])
 
     def test_an_ingress_and_a_service_type(self):
         self.install(SINGLE_NODE, "server: {serviceType: NodePort, ingress: {host: logs.example, tlsSecretName: logs}}")

@@ -11,19 +11,27 @@ import YAMLInput
 
 /// Limits a new store. For an existing one, it only raises limits (decision 0076).
 struct RetentionStep {
-    private static let defaultPeriod = "30d"
+    enum StoreState {
+        case new
+        /// It is new, but the default period would delete some of its lines.
+        case newWithOldLines
+        case existing
+    }
+
+    private static let defaultDays: Int64 = 30
 
     let setup: Setup
     /// A running server has just flushed its WAL.
     let isFlushed: Bool
 
-    func plan(_ draft: inout ConfigDraft, fittingBytes: Int, isNew: Bool) throws {
+    func plan(_ draft: inout ConfigDraft, fittingBytes: Int, store: StoreState) throws {
+        let isNew = store != .existing
         let old = draft.config.retention
         var period = setup.options.retention
         var size = setup.options.sizeMax
         if isNew && period == nil && !draft.isSet("retention.period") {
-            let answer = try setup.console.ask("Keep logs for", default: Self.defaultPeriod)
-            period = answer ?? Self.defaultPeriod
+            let suggested = store == .new ? "\(Self.defaultDays)d" : "0s"
+            period = try setup.console.ask("Keep logs for", default: suggested) ?? suggested
         }
         if isNew && size == nil && !draft.isSet("retention.size_max") {
             let fitting = SettingText.text(size: fittingBytes)
@@ -62,16 +70,16 @@ struct RetentionStep {
         new != 0 && (old == 0 || new < old)
     }
 
-    /// Whether the store does not exist, or has only what the package has collected since yesterday.
-    func isNewStore(_ draft: ConfigDraft, fittingBytes: Int) throws -> Bool {
+    /// A store is new if it does not exist, or the package has created it since yesterday.
+    func storeState(_ draft: ConfigDraft, fittingBytes: Int) throws -> StoreState {
         let config = draft.config
-        guard config.storage.store.isEmpty else { return false }
+        guard config.storage.store.isEmpty else { return .existing }
         let file = { (name: String) in HostFile(config.storage.directory + "/" + name) }
         if !["catalog.sqlite", "wal", "segments"].map(file).contains(where: \.exists) {
-            return true
+            return .new
         }
 
-        // With the last two, the WAL may hold old lines that the catalog does not show.
+        // With any of these, the operator has chosen what the store keeps.
         let choices = [
             "retention.period", "retention.size_max", "limits.max_stored_bytes",
             "limits.per_tenant_override_config", "limits.reject_old_samples",
@@ -79,16 +87,20 @@ struct RetentionStep {
         ]
         guard setup.installation.isPackaged, !choices.contains(where: draft.isSet),
             let marker = file(Server.firstStartMarker).status, file("catalog.sqlite").exists
-        else { return false }
+        else { return .existing }
         let yesterday = WallClock.system.now() - UTCDay.nanoseconds
-        guard Int64(marker.st_mtim.tv_sec) > yesterday / .nanosecondsPerSecond else { return false }
+        guard Int64(marker.st_mtim.tv_sec) > yesterday / .nanosecondsPerSecond else {
+            return .existing
+        }
 
         // The catalog does not show the age of unflushed lines.
-        guard try isFlushed || SystemDisk().list(file("wal").path).isEmpty else { return false }
+        guard try isFlushed || SystemDisk().list(file("wal").path).isEmpty else {
+            return .existing
+        }
         let catalog = try StoreAdmin(config).catalog()
-        let backlogStart = yesterday - config.limits.push.rejectOldSamplesMaxAge
         let storedBytes = catalog.segments.reduce(0) { $0 + $1.storedBytes }
-        return catalog.format == .current && storedBytes < fittingBytes / 2
-            && catalog.segments.allSatisfy { $0.firstTime >= backlogStart }
+        guard catalog.format == .current, storedBytes < fittingBytes / 2 else { return .existing }
+        let periodStart = WallClock.system.now() - Self.defaultDays * UTCDay.nanoseconds
+        return catalog.segments.allSatisfy { $0.firstTime >= periodStart } ? .new : .newWithOldLines
     }
 }

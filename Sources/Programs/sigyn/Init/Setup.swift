@@ -97,13 +97,10 @@ struct Setup {
         var first = original
         let retention = RetentionStep(setup: self, isFlushed: isFlushed)
         let fittingBytes = try withBackups.sizeThatFitsDisk()
-        let isNew = try user.acting {
-            try retention.isNewStore(original, fittingBytes: fittingBytes)
+        let store = try user.acting {
+            try retention.storeState(original, fittingBytes: fittingBytes)
         }
-        try retention.plan(&first, fittingBytes: fittingBytes, isNew: isNew)
-        if isNew && !first.isSet("limits.join_lines") {
-            try first.set(["limits.join_lines": "true"])
-        }
+        try retention.plan(&first, fittingBytes: fittingBytes, store: store)
         var final = first
         try final.set(["auth.required": "true"])
         if let location { try final.set(["backup.location": location]) }

@@ -18,21 +18,6 @@
 {{- end -}}
 {{- end -}}
 
-{{/*
-The default of limits.join_lines: "true" if the first installation was a chart that has it, and otherwise empty.
-The ConfigMap remembers it, and so does the claim, which outlasts a release.
-`helm template` finds not even an empty list. It cannot recognize an upgrade, so it must not turn the setting on.
-*/}}
-{{- define "sigyn.joinsLines" -}}
-{{- $name := include "sigyn.name" . -}}
-{{- $previous := lookup "v1" "ConfigMap" .Release.Namespace $name | default (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $name) -}}
-{{- if $previous -}}
-  {{- dig "metadata" "annotations" "sigyn/join-lines" "" $previous -}}
-{{- else if lookup "v1" "ConfigMap" .Release.Namespace "" -}}
-  true
-{{- end -}}
-{{- end -}}
-
 {{- define "sigyn.serverConfig" -}}
 {{- $server := .Values.server -}}
 {{- $config := dict "storage" (dict "directory" "/var/lib/sigyn") -}}
@@ -51,9 +36,6 @@ The ConfigMap remembers it, and so does the claim, which outlasts a release.
     {{- fail "server.overrides and server.overrideDefaults have no effect with limits.per_tenant_override_config: remove one" -}}
   {{- end -}}
   {{- $_ := set $config "limits" (dict "per_tenant_override_config" "/etc/sigyn/config/overrides.yaml") -}}
-{{- end -}}
-{{- if include "sigyn.joinsLines" . -}}
-  {{- $_ := merge $config (dict "limits" (dict "join_lines" true)) -}}
 {{- end -}}
 {{- if .Values.tls.secretName -}}
   {{- $_ := set $config "tls" (dict "certificate_file" "/etc/sigyn/tls/tls.crt" "key_file" "/etc/sigyn/tls/tls.key") -}}

@@ -4,7 +4,6 @@
 {{- $name := include "sigyn.name" . }}
 {{- $isCluster := include "sigyn.isCluster" . }}
 {{- $config := include "sigyn.serverConfig" . }}
-{{- $initial := empty (include "sigyn.joinsLines" .) | ternary dict (dict "sigyn/join-lines" "true") }}
 {{- $listeners := $server.config.server | default dict }}
 {{- $grpcPort := and $listeners.otlp_grpc ($listeners.otlp_grpc_port | default 4317 | int) }}
 {{- $replicas := kindIs "invalid" $server.replicas | ternary (empty $isCluster | ternary 1 3) $server.replicas | int }}
@@ -30,7 +29,7 @@ automountServiceAccountToken: false
 ---
 apiVersion: v1
 kind: ConfigMap
-metadata: {{- include "sigyn.metadata" (append $program $initial) | nindent 2 }}
+metadata: {{- include "sigyn.metadata" $program | nindent 2 }}
 data:
   sigyn.yaml: | {{- $config | nindent 4 }}
   {{- with .Values.auth.roles }}
@@ -71,7 +70,7 @@ spec:
 # Not a claim template, which an upgrade could not resize.
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata: {{- include "sigyn.metadata" (list . "sigyn" $keep $initial $server.volume.annotations) | nindent 2 }}
+metadata: {{- include "sigyn.metadata" (list . "sigyn" $keep $server.volume.annotations) | nindent 2 }}
 spec:
   accessModes: [ReadWriteOnce]
   {{- with $server.volume.storageClass }}

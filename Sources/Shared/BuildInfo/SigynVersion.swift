@@ -1,7 +1,7 @@
 /// The version of `sigyn`, `logq` and `logship`.
 public enum SigynVersion {
     /// `packaging/version` reads this line.
-    public static let number = "0.8.0"
+    public static let number = "0.9.0"
     /// The Loki release whose API is implemented; Grafana enables features by it.
     public static let loki = "3.6.0"
 

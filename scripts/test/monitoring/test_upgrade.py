@@ -137,6 +137,9 @@ class UpgradeTest(ProcessTest):
     def test_the_state_of_0_7_0(self) -> None:
         self.check_grouped_state("0.7.0")
 
+    def test_the_state_of_0_8_0(self) -> None:
+        self.check_grouped_state("0.8.0")
+
     def check_grouped_state(self, version: str) -> None:
         # Ten pods have their own incidents, the others share one, and the rule file has one.
         # The receiver with `group_by` has two more.

@@ -12,21 +12,13 @@ from listener import Receiver
 from server_process import LOOPBACK, ROOT
 from sharing.accounts import AccountTest, add_token
 from upgrades import rules
+from upgrades.checksummed import crc32c
 
 UPGRADE = SIGYN + "recommended_rules/upgrade"
 SHIPPED = [f"{ROOT}/config/rules/{name}.yaml" for name in rules.NAMESPACES]
 NOTICE = "those of an earlier release"
 JOURNAL = "catalog/journal/"
 OWN_RULE = {"alert": "Mine", "search": "declined", "above": "3"}
-
-
-def crc32c(content):
-    crc = 0xFFFFFFFF
-    for byte in content:
-        crc ^= byte
-        for _ in range(8):
-            crc = (crc >> 1) ^ (0x82F63B78 if crc & 1 else 0)
-    return crc ^ 0xFFFFFFFF
 
 
 def offer(client):

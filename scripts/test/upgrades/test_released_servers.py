@@ -19,10 +19,10 @@ from accidents.objects import Directory, Objects, Prefix
 from client import DAY, HOUR, MINUTE, SECOND, Client
 from listener import Receiver
 from server_process import until
-from upgrades import production
+from upgrades import production, services
 from upgrades.test_released_stores import ARCHIVES, TODAY, pack, unpack
 
-RELEASES = ("0.7.0",)
+RELEASES = ("0.7.0", "0.8.0")
 FIXTURES = {"production-node": Layout.LOCAL, "production-cluster": Layout.DYNAMODB}
 BACKUPS = 3
 # A line is pushed before each backup, and the last one is in none.
@@ -108,6 +108,7 @@ def write(server: Server, archive: Path) -> None:
     server.set_clock(0)
     server.node.start()
     server.facts |= production.write_accounts(server.node)
+    server.facts |= services.write(server.node, server.facts, server.receiver, server.now)
     server.facts |= production.write_alerts(server.admin, server.receiver, server.now)
     for day in range(BACKUPS):
         server.push(LINES[day])
@@ -119,12 +120,13 @@ def write(server: Server, archive: Path) -> None:
         server.start_and_back_up()
     server.push(LINES[-1])
     server.node.stop()
-    assert len(server.backup_names()) == BACKUPS and len(server.receiver.received) == 2
+    assert len(server.backup_names()) == BACKUPS and len(server.receiver.received) == 3
     directory = server.deployment.directory
     (directory / "facts.json").write_text(json.dumps(server.facts, indent=1))
     server.deployment.save_remote_state(directory)
     is_cluster = server.deployment.layout.is_cluster
     members = ["bucket/", "tables.json"] if is_cluster else ["node1/", "backups/"]
+    assert list(directory.glob("**/error-index/outcomes.*")), "the store lacks an outcome summary"
     pack(directory, [*members, "facts.json"], archive)
 
 
@@ -143,6 +145,8 @@ def check_state(server: Server, is_restored: bool) -> None:
     production.check_accounts(server.node, server.facts, has_sessions=not is_restored)
     production.check_settings(server.admin, server.facts)
     production.check_notifications(server.admin, server.receiver, server.facts, server.now)
+    if "services" in server.facts:
+        services.check(server.node, server.facts, server.receiver, server.now)
 
 
 @pytest.mark.core

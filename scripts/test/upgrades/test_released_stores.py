@@ -1,6 +1,6 @@
 """Opens stores that a released program has written, and checks that nothing in them is lost.
 
-To write those of a release:  SIGYN_BINARIES=ITS_PROGRAMS RELEASE=0.8.0 pytest -m write_fixtures
+To write those of a release:  SIGYN_BINARIES=ITS_PROGRAMS RELEASE=0.9.0 pytest -m write_fixtures
 
 A directory is named after its release. An archive holds `node1/` (a data directory), `bucket/`, `tables.json` or `backup/`.
 Each data directory is also checked after `sigyn move` has made it a cluster.
@@ -27,11 +27,11 @@ from accidents.workload import DELETE, RULES, Erasure, Workload
 from fake_aws import item_key
 from node import work_directory
 from server_process import ROOT
-from upgrades import errors, logship, redactions, retention, sharing, state
+from upgrades import checksummed, errors, logship, redactions, retention, sharing, state
 from upgrades.streams import Caller
 
 ARCHIVES = Path(ROOT, "Tests/Programs/EndToEndTests/Fixtures")
-RELEASES = ("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0")
+RELEASES = ("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0")
 FIXTURES = {
     "data-directory": Layout.LOCAL, "single-node-bucket": Layout.BUCKET, "catalog-in-bucket": Layout.S3,
     "catalog-in-table": Layout.DYNAMODB, "backup": Layout.LOCAL,
@@ -46,6 +46,8 @@ SETTINGS = {"deletes.cancel_period": "36500d", "s3.cache_size": 0}
 # This release has none of what state.py and logship.py write.
 EARLY_RELEASE = "0.2.0"
 LOGSHIP = "logship"
+# A backup names the machine that has written it, and an archive must not.
+BACKUP_WRITER = {"machine": "fixture/0", "directory": "/fixture/node1"}
 
 
 class Job(NamedTuple):
@@ -168,6 +170,8 @@ def pack(directory: Path, members: list[str], archive: Path) -> None:
             info = tarfile.TarInfo(str(path.relative_to(directory)) + "/" * path.is_dir())
             if info.name.startswith(tuple(members)):
                 data = b"" if path.is_dir() else path.read_bytes()
+                if path.name in ("manifest.json", "writer.json"):
+                    data = checksummed.edited(data, BACKUP_WRITER)
                 info.type, info.mode, info.size = (tarfile.DIRTYPE, 0o755, 0) if path.is_dir() else (tarfile.REGTYPE, 0o644, len(data))
                 tar.addfile(info, io.BytesIO(data))
     if bytes(directory) in content.getvalue():

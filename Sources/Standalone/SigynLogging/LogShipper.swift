@@ -47,6 +47,13 @@ public final class LogShipper: Service, Sendable {
     }
 
     func take(_ line: String, _ metadata: Logger.Metadata) {
+        var (line, metadata) = (line, metadata)
+        // A longer line would displace most of the queue, or not fit into it.
+        let lineBytesMax = max(configuration.queueBytes / 4, 1 << 20)
+        if line.utf8.count > lineBytesMax {
+            line = String(decoding: line.utf8.prefix(lineBytesMax), as: UTF8.self)
+            metadata["truncated"] = "true"
+        }
         let (labels, rest) = split(metadata)
         let record = LogRecord(time: environment.now(), line: line, labels: labels, metadata: rest)
         let isFull = state.withLock { state in

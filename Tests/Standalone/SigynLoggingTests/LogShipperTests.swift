@@ -85,6 +85,20 @@ import Testing
         #expect(shipper.counts == LogShipper.Counts(failed: 1))
     }
 
+    @Test func `a line that exceeds the queue is cut and marked`() async throws {
+        let transport = ScriptedTransport()
+        var configuration = configuration()
+        configuration.queueBytes = 2 << 20
+        let shipper = LogShipper(
+            configuration, transport: transport, environment: Stage().environment)
+        shipper.take(String(repeating: "x", count: 3 << 20), [:])
+        try await running(shipper) { await transport.wait(for: 1) }
+        let body = try #require(transport.bodies.first)
+        #expect(body.utf8.count / 1024 == 1024)
+        #expect(String(body.suffix(100)).contains(#"x",{"truncated":"true"}"#))
+        #expect(shipper.counts == LogShipper.Counts(sent: 1))
+    }
+
     @Test func `a shutdown sends what is queued`() async throws {
         let transport = ScriptedTransport()
         let shipper = LogShipper(configuration(), transport: transport, environment: Stage().environment)

@@ -96,7 +96,7 @@ logship:
   config: {}
   target: {}
   source:
-    # Timestamps, levels, stack traces and trace IDs of application logs.
+    # Detects timestamps, levels, stack traces and trace IDs before any stages, instead of after them.
     detect: true
     relabel_configs:
       - source_labels: [__meta_kubernetes_pod_label_app, __meta_kubernetes_pod_label_app_kubernetes_io_name]

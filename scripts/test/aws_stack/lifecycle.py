@@ -285,7 +285,10 @@ class CommandTest(AccountTest):
         self.assertEqual((moved["VpcId"], moved["ClientCidr"]), (vpc, "10.0.0.0/16"))
         self.assertEqual(moved["PackagePrefix"], first["PackagePrefix"])
 
+        # Stacks of 0.8.0 have this parameter, and the template does not.
+        self.stack.parameters["JoinLines"] = "true"
         downgraded = deploy("upgrade --downgrade ClientCidr=10.0.1.0/24")
+        self.assertNotIn("JoinLines", downgraded)
         self.assertEqual((downgraded["Release"], downgraded["ImageId"]), (older, image))
         self.assertIn("pass it again", self.deploy(f"SubnetId={first['SubnetId']}", status=1))
 

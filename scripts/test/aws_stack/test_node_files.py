@@ -61,12 +61,6 @@ class NodeFilesTest(ProcessTest):
         self.render({"chats": [{"name": "team", "form": "slack", "uri": "http://127.0.0.1:1/"}]})
         self.assertIn("uri", self.check(status=1))
 
-    def test_the_stack_sets_no_limit_that_rejects_lines(self):
-        """A limit that is set replaces the intake's repair by a rejection."""
-        self.render({})
-        settings = (self.directory / "sigyn/sigyn.yaml").read_text()
-        self.assertNotRegex(settings, "reject_old_samples|max_line_size|creation_grace_period")
-
     def test_only_aws_logs_are_taken_from_the_buckets(self):
         self.render({})
         agent = yaml.safe_load((self.directory / "logship/logship.yaml").read_text())

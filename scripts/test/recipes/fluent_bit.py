@@ -11,7 +11,7 @@ from typing import Any
 from drill.log_driver import PART_BYTES, LogRecord, log_records
 from drill.log_router import TASK_KEYS, FluentBit, StandIn, guide_outputs
 from harness import ProcessTest
-from manual.pages import ROOT, block
+from manual.pages import block
 from proxy import HTTPProxy, Reply, Request
 from recipes.delivery import TOKEN, DeliveryTest
 
@@ -98,13 +98,18 @@ class FluentBitTests(DeliveryTest):
         self.assertNotIn("cannot increase buffer", (self.directory / "fluent-bit.log").read_text())
 
     def test_equal_lines_of_one_second(self) -> None:
-        page = (ROOT / "docs" / AGENTS).read_text()
-        for_input, for_output = re.findall("`([^`]*)` to the (?:input|output)", page)
-        inputs = f"      parser: seconds\n      {for_input}\n  outputs:"
-        config = block(AGENTS, "yaml").replace("  outputs:", inputs)
-        self.start_tail(f"{PARSER}{config}      {for_output}\n")
+        config = block(AGENTS, "yaml").replace("  outputs:", "      parser: seconds\n  outputs:")
+        self.start_tail(PARSER + config)
         self.append([time.strftime("%FT%T paid", time.gmtime())] * 5)
         self.until(lambda: self.server.lines(self.selector), equals=["paid"] * 5)
+
+    def test_a_long_line_is_cut(self) -> None:
+        self.start_tail(block(AGENTS, "yaml"))
+        self.append(["long " + "x" * 3_000_000, "next"])
+        self.until(
+            lambda: [line[:4] for line in self.server.lines(self.selector)],
+            equals=["long", "next"],
+        )
 
     def start_firelens(self) -> Callable[[list[str]], None]:
         """Returns a function that writes lines to the container's stdout."""
@@ -120,25 +125,14 @@ class FluentBitTests(DeliveryTest):
 
     def test_firelens(self) -> None:
         send = self.start_firelens()
-        send(SAMPLES)
-        parts = [record.text.decode() for record in records_of(SAMPLES)]
-        self.expect_count(len(parts))
-        of_task = f'{self.selector} | task="{TASK_KEYS["ecs_task_arn"]}"'
-        self.assertCountEqual(self.server.lines(of_task), parts)
-        self.assertNotRegex((self.directory / "fluent-bit.log").read_text(), r"\[( warn|error)\]")
-        self.check_retries(send, len(parts))
-
-    def test_firelens_with_joined_lines(self) -> None:
-        self.server.stop()
-        self.server.environment["SIGYN_LIMITS_JOIN_LINES"] = "true"
-        self.server.start()
-        send = self.start_firelens()
         # The lines must be in one push, so they are sent just after one.
         send(["started"])
         self.expect_count(1)
         send([*SAMPLES, *TRACE])
         entries = ["started", *SAMPLES, "\n".join(TRACE)]
-        self.until(lambda: self.server.lines(self.selector), equals=entries)
+        of_task = f'{self.selector} | task="{TASK_KEYS["ecs_task_arn"]}"'
+        self.until(lambda: self.server.lines(of_task), equals=entries)
+        self.assertNotRegex((self.directory / "fluent-bit.log").read_text(), r"\[( warn|error)\]")
         self.check_retries(send, len(entries))
 
 

@@ -97,3 +97,10 @@ class DjangoTests(DeliveryTest):
 
         self.check_delivery(order_through_syslog, *TRACE)
         self.assertEqual(self.server.lines(self.selector + ' |= "web[1234]"'), [])
+
+        self.shell(self.local("mkdir /var/log/nginx"))
+        now = time.strftime("%d/%b/%Y:%T +0000", time.gmtime())
+        access = f'10.0.0.7 - - [{now}] "GET /pay HTTP/1.1" 502 12 "-" "curl" "-"'
+        self.write("var/log/nginx/access.log", access + "\n")
+        failed = '{service_name="shop-nginx"} | outcomes | outcome="failed"'
+        self.until(lambda: self.server.lines(failed), equals=[access])

@@ -139,6 +139,16 @@ def opentelemetry(sender):
 
 
 @test
+def opentelemetry_in_python(sender):
+    """the code for Python's SDK delivers"""
+    programs = installed("setup/venv", ".venv-recipes", "requirements-recipes.txt")
+    sender.copy("OpenTelemetry")
+    code = sender.page.locator(".copyable pre").first.inner_text()
+    (sender.directory / "shop.py").write_text(f"{code}\nlogging.info({LINE!r})")
+    sender.run(f"{programs}/python3 shop.py")
+
+
+@test
 def linux_host(sender):
     """the commands point the packaged configuration, with one test file as its source, here"""
     script = sender.copy("Linux host")
@@ -169,7 +179,8 @@ def collector(sender):
     """the Collector's configuration defines and enables the components that it refers to"""
     config = yaml.safe_load(sender.copy("OTel Collector"))
     pipeline, extensions = config["service"]["pipelines"]["logs"], config["service"]["extensions"]
-    (receiver,) = (config["receivers"][name] for name in pipeline["receivers"])
+    receiver = config["receivers"]["file_log"]
+    assert pipeline["receivers"] == list(config["receivers"])
     (exporter,) = (config["exporters"][name] for name in pipeline["exporters"])
     assert extensions == list(config["extensions"])
     assert receiver["storage"] in extensions

@@ -1,5 +1,7 @@
 // Configurations for agents other than logship. So that the server can join stack traces, each
 // names the file of a line, keeps its indentation, and adds nothing that differs from line to line.
+// Each retries until the server is back, and passes on more of a long line than the server keeps,
+// so that the server marks and counts the cut.
 import { headerMap, lines, lokiAddress, quoted } from "./target.js";
 
 /**
@@ -16,19 +18,23 @@ const agent = (title, label, anchor, text) => ({
     note: "A complete configuration. If the agent already runs, add these parts to its own.",
 });
 
-/** @type {Text} */
+/** @type {Text} Without `skip_long_lines`, the rest of a truncated line can stop its file. */
 function fluentBit(target) {
     const { token, tenant, service, files } = target;
     const { host, port, path, hasTLS } = lokiAddress(target);
     return lines(
-        `pipeline:
+        `# For Fluent Bit 4.2 or later.
+service:
+  scheduler.cap: 30
+pipeline:
   inputs:
     - name: tail
       path: ${quoted(files)}
       path_key: filename
       db: fluent-bit-${service}.db
       read_from_head: true
-      buffer_max_size: 256k
+      buffer_max_size: 1m
+      truncate_long_lines: on
       skip_long_lines: on
   outputs:
     - name: loki
@@ -46,7 +52,11 @@ function fluentBit(target) {
     );
 }
 
-/** @type {Text} Vector 0.57 rejects a template without a literal prefix. */
+/**
+ * Vector discards a line above `max_line_bytes`, and has no limit on retries by default.
+ * Version 0.57 rejects a template without a literal prefix.
+ * @type {Text}
+ */
 const vector = ({ url, token, tenant, service, files }) =>
     lines(
         `data_dir: .
@@ -54,7 +64,7 @@ sources:
   files:
     type: file
     include: [${quoted(files)}]
-    max_line_bytes: 262144
+    max_line_bytes: 16777216
 sinks:
   sigyn:
     type: loki
@@ -81,7 +91,9 @@ loki.source.file "files" {
 
 loki.write "sigyn" {
   endpoint {
-    url = ${quoted(`${url}/loki/api/v1/push`)}`,
+    url = ${quoted(`${url}/loki/api/v1/push`)}
+    max_backoff_retries = 0 // no limit
+    max_backoff_period = "30s"`,
         token && `    bearer_token = ${quoted(token)}`,
         tenant && `    tenant_id = ${quoted(tenant)}`,
         "  }\n}",
@@ -98,6 +110,8 @@ receivers:
     include_file_path: true
     preserve_leading_whitespaces: true
     resource: {service.name: ${quoted(target.service)}}
+  otlp:
+    protocols: {http: {endpoint: "127.0.0.1:4318"}}
 exporters:
   otlp_http:
     endpoint: ${quoted(`${target.url}/otlp`)}
@@ -107,7 +121,7 @@ exporters:
 service:
   extensions: [file_storage]
   pipelines:
-    logs: {receivers: [file_log], exporters: [otlp_http]}`;
+    logs: {receivers: [file_log, otlp], exporters: [otlp_http]}`;
 
 /** @type {Record<string, Snippet>} */
 export const agents = {

@@ -63,8 +63,11 @@ sources:
   - type: file
     paths: [/var/log/web.stdout.log]
     format: syslog
-    detect: true
     labels: {service: ${quoted(service)}}
+  - type: file
+    name: nginx
+    paths: [/var/log/nginx/access.log]
+    labels: {service: ${quoted(`${service}-nginx`)}}
 END
 
 mkdir -p /etc/systemd/system/logship.service.d
@@ -103,7 +106,7 @@ export const beanstalk = {
     title: "Beanstalk",
     note:
         "For Elastic Beanstalk on Amazon Linux 2023. At each deployment, a platform hook installs " +
-        "logship, which sends the application's output.",
+        "logship, which sends the application's output and nginx's access log.",
     manual: "how-to/send-logs:elastic-beanstalk",
     isRemote: true,
     asks: () => ["service", "region", "beanstalkRole", "tarball", "url", "token"],

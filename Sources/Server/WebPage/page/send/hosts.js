@@ -42,13 +42,11 @@ const runAgent = (target, name, source) =>
     lines(
         `(umask 077; cat > logship-${name}.yaml) <<'END'`,
         `state_dir: logship-${name}-state`,
-        "service_names: programs",
         "targets:",
         `  - ${targetSettings(target).join("\n    ")}`,
         `labels: {host: "\${HOSTNAME}"}`,
         "sources:",
         source,
-        "    detect: true",
         "END",
         `HOSTNAME=$(uname -n) logship run --config logship-${name}.yaml`,
     );
@@ -57,6 +55,7 @@ const runAgent = (target, name, source) =>
 const curl = (target) =>
     lines(
         "echo 'hello, Sigyn' | curl -gsS --fail-with-body --data-binary @- \\",
+        "  --retry 120 --retry-delay 5 --retry-connrefused \\",
         headers(target).map((pair) => `  -H ${shellWord(pair.join(": "))} \\`),
         `  ${shellWord(pushURL(target))}`,
     );
@@ -77,7 +76,9 @@ const docker = (target) =>
 export const hosts = {
     curl: {
         title: "curl",
-        note: "The quickest test. Pipe any output into this command: each line becomes an entry.",
+        note:
+            "The quickest test. Pipe any output into this command: each line becomes an entry. " +
+            "If the server is down, curl retries for ten minutes.",
         manual: "reference/http-api:post-sigynapiv1push",
         asks: () => ["service", "url", "token"],
         blocks: (target) => [{ label: "Run in a shell", text: curl(target) }],

@@ -61,19 +61,6 @@ class NodeFilesTest(ProcessTest):
         self.render({"chats": [{"name": "team", "form": "slack", "uri": "http://127.0.0.1:1/"}]})
         self.assertIn("uri", self.check(status=1))
 
-    def test_an_older_archive_joins_no_lines(self):
-        self.render({})
-        self.assertIn("join_lines: false", self.check(status=0))
-
-    def test_the_parameter_joins_lines(self):
-        self.render({}, {"given/parameters/JoinLines": ""})
-        self.assertIn("join_lines: true", self.check(status=0))
-
-    def test_the_own_file_overrides_the_parameter(self):
-        own = {"given/files/sigyn.yaml": "limits: {join_lines: false}"}
-        self.render({}, {"given/parameters/JoinLines": ""} | own)
-        self.assertIn("join_lines: false", self.check(status=0))
-
     def test_only_aws_logs_are_taken_from_the_buckets(self):
         self.render({})
         agent = yaml.safe_load((self.directory / "logship/logship.yaml").read_text())

@@ -7,7 +7,7 @@ extension ImportCopy {
         public var source = 0
         public var target = 0
         public var read = 0
-        /// Entries that the source has several times, as after a retry that reached another shard.
+        /// Entries that the source has several times, as after a retry that reached another shard, or that the target has joined.
         public var duplicates = 0
         public var problems: [String] = []
     }

@@ -12,6 +12,10 @@ public struct ImportTarget {
     public private(set) var isReadable = true
     private var batch = 5000
     public private(set) var pushedLines = 0
+    /// The rows of the latest comparison that the target has as further lines of its entries.
+    private var joinedLines = 0
+    /// Whether the target has had any rows in the time of the source's.
+    private var hasFoundRows = false
     private let rate = Rate()
 
     private final class Rate {
@@ -32,12 +36,14 @@ public struct ImportTarget {
     var bytesPerSecond: Double { rate.bytesPerSecond }
 
     /// - Parameter rows: ascending, with all rows of each of their timestamps.
-    /// - Returns: how many different entries they are, and those that the target has rejected.
+    /// - Returns: how many different entries they are in the target, and those that the target has rejected.
     mutating func store(_ rows: [LogRow]) throws(CommandFailure) -> (distinct: Int, skips: [Skip]) {
         var seen = Set<LogRow>()
         var skips: [Skip] = []
         let distinct = rows.map(ImportedRow.pushed).filter { seen.insert($0).inserted }
+        joinedLines = 0
         var missing = try self.missing(distinct)[...]
+        let entryCount = distinct.count - joinedLines
         while !missing.isEmpty {
             var bytes = 0
             let count = missing.prefix { row in
@@ -47,19 +53,19 @@ public struct ImportTarget {
             skips += try push(Array(missing.prefix(count)))
             missing = missing.dropFirst(count)
         }
-        return (distinct.count, skips)
+        return (entryCount, skips)
     }
 
     private mutating func missing(_ rows: [LogRow]) throws(CommandFailure) -> [LogRow] {
         guard isReadable, let first = rows.first, let last = rows.last else { return rows }
         var matching = RowMatching(rows)
         do throws(LokiClientError) {
-            for selector in Self.selectors(for: Set(rows.map(\.labels))) {
-                let range = TimeRange(start: first.entry.time, end: last.entry.time + 1)
-                var download = LogDownload(client, query: selector, range: range, limit: nil, batch: batch, direction: .forward)
-                while let page = try download.next() {
-                    for row in page { matching.add(stored: ImportedRow.pushed(row)) }
-                }
+            let selectors = Self.selectors(for: Set(rows.map(\.labels)))
+            for selector in selectors { try add(selector, in: TimeRange(start: first.entry.time, end: last.entry.time + 1), to: &matching) }
+            // The first rows may be the end of a joined entry.
+            if hasFoundRows && !matching.missing.isEmpty {
+                let before = TimeRange(start: max(0, first.entry.time - JoinedRows.lookBack), end: first.entry.time)
+                for selector in selectors where !before.isEmpty { try add(selector + #" |= "\n""#, in: before, to: &matching) }
             }
         } catch {
             if let lower = ImportSource.limit(below: batch, after: error) {
@@ -75,7 +81,16 @@ public struct ImportTarget {
             isReadable = false
             return rows
         }
+        joinedLines = matching.joined.savedEntries
         return matching.missing
+    }
+
+    private mutating func add(_ query: String, in range: TimeRange, to matching: inout RowMatching) throws(LokiClientError) {
+        var download = LogDownload(client, query: query, range: range, limit: nil, batch: batch, direction: .forward)
+        while let page = try download.next() {
+            hasFoundRows = hasFoundRows || !page.isEmpty
+            for row in page { matching.add(stored: ImportedRow.pushed(row)) }
+        }
     }
 
     /// Selectors that together match these streams, and few others.

@@ -35,12 +35,14 @@ struct RowMatching {
     private var isStored: [Entry: Bool]
     /// Stored entries without an equal, each with the rows that it may stand for.
     private var similar: [Entry: [Int]] = [:]
+    private(set) var joined: JoinedRows
     private lazy var byContent = Dictionary(grouping: entries.indices) { Content(entries[$0]) }
 
     /// - Parameter rows: ascending; all that the source has in their time range.
     init(_ rows: [LogRow]) {
         (self.rows, entries) = (rows, rows.map(Entry.init))
         times = Set(entries.map(\.time))
+        joined = JoinedRows(rows)
         isStored = Dictionary(entries.map { ($0, false) }) { first, _ in first }
     }
 
@@ -50,6 +52,7 @@ struct RowMatching {
             isStored[entry] = true
             return
         }
+        joined.add(stored: row)
         // Loki leaves the timestamp of the first line as it is.
         guard times.contains(entry.time) else { return }
         let (sameContent, metadata) = (byContent[Content(entry)] ?? [], Self.comparable(entry.metadata))
@@ -78,7 +81,7 @@ struct RowMatching {
     }
 
     var missing: [LogRow] {
-        var isMissing = entries.map { isStored[$0] == false }
+        var isMissing = entries.indices.map { isStored[entries[$0]] == false && !joined.found.contains($0) }
         for (_, candidates) in similar.sorted(by: { $0.key.time < $1.key.time }) {
             if let index = candidates.first(where: { isMissing[$0] }) { isMissing[index] = false }
         }

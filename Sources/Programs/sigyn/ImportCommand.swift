@@ -127,7 +127,7 @@ struct ImportCommand: ParsableCommand {
     private static func summary(_ counts: ImportCopy.Comparison) -> String {
         let surplus = counts.target - counts.source + counts.duplicates
         return "the source has \(counts.source) lines in the range, and the target \(counts.target)"
-            + (counts.duplicates > 0 ? "; \(counts.duplicates) were duplicates in the source" : "")
+            + (counts.duplicates > 0 ? "; \(counts.duplicates) were duplicates in the source, or are joined in the target" : "")
             + (surplus > 0 ? "; \(surplus) of the target's are not in the source" : "")
     }
 

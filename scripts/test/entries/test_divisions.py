@@ -170,6 +170,13 @@ class DivisionTest(ProcessTest):
             node.push(batch).checked("the push")
         self.assertEqual(node.lines('{service_name="shop"}'), ["\n".join(FAILURE)])
 
+    def test_a_stream_with_surplus_labels_is_continued_too(self):
+        node = self.serve()
+        surplus = {f"label_{number}": "x" for number in range(20)}
+        for at, labels, line in self.entries(PANIC):
+            node.push([(at, labels | surplus, line)]).checked("the push")
+        self.assertEqual(node.lines('{service_name="shop"}'), ["\n".join(PANIC)])
+
     def test_a_card_number_that_two_pushes_divide_is_masked(self):
         rule = {"name": "cards", "action": "redact", "presets": ["card_number"]}
         overrides = self.write("overrides.yaml", {"defaults": {"ingest_rules": [rule]}})

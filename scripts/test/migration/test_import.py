@@ -69,6 +69,15 @@ class ImportTest(ProcessTest):
         wanted = normalized(wanted)
         self.assertEqual({"missing": list(wanted - stored)[:3], "unexpected": list(stored - wanted)[:3]}, {"missing": [], "unexpected": []})
 
+    def test_a_trace_that_the_target_has_joined_is_not_copied_again(self):
+        loki, server, start = self.loki(), self.serve(), time.time_ns() - DAY // 24
+        trace = ["ERROR cannot pay", "Traceback (most recent call last):", '  File "/app/views.py", line 9, in pay', "KeyError: 'coupon'"]
+        entries = [(start + 1000 * number, {"app": "shop"}, line, {}) for number, line in enumerate(trace * 5)]
+        loki.push(entries)
+        server.push(entries[4:]).checked("the push")
+        self.run_program("sigyn", "import", "--from", loki.url, "--to", server.url, "--since", "1d", "--batch", "7", status=0)
+        self.assertEqual(server.lines('{app="shop"}', since="1d"), trace + ["\n".join(trace)] * 4)
+
     def test_kills_and_dual_writes(self):
         first = int(os.environ.get("SEED", "1"))
         for seed in range(first, first + int(os.environ.get("ROUNDS", "1"))):

@@ -100,7 +100,7 @@ final class PushIntake: Sendable {
         hook = IngestHook(context)
         let neighbours = StoredNeighbours(store: store, memory: context.scheduler.pools.pushes, clock: clock, log: context.log)
         let isStoreEmpty = store.cluster.segments.isEmpty && store.metrics.headEntries == 0
-        joining = LineJoining(neighbours: neighbours, traceTimes: TraceTimes(isStoreEmpty: isStoreEmpty, clock: clock))
+        joining = LineJoining(neighbours: neighbours, traceTimes: TraceTimes(isStoreEmpty: isStoreEmpty, clock: clock), repairs: repairs)
         repetitions = RepeatedEntries(neighbours: neighbours)
         unbatched = config.keepsLog ? nil : UnbatchedClients(objectInterval: config.wal.objectInterval, log: context.log)
         attempts = PushAttempts(store.failures)

@@ -22,6 +22,7 @@ struct LineJoining: Sendable {
 
     let neighbours: StoredNeighbours
     let traceTimes: TraceTimes
+    let repairs: IntakeRepairs
 
     /// - Returns: what the tenant's masks did to the lines before they were joined.
     /// - Throws: if the push's budget is exhausted.
@@ -38,11 +39,13 @@ struct LineJoining: Sendable {
         options.continuesEntries = wish == "true"
         // Without metadata, a stored entry does not say which lines it has.
         if joiner.addsMetadata,
-            let mixed = try await addNeighbours(to: push.entries, alone, options, origin.tenant, identity, limits)
+            let (mixed, stored) = try await addNeighbours(to: push.entries, alone, options, origin.tenant, identity, limits)
         {
             let (outcome, effects) = try Self.join(
                 mixed.entries, unfinishedRows: mixed.unfinishedRows, with: joiner, limits)
-            let completion = mixed.completion(of: outcome.joined, reference: StoredNeighbours.reference)
+            let completion = mixed.completion(of: outcome.joined) { stream, row in
+                StoredNeighbours.reference(ofRow: row, in: stored[stream, default: EntryColumns()])
+            }
             push.entries = completion.entries
             push.items?.joinRows(completion.rows, count: completion.entries.count)
             return effects
@@ -78,37 +81,41 @@ struct LineJoining: Sendable {
         return (outcome, effects)
     }
 
-    /// Returns nil if no stored row concerns the push.
+    /// Also returns the rows of each stream as they are stored; nil if none concerns the push.
     private func addNeighbours(
         to entries: PushedEntries, _ alone: PushJoiner.Outcome, _ options: PushNeighbours.Options,
         _ tenant: String, _ identity: Identity, _ limits: TenantLimits
-    ) async throws(APIError) -> PushNeighbours? {
+    ) async throws(APIError) -> (PushNeighbours, [Int: EntryColumns])? {
         let open = options.continuesEntries ? Set(entries.streams.indices) : alone.openStreams
-        var streams = traceTimes.streamsNearTraces(in: entries, open: open, tenant: tenant)
-        if streams.isEmpty { return nil }
+        let near = traceTimes.streamsNearTraces(in: entries, open: open, tenant: tenant)
+        if near.isEmpty { return nil }
         var masked = entries
         if limits.ingestRules.redacts {
             let rows = [Bool](repeating: true, count: entries.count)
             _ = try limits.ingestRules.mask(&masked, rows: rows, validator: limits.validator)
         }
-        let labels = masked.streams.map { limits.validator.withServiceName($0.labels) ?? $0.labels }
-        // The response must tell nothing about a stream that the sender may not write.
+        let context = repairs.context(tenant: tenant, identity: identity, limits: limits)
         let policy = identity.streams(of: tenant)
-        streams = streams.filter { policy.allowsWriting(labels[$0], beside: []) }
+        // The response must tell nothing about a stream that the sender may not write.
+        let streams = near.map {
+            (position: $0, stored: StoredLabels(of: masked.streams[$0].labels, validator: limits.validator, context: context))
+        }
+        .filter { policy.allowsWriting($0.stored.labels, beside: []) }
         let requests = streams.flatMap {
-            Self.requests(for: labels[$0], at: masked.columns.timestamps[masked.streams[$0].rows])
+            Self.requests(for: $0.stored.labels, at: masked.columns.timestamps[masked.streams[$0.position].rows])
         }
-        guard let found = await neighbours.rows(for: requests, tenant: tenant) else {
-            return nil
-        }
+        guard let found = await neighbours.rows(for: requests, tenant: tenant) else { return nil }
         var stored: [Int: EntryColumns] = [:]
-        for (position, stream) in streams.enumerated() {
-            var rows = found[2 * position]
-            rows.append(contentsOf: found[2 * position + 1])
-            stored[stream] = rows
+        var sent: [Int: EntryColumns] = [:]
+        for (number, stream) in streams.enumerated() {
+            var rows = found[2 * number]
+            rows.append(contentsOf: found[2 * number + 1])
+            stored[stream.position] = rows
+            sent[stream.position] = stream.stored.unrepaired(rows)
         }
-        return PushNeighbours(
-            entries, masked: masked, entryRows: alone.joined?.rows, stored: stored, options: options)
+        let mixed = PushNeighbours(
+            entries, masked: masked, entryRows: alone.joined?.rows, stored: sent, options: options)
+        return mixed.map { ($0, stored) }
     }
 
     /// Returns a request for the rows before those of a stream, and one for the rows among them.

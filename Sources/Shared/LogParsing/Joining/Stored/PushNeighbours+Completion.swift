@@ -9,7 +9,7 @@ extension PushNeighbours {
     }
 
     /// Returns the value by which an entry names a stored row that it replaces.
-    public typealias Reference = (_ row: Int, EntryColumns) -> UInt64
+    public typealias Reference = (_ stream: Int, _ row: Int) -> UInt64
 
     /// Keeps the entries that have a pushed line. Each replaces the stored rows that it has too.
     ///
@@ -49,7 +49,7 @@ extension PushNeighbours {
             guard let rows = stored[stream] else { preconditionFailure("a neighbour is stored") }
             if position == 0 { time = rows.timestamps[own] }
             replaced[rows.timestamps[own], default: []] +=
-                rows.replacedReferences(ofRow: own) + [reference(own, rows)]
+                rows.replacedReferences(ofRow: own) + [reference(stream, own)]
         }
         if replaced.isEmpty { return columns.append(source, rows: row..<row + 1) }
         var metadata = source.metadata(ofRow: row)

@@ -2,6 +2,7 @@ import LogCatalog
 import LogHead
 import LogModel
 import LogScan
+import LogSegments
 import LogWAL
 
 /// Picks the entries of a head that a ``RowDemand`` asks for.

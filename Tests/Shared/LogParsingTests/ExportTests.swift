@@ -32,6 +32,7 @@ import Testing
         "order-1001 | paid 20", "worker-1 | paid 20", "ann | login | ok\nbo  | login | ok",
         "2026-08-20 | INFO | started", "name,count\nann,2", #"[{"timestamp":1,"message":"a"}]"#,
         #"{"events":[{"name":"login"}]}"#, "shop 2026-08-20T10:00:05 INFO started",
+        "started\nselect id,timestamp,message,level from events",
     ]) func `an application's own header is no envelope`(text: String) {
         #expect(reader(text).reader == nil)
     }
@@ -71,6 +72,16 @@ import Testing
         #expect(
             result.lines.count == 1
                 && result.failure?.contains(#"cannot read the timestamp "46:54.1""#) == true)
+    }
+
+    @Test(arguments: [
+        "Errors of \"shop\n", "Table 1,,\n\n,,\n", "sep=,\nlog-events-viewer-result\n",
+    ])
+    func `a download with a title above its header is still a table`(title: String) throws {
+        let result = try read(title + "timestamp,message\n1000,a\n2000,\"b, c\"")
+        #expect(result.lines.map { String(decoding: $0.text, as: UTF8.self) } == ["a", "b, c"])
+        #expect(result.lines.map(\.time) == [1_000_000_000, 2_000_000_000])
+        #expect(result.failure == nil)
     }
 
     @Test func `the short format has no stream`() throws {

@@ -7,20 +7,29 @@ enum CSVRows {
 
     /// Returns a problem if the text ends within a cell.
     ///
-    /// - Parameter text: each line of it ends with a line feed.
+    /// - Parameters:
+    ///   - text: each line of it ends with a line feed.
+    ///   - titleLines: the lines before the header that are not blank, such as a spreadsheet's title
+    ///     or Excel's hint at the separator. They are no rows.
     static func read(
-        _ text: UnsafeRawBufferPointer, separator: UInt8,
+        _ text: UnsafeRawBufferPointer, separator: UInt8, titleLines: Int,
         _ take: (Download.Row, _ lineNumber: Int) -> Void
     ) -> String? {
         var rest = text[...]
         var names: [String] = []
         var lineNumber = 1
+        var skipped = 0
+        while skipped < titleLines, let (line, after) = rest.cut(at: "\n") {
+            if !line.allSatisfy(Bytes.isSpace) { skipped += 1 }
+            rest = after
+            lineNumber += 1
+        }
         while !rest.isEmpty {
             let start = rest.startIndex
             let (cells, isComplete) = popRow(from: &rest, separator: separator)
             let raw = text[start..<rest.startIndex]
-            if raw.trimmed.isEmpty || names.isEmpty && raw.begins("sep=") {
-                // Neither a blank line nor Excel's hint at the separator is a row.
+            if raw.trimmed.isEmpty {
+                // A blank line is no row.
             } else if names.isEmpty {
                 names = cells.map { String(decoding: $0, as: UTF8.self) }
             } else if cells.count == names.count || !isComplete && cells.count < names.count {

@@ -4,7 +4,8 @@ import LogModel
 /// A file of CloudWatch's events: a download from the console or from Logs Insights, or what the
 /// AWS CLI prints.
 enum Download: Sendable {
-    case table(separator: UInt8)
+    /// `titleLines` are the lines before its header that are not blank.
+    case table(separator: UInt8, titleLines: Int)
     case json
 
     typealias Row = [(name: String, value: [UInt8])]
@@ -18,21 +19,32 @@ enum Download: Sendable {
 
     /// - Parameter head: without blank lines.
     init?(head: [[UInt8]]) {
-        let header = head.first { !$0.starts(with: "sep=".utf8) } ?? []
-        for separator in ",;\t".utf8 {
-            let names = header.split(separator: separator).map { name in
-                String(decoding: name.filter { $0 != UInt8(ascii: "\"") }, as: UTF8.self)
-            }
-            if names.count <= Self.columnsMax, names.contains(where: Self.messageNames.contains),
-                names.contains(where: Self.timeNames.contains)
-            {
-                self = .table(separator: separator)
-                return
-            }
+        for (index, line) in head.prefix(ExportReader.preambleLinesMax + 1).enumerated() {
+            // A line in the midst of a log may quote a header.
+            let isFirst = head[..<index].allSatisfy { $0.starts(with: "sep=".utf8) }
+            guard isFirst || line.allSatisfy(Self.isHeaderByte),
+                let separator = Self.separator(ofHeader: line)
+            else { continue }
+            self = .table(separator: separator, titleLines: index)
+            return
         }
         let text = Array(head.joined().filter { !Bytes.isSpace($0) })
         guard text.withUnsafeBytes(Self.isJSON) else { return nil }
         self = .json
+    }
+
+    private static func separator(ofHeader line: [UInt8]) -> UInt8? {
+        ",;\t".utf8.first { separator in
+            let names = line.split(separator: separator).map { name in
+                String(decoding: name.filter { $0 != UInt8(ascii: "\"") }, as: UTF8.self)
+            }
+            return names.count <= columnsMax && names.contains(where: messageNames.contains)
+                && names.contains(where: timeNames.contains)
+        }
+    }
+
+    private static func isHeaderByte(_ byte: UInt8) -> Bool {
+        Bytes.isNameByte(byte) || byte.isOne(of: "@.-\",;\t")
     }
 
     /// - Parameter text: without white space.
@@ -58,8 +70,10 @@ enum Download: Sendable {
         }
         let problem: String?
         switch self {
-        case .table(let separator):
-            problem = text.withUnsafeBytes { CSVRows.read($0, separator: separator, add) }
+        case .table(let separator, let titleLines):
+            problem = text.withUnsafeBytes {
+                CSVRows.read($0, separator: separator, titleLines: titleLines, add)
+            }
         case .json: problem = JSONRows.read(text, add)
         }
         if Self.isNewestFirst(lines) { lines.reverse() }

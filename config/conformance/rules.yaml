@@ -14,3 +14,4 @@ ruler:
   resend_delay: 3s
   remote_write_url: "http://127.0.0.1:9090/api/v1/write"
   batch_send_deadline: 1s
+  wait_for_late_lines: false

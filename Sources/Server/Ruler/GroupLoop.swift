@@ -55,6 +55,9 @@ final class GroupLoop: Sendable {
             let runs = state.context.runs(state.key.tenant).map(\.run)
             return IncidentOutlook(runs, routes, at: clock.now())
         }
+        evaluation.late?.unwrittenSeries = { [state] in
+            state.context.runs(state.key.tenant).flatMap(\.run.unwrittenSeries)
+        }
         self.evaluation = evaluation
         sources = SourceCheck(data, evaluation, clock: dependencies.clock, log: dependencies.log)
         blindness = BlindnessWatch(

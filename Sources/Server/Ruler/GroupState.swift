@@ -176,7 +176,8 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
     func commit(_ draft: Draft) {
         let isNews = state.withLock { state -> Bool? in
             guard state.isOwned, state.version == draft.version, state.tenure == draft.tenure else { return nil }
-            writer.add(draft.output.samples.filter { state.endsSeries || !$0.isEnd }, of: key)
+            // Remote write cannot replace a sample.
+            writer.add(draft.output.samples.filter { $0.revision == 0 && (state.endsSeries || !$0.isEnd) }, of: key)
             writer.results.add(draft.output.samples, of: key, names: draft.storedNames)
             writer.results.add(draft.run.transitions(since: state.run, at: draft.run.lastTime ?? clock.now()), of: key)
             let before = exchange(&state.run, with: draft.run)

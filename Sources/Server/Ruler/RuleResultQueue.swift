@@ -50,9 +50,8 @@ final class RuleResultQueue: Sendable {
         let previous = state.withLock { exchange(&$0.names[key], with: names.isEmpty ? nil : names) } ?? []
         let entries = samples.compactMap { sample -> Entry? in
             guard let name = sample.labels["__name__"], names.contains(name) || sample.isEnd && previous.contains(name) else { return nil }
-            let line = sample.isEnd ? SampleLine.end : SampleLine.text(sample.value)
             return Entry(
-                group: key, series: sample.isEnd ? nil : name, labels: sample.streamLabels, time: sample.time, line: line,
+                group: key, series: sample.isEnd ? nil : name, labels: sample.streamLabels, time: sample.time, line: sample.line,
                 source: sample.isEnd ? nil : sample.source ?? .everything)
         }
         let recorded = Set(entries.map(\.series))

@@ -254,6 +254,7 @@ public final class Ruler: Service {
         }
         evaluation.late?.limit = undecidedMax
         evaluation.late?.backfills = config.ruler.catchUpMax > 0
+        evaluation.late?.waitsByDefault = config.ruler.waitForLateLines
         evaluation.late?.loadedAt = loadedAt
         evaluation.late?.hasPeers = documents.isShared
         var log = log

@@ -19,6 +19,7 @@ extension Config {
         public var pollInterval: Int64 = 10 * .nanosecondsPerSecond
         public var batchSendDeadline: Int64 = 5 * .nanosecondsPerSecond
         public var queueMax = 1 << 30
+        public var waitForLateLines = true
         public var catchUpMax: Int64 = 3600 * .nanosecondsPerSecond
         public var catchUpDelay: Int64 = 10 * .nanosecondsPerSecond
     }

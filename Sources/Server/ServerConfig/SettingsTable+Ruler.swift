@@ -46,6 +46,9 @@ extension SettingsTable {
             key: "ruler.queue_max", kind: .size(\.ruler.queueMax, in: (1 << 20)...Int.max),
             meaning: "Maximum size of the remote write queue on disk; beyond it the oldest samples are dropped."),
         Setting(
+            key: "ruler.wait_for_late_lines", kind: .flag(\.ruler.waitForLateLines),
+            meaning: "Rule groups without `max_lateness` handle late lines. If disabled, their `expr` rules miss them, as in Loki."),
+        Setting(
             key: "ruler.catch_up_max", kind: .duration(\.ruler.catchUpMax, in: 0...Int64.max),
             meaning: "Maximum time for which rules wait for missing lines and backfill evaluations; 0 waits 1h, and disables backfill."),
         Setting(

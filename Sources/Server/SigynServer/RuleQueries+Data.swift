@@ -46,7 +46,10 @@ extension RuleQueries {
                 }
             }, probe: probe)
         data.sources = {
-            await evidence.evidence(of: tenant, selectors: $0, lookback: $1, list: streams)
+            await evidence.evidence(of: tenant, selectors: $0, windows: $1, list: streams)
+        }
+        data.werePunctual = {
+            await evidence.werePunctual(of: tenant, selectors: $0, in: $1, since: $2, list: streams)
         }
         data.resultSources = { matchers, time in
             // Without their sources, only unrestricted readers see the rule's results.

@@ -608,9 +608,6 @@
 {"how-to/labels.md", (const unsigned char[]){
 #embed "../../../docs/how-to/labels.md" suffix(, 0)
 }},
-{"how-to/late-lines.md", (const unsigned char[]){
-#embed "../../../docs/how-to/late-lines.md" suffix(, 0)
-}},
 {"how-to/local-file.md", (const unsigned char[]){
 #embed "../../../docs/how-to/local-file.md" suffix(, 0)
 }},

@@ -150,7 +150,13 @@ class HiddenSettingTests(GrafanaTest):
         stored = self.stored()
         extras = {key: stored[key] for key in EXTRAS if key in stored}
         self.assertEqual(
-            extras, {"query_offset": "2m", "remote_write_only": True, "incidents": True}
+            extras,
+            {
+                "query_offset": "2m",
+                "max_lateness": "0s",
+                "remote_write_only": True,
+                "incidents": True,
+            },
         )
         times = [rule.get("keep_firing_for") for rule in stored["rules"]]
         self.assertEqual(times, [None, "2m", None, None, None])

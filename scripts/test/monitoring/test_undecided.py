@@ -50,13 +50,62 @@ class UndecidedTests(ProcessTest):
         self.assertIn("sigyn_period_start", self.hook.alerts()[0]["annotations"])
 
     def test_late_lines_notify_unless_they_are_imported(self) -> None:
-        self.start({"max_lateness": "auto", "rules": [ERRORS]})
-        self.assertIn("max_lateness: auto", self.node.send("GET", LOKI + "rules/test/shop").text)
+        self.start({"rules": [ERRORS]})
+        self.assertNotIn("max_lateness", self.node.send("GET", LOKI + "rules/test/shop").text)
         imported = (time.time_ns() - 2 * MINUTE, {"app": "old"}, "error")
         self.node.push([imported], {"X-Sigyn-Import": "1"}).checked("the import")
         self.node.push_line("error", age=30 * SECOND, app="cdn").checked("the push")
         self.until(self.told)
         self.assertEqual({app for app, _ in self.told()}, {"cdn"})
+
+    def test_a_source_that_is_later_than_the_window_fires_and_is_not_silent(self) -> None:
+        def is_late() -> bool:
+            self.node.push_line("error", age=5 * SECOND, app="cdn").checked("the push")
+            return "undecided" in self.rule()
+
+        self.start({"rules": [ERRORS]})
+        self.until(is_late, "the stream counts as late")
+        lines = 'sum(count_over_time({app="cdn"} [2s]%s))'
+        rules = [
+            {"alert": "Absent", "expr": 'absent_over_time({app="cdn"} [2s])'},
+            {
+                "alert": "Fallen",
+                "expr": f"({lines % ' offset 5m'} or vector(1)) unless {lines % ''}",
+            },
+        ]
+        group = {"name": "silence", "interval": "500ms", "rules": rules}
+        self.node.send("POST", LOKI + "rules/test", group).checked("the group")
+
+        def is_waiting() -> bool:
+            is_late()
+            groups = self.node.get("/prometheus/api/v1/rules")["data"]["groups"]
+            listed = [rule for group in groups for rule in group["rules"]]
+            return bool(self.told()) and sum("undecided" in rule for rule in listed) == 3
+
+        self.until(is_waiting, "all rules wait")
+        self.assertEqual({alert["labels"]["alertname"] for alert in self.hook.alerts()}, {"Errors"})
+
+    def test_late_lines_revise_the_stored_samples_even_before_a_crash(self) -> None:
+        count = 'sum(count_over_time({app="shop"} [500ms])) or vector(0)'
+        self.start(
+            {"rules": [{"record": "lines", "expr": count}]}, {"ruler.batch_send_deadline": "100ms"}
+        )
+
+        def samples() -> list[Any]:
+            return self.node.entries('{__metric__="lines"}', since="1h")
+
+        def total() -> int:
+            return sum(int(line.split()[0].removeprefix("value=")) for *_, line in samples())
+
+        self.until(lambda: len(samples()) >= 5)
+        times = sorted(at for at, *_ in samples())
+        self.node.push([(times[0], {"app": "shop"}, "paid")]).checked("the push")
+        self.until(total, equals=1)
+        self.node.push([(at, {"app": "shop"}, "sent") for at in times[:2]]).checked("the push")
+        self.node.stop(kill=True)
+        self.node.start()
+        self.until(total, equals=3)
+        self.assertEqual(sum("revision=" in line for *_, line in samples()), 2)
 
     def test_a_term_on_a_label_does_not_wait_for_other_late_streams(self) -> None:
         rule = {"alert": "Stopped", "search": "team=web", "below": "1", "window": "10s"}

@@ -74,6 +74,12 @@ extension RecordedSample {
         labels[InternalStream.alertHistory.label] = nil
         return labels
     }
+
+    /// The line that stores it.
+    public var line: String {
+        guard isEnd else { return SampleLine.text(value, revision: revision) }
+        return revision > 0 ? "\(SampleLine.end) \(SampleLine.revisionField)=\(revision)" : SampleLine.end
+    }
 }
 
 extension AlertOwner {
@@ -96,6 +102,24 @@ extension AlertOwner {
 extension GroupRun {
     /// Removes and returns the ends of the alerts that lost their rules.
     public mutating func takeUnrecordedEnds() -> [AlertTransition] { exchange(&unrecordedEnds, with: []) }
+
+    /// The series that wait for late lines, with those of their labels that are known.
+    ///
+    /// Rules that read series are left out, because two of them could wait for each other.
+    public var unwrittenSeries: [SourceEvidence.LateStream] {
+        guard let lastTime, !group.isRemoteWriteOnly else { return [] }
+        return rules.filter { $0.health == .ok }.flatMap { run -> [SourceEvidence.LateStream] in
+            let unwritten = run.kind.status.unwritten
+            if unwritten.isEmpty || run.compiled.readsSeries { return [] }
+            return unwritten.map { labels, step in
+                var stream = labels
+                for label in run.rule.labels where !label.value.isEmpty { stream[label.name] = label.value }
+                stream[InternalStream.series.label] = run.rule.name
+                let first = step.saturatingSubtract(group.queryOffset)
+                return .init(stream: stream, lateness: lastTime.saturatingSubtract(first), completeUntil: first.saturatingSubtract(1))
+            }
+        }
+    }
 
     /// - Parameter error: returns why the series of a name cannot be kept.
     public mutating func failRecordedSeries(_ error: (_ name: String) -> String?) {

@@ -56,8 +56,9 @@ public struct GroupRun: Sendable {
             let found = await rules[index].evaluate(step)
             abandoned += exchange(&rules[index].kind.book.abandoned, with: [])
             guard let found else { continue }
-            var open = exchange(&rules[index].series, with: found.waitingSeries)
-            for sample in found.samples {
+            var open = exchange(&rules[index].series, with: found.waitingSeries).union(found.reopenedSeries)
+            output.samples += found.samples.filter { $0.revision > 0 }
+            for sample in found.samples where sample.revision == 0 {
                 if sample.isEnd { open.remove(sample.labels) } else { open.insert(sample.labels) }
                 if sample.time == sampleTime { rules[index].series.insert(sample.labels) }
                 if written[sample.time, default: []].insert(sample.labels).inserted { output.samples.append(sample) }

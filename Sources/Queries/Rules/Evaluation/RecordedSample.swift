@@ -9,6 +9,8 @@ public struct RecordedSample: Equatable, Sendable {
     public var bits: UInt64
     /// ``SourceCheck`` sets it for the values that Sigyn stores.
     public var source: ResultSource?
+    /// Above 0, it replaces what is stored for its time.
+    public internal(set) var revision = 0
 
     /// Prometheus' stale marker.
     public static let end: UInt64 = 0x7FF0_0000_0000_0002

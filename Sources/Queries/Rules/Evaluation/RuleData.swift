@@ -12,8 +12,10 @@ public struct RuleData: Sendable {
     public var probe: LineProbe
     /// Calls ``ErrorReading/completed(from:)`` with a snapshot of the tenant.
     public var errors: (@Sendable (ErrorReading) async throws -> ErrorReading)?
-    /// Call it before the query, whose range plus offset is the lookback.
-    public var sources: @Sendable (_ selectors: [[Matcher]], _ lookback: Int64) async -> SourceEvidence = { _, _ in SourceEvidence() }
+    /// Call it before the query.
+    public var sources: @Sendable (_ selectors: [[Matcher]], SourceEvidence.Windows) async -> SourceEvidence = { _, _ in SourceEvidence() }
+    /// Whether the selected streams with lines in a time range have certainly had no late push since a time.
+    public var werePunctual: @Sendable (_ selectors: [[Matcher]], TimeRange, _ since: Timestamp) async -> Bool = { _, _, _ in false }
     /// Returns the stored series and history that a selector matches, with their sources; nil if they cannot be read.
     public var resultSources: @Sendable ([Matcher], TimeRange) async -> [Labels: [ResultSource]]? = { _, _ in nil }
 
@@ -44,6 +46,10 @@ public struct LateSource: Sendable {
     public var limit = LateSource.defaultLimit
     /// Whether the steps since the group's last evaluation are evaluated too.
     public var backfills = true
+    /// Whether a group without `max_lateness` has `auto`.
+    public var waitsByDefault = true
+    /// Returns the ``GroupRun/unwrittenSeries`` of all the tenant's groups.
+    public var unwrittenSeries: @Sendable () -> [SourceEvidence.LateStream] = { [] }
 
     public static let defaultLimit: Int64 = 3600 * .nanosecondsPerSecond
 

@@ -9,6 +9,9 @@ public enum RuleAnswer: Sendable {
     /// The same for a failure of the server or its storage, which any query could have met.
     case unavailable(String)
 
+    /// Why the server could not run the query, if that is the case.
+    var unavailability: String? { if case .unavailable(let reason) = self { reason } else { nil } }
+
     public init(_ result: QueryResult) {
         switch result {
         case .vector(let samples): self = .samples(samples.map { RuleSample($0.labels, $0.value) })

@@ -2,6 +2,18 @@ import LogModel
 
 /// What the server knows about the lines of a rule's streams that have not arrived.
 public struct SourceEvidence: Equatable, Sendable {
+    /// The windows that a rule reads, in nanoseconds.
+    public struct Windows: Hashable, Sendable {
+        public var shortest: Int64
+        /// The longest range plus its offset.
+        public var lookback: Int64
+
+        public init(shortest: Int64, lookback: Int64) {
+            self.shortest = shortest
+            self.lookback = lookback
+        }
+    }
+
     /// Lines that a client still owes after the server's own outage.
     public struct Backlog: Equatable, Sendable {
         /// Nil: any stream.
@@ -42,6 +54,9 @@ public struct SourceEvidence: Equatable, Sendable {
             self.time = time
         }
     }
+
+    /// A shorter delay is punctual.
+    public static let latenessMin: Int64 = 3 * .nanosecondsPerSecond
 
     public var backlogs: [Backlog]
     public var late: [LateStream]

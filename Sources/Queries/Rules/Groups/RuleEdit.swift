@@ -25,8 +25,10 @@ public enum RuleEdit: Sendable {
         case .replace(let revision, let definition):
             guard let index = position(revision) else { return nil }
             group.rules.replaceSubrange(index...index, with: definition.rules)
-            if old.rules.count == 1 { group.maxLateness = definition.maxLateness }
-            if group.maxLateness > 0 { group.hasAutomaticLateness = false }
+            // The overview lists `0s` for every group without a duration, and clients send it back.
+            if old.rules.count == 1 && definition.maxLateness != old.maxLateness {
+                group.lateness = definition.maxLateness > 0 ? definition.lateness : nil
+            }
         case .setPaused(let revision, let isPaused):
             guard let index = position(revision) else { return nil }
             group.rules[index].isPaused = isPaused

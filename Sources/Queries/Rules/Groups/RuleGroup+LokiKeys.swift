@@ -37,9 +37,7 @@ extension RuleGroup {
     mutating func copy(_ key: ExtraGroupKey, from other: RuleGroup) {
         switch key {
         case .queryOffset: queryOffset = other.queryOffset
-        case .maxLateness:
-            maxLateness = other.maxLateness
-            hasAutomaticLateness = other.hasAutomaticLateness
+        case .maxLateness: lateness = other.lateness
         case .remoteWriteOnly: isRemoteWriteOnly = other.isRemoteWriteOnly
         case .incidents: formsIncidents = other.formsIncidents
         case .labels: labels = other.labels

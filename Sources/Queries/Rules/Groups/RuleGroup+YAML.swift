@@ -25,8 +25,11 @@ extension RuleGroup {
         text.value("name", name, indent: indent, dash: isElement)
         if interval != 0 { text.value("interval", DurationText.prometheus(interval), indent: indent) }
         if queryOffset != 0 { text.value("query_offset", DurationText.prometheus(queryOffset), indent: indent) }
-        if hasAutomaticLateness { text.value("max_lateness", "auto", indent: indent) }
-        if maxLateness != 0 { text.value("max_lateness", DurationText.prometheus(maxLateness), indent: indent) }
+        switch lateness {
+        case .automatic?: text.value("max_lateness", "auto", indent: indent)
+        case .fixed(let duration)?: text.value("max_lateness", DurationText.prometheus(duration), indent: indent)
+        case nil: break
+        }
         if isRemoteWriteOnly { text.line("remote_write_only: true", indent: indent) }
         if formsIncidents { text.line("incidents: true", indent: indent) }
         if limit != 0 { text.line("limit: \(limit)", indent: indent) }

@@ -2,6 +2,13 @@ import LogModel
 
 /// Rules that are evaluated together, one after the other, at the same times.
 public struct RuleGroup: Equatable, Sendable {
+    public enum Lateness: Equatable, Sendable {
+        /// Rules wait for each source as long as the server has found it to be late.
+        case automatic
+        /// Rules are evaluated again for lines that arrive up to so many nanoseconds late; 0 disables.
+        case fixed(Int64)
+    }
+
     public var name: String
     /// Nanoseconds; 0: as the server says.
     public var interval: Int64 = 0
@@ -9,10 +16,8 @@ public struct RuleGroup: Equatable, Sendable {
     public var limit = 0
     /// Queries look at so long before the evaluation, for lines that come late; nanoseconds.
     public var queryOffset: Int64 = 0
-    /// Alerting rules are evaluated again for lines that arrive up to this long after their timestamps; nanoseconds, 0 disables.
-    public var maxLateness: Int64 = 0
-    /// `max_lateness: auto`: alerting rules wait for each source as long as the server has found it to be late.
-    public var hasAutomaticLateness = false
+    /// The key `max_lateness`; nil: as `ruler.wait_for_late_lines` says.
+    public var lateness: Lateness?
     /// Whether its recorded series are not stored in Sigyn.
     public var isRemoteWriteOnly = false
     /// Whether its alerts and new errors share incidents with those of other such groups (decision 0105).
@@ -27,6 +32,9 @@ public struct RuleGroup: Equatable, Sendable {
 
     public init(name: String) { self.name = name }
 
+    /// The duration in `max_lateness`; 0 if it has none.
+    public var maxLateness: Int64 { if case .fixed(let duration)? = lateness { duration } else { 0 } }
+
     /// Whether a server has this group, which may be one that keeps less of it.
     public func isKept(as other: RuleGroup) -> Bool {
         var reduced = self
@@ -36,8 +44,7 @@ public struct RuleGroup: Equatable, Sendable {
             reduced.rules[index].expression = kept.expression
         }
         if reduced == other { return true }
-        (reduced.queryOffset, reduced.maxLateness, reduced.labels) = (0, 0, [])
-        reduced.hasAutomaticLateness = false
+        (reduced.queryOffset, reduced.lateness, reduced.labels) = (0, nil, [])
         reduced.formsIncidents = false
         for index in reduced.rules.indices { reduced.rules[index].keepFiringTime = 0 }
         return reduced == other

@@ -160,8 +160,8 @@ public struct RuleGroupReader: Sendable {
         group.interval = try fields.duration("interval")
         group.limit = try fields.number("limit")
         group.queryOffset = try fields.duration("query_offset")
-        group.hasAutomaticLateness = fields.take("max_lateness", ifEqualTo: "auto")
-        group.maxLateness = try fields.duration("max_lateness")
+        let isAutomatic = fields.take("max_lateness", ifEqualTo: "auto")
+        group.lateness = isAutomatic ? .automatic : try fields.optionalDuration("max_lateness").map { .fixed($0) }
         group.isRemoteWriteOnly = try fields.flag("remote_write_only")
         group.formsIncidents = try fields.flag("incidents")
         group.labels = try fields.pairs("labels")

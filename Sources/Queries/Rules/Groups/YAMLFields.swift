@@ -62,9 +62,11 @@ struct YAMLFields {
         return flag
     }
 
-    mutating func duration(_ key: String) throws(RuleMistake) -> Int64 {
+    mutating func duration(_ key: String) throws(RuleMistake) -> Int64 { try optionalDuration(key) ?? 0 }
+
+    mutating func optionalDuration(_ key: String) throws(RuleMistake) -> Int64? {
         let line = fields[key]?.line
-        guard let text = try text(key) else { return 0 }
+        guard let text = try text(key) else { return nil }
         guard let value = try? DurationText.parsePrometheus(text) else {
             throw .undecodable("\(key) expects a duration without fractions, such as 1m30s, not `\(text)`", line: line)
         }

@@ -151,13 +151,7 @@ public struct RuleUpgrade: Sendable {
         follow(\.queryOffset)
         follow(\.labels)
         follow(\.formsIncidents)
-        // Both are the key `max_lateness`.
-        if (group.maxLateness, group.hasAutomaticLateness) == (
-            old.maxLateness, old.hasAutomaticLateness
-        ) {
-            follow(\.maxLateness)
-            follow(\.hasAutomaticLateness)
-        }
+        follow(\.lateness)
         return group
     }
 }

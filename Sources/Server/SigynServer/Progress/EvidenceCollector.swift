@@ -16,12 +16,12 @@ struct EvidenceCollector: Sendable {
     let clock: WallClock
 
     func evidence(
-        of tenant: String, selectors: [[Matcher]], lookback: Int64, list: Listing
+        of tenant: String, selectors: [[Matcher]], windows: SourceEvidence.Windows, list: Listing
     ) async -> SourceEvidence {
         if selectors.isEmpty { return SourceEvidence() }
         watch.observe()
-        let notable = await progress(ProgressRequest(tenant: tenant))
-        let overview = ProgressAssessment(notable, lookback: lookback, now: clock.now())
+        let notable = await progress(ProgressRequest(tenant: tenant)).sum
+        let overview = ProgressAssessment(notable, windows: windows, now: clock.now())
         guard let time = overview.timeOfInterest else { return overview.evidence(for: []) }
         // Only the store knows which streams were sending before a restart, or to a lost node.
         var streams: Set<Labels> = []
@@ -40,14 +40,41 @@ struct EvidenceCollector: Sendable {
         if streams.isEmpty { return overview.evidence(for: []) }
         if streams.count > ProgressTable.tenantStreamsMax { return overview.evidence(for: nil) }
         let keys = streams.map { StreamKey($0) }
-        var detailed = await progress(ProgressRequest(tenant: tenant, keys: keys))
+        var detailed = await progress(ProgressRequest(tenant: tenant, keys: keys)).sum
         detailed.streams.merge(notable.streams) { current, _ in current }
-        return ProgressAssessment(detailed, lookback: lookback, now: clock.now())
+        return ProgressAssessment(detailed, windows: windows, now: clock.now())
             .evidence(for: streams.sorted())
     }
 
-    private func progress(_ request: ProgressRequest) async -> TenantProgress {
+    /// See ``RuleData/werePunctual``.
+    func werePunctual(
+        of tenant: String, selectors: [[Matcher]], in time: TimeRange, since: Timestamp,
+        list: Listing
+    ) async -> Bool {
+        let now = clock.now()
+        // Older lines are not measured, and idle streams are forgotten.
+        guard now.saturatingSubtract(time.start) < ActivityTable.delayMax,
+            (0..<2 * Outage.retryTimeMax).contains(now.saturatingSubtract(since))
+        else { return false }
+        var streams: Set<Labels> = []
+        for selector in Set(selectors) {
+            // After an error the rule repeats its queries, which report it.
+            guard let stored = try? await list(selector, time) else { return false }
+            streams.formUnion(stored)
+        }
+        if streams.isEmpty { return true }
+        if streams.count > ProgressTable.tenantStreamsMax { return false }
+        let keys = streams.map { StreamKey($0) }
+        let (sum, isComplete) = await progress(ProgressRequest(tenant: tenant, keys: keys))
+        return isComplete && sum.werePunctual(keys, since: since)
+    }
+
+    /// - Returns: also whether all peers have answered.
+    private func progress(_ request: ProgressRequest) async
+        -> (sum: TenantProgress, isComplete: Bool)
+    {
         var sum = TenantProgress()
+        var isComplete = true
         if let cluster {
             let answers = await Blocking.run { () throws(Never) in
                 cluster.progress(request, in: store)
@@ -55,6 +82,7 @@ struct EvidenceCollector: Sendable {
             let current = Dictionary(answers) { $1 }
             for peer in store.cluster.neighbours where current[peer.node] == nil {
                 watch.noteSilence(of: peer.node)
+                isComplete = false
             }
             let saved = activity.savedProgress(of: request.tenant, except: Array(current.keys))
             for progress in saved + current.values {
@@ -62,8 +90,8 @@ struct EvidenceCollector: Sendable {
             }
         }
         let own = activity.withProgress { $0.progress(of: request.tenant, keys: request.keys) }
-        if cluster == nil { return own }
+        if cluster == nil { return (own, true) }
         sum.merge(own)
-        return sum
+        return (sum, isComplete)
     }
 }

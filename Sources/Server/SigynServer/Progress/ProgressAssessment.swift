@@ -17,12 +17,12 @@ struct ProgressAssessment {
     /// A shorter delay or gap changes too little of a window to wait for it.
     private let tolerance: Int64
 
-    init(_ progress: TenantProgress, lookback: Int64, now: Timestamp) {
+    init(_ progress: TenantProgress, windows: SourceEvidence.Windows, now: Timestamp) {
         let progress = progress.withoutFuture(at: now)
         self.progress = progress
-        self.lookback = min(max(0, lookback), 26 * 60 * Self.minute)
+        lookback = min(max(0, windows.lookback), 26 * 60 * Self.minute)
         self.now = now
-        tolerance = min(max(lookback / 4, StreamProgress.latenessMin), 30 * Self.second)
+        tolerance = min(max(windows.shortest / 4, StreamProgress.latenessMin), 30 * Self.second)
         outages = progress.outages.filter { $0.isLasting(at: now) }.compactMap { outage in
             var outage = outage
             if outage.isOpen, progress.storedAt.saturatingSubtract(outage.start) > Self.second {

@@ -1,4 +1,5 @@
 import LogModel
+import Rules
 
 /// A hash of a stream's labels, so that the catalog keeps no label of lines that get deleted.
 struct StreamKey: Hashable, Sendable {
@@ -23,7 +24,7 @@ struct StreamProgress: Equatable, Sendable {
     }
 
     /// A shorter delay is prompt.
-    static let latenessMin = 3 * second
+    static let latenessMin = SourceEvidence.latenessMin
     private static let second = Timestamp.nanosecondsPerSecond
     private static let samplesMax = 5
     private static let coveredMax = 4
@@ -38,6 +39,8 @@ struct StreamProgress: Equatable, Sendable {
     var storedAt: Timestamp = 0
     var caughtUpAt: Timestamp = 0
     var unorderedAt: Timestamp = 0
+    /// The time of its last push with a late line; 0: never.
+    var lateAt: Timestamp = 0
     /// The latest series of its rejected pushes.
     var rejection: Outage?
     /// A hash of who has last pushed it; 0: unknown.
@@ -83,6 +86,7 @@ struct StreamProgress: Equatable, Sendable {
     ) {
         let delay = now.saturatingSubtract(lines.start)
         let isPrompt = delay < Self.latenessMin
+        if !isPrompt { lateAt = now }
         // A client repeats a whole push if one of its streams is rejected.
         if !isPrompt && lines.end == newest { return }
         let usual = isPrompt ? 0 : lateness
@@ -118,6 +122,7 @@ struct StreamProgress: Equatable, Sendable {
         storedAt = max(storedAt, other.storedAt)
         caughtUpAt = max(caughtUpAt, other.caughtUpAt)
         unorderedAt = max(unorderedAt, other.unorderedAt)
+        lateAt = max(lateAt, other.lateAt)
         rejection = [rejection, other.rejection].compactMap(\.self).lastJoined
         // A node joins its rejections unless it has seen the retries itself.
         guard let joined = rejection, joined.cause.isThrottling else { return }

@@ -38,6 +38,8 @@ extension TenantProgress {
             covered: covered.map { TimeRange(start: $0[0], end: $0[1]) },
             samples: samples,
             storedAt: times[0], caughtUpAt: times[1], unorderedAt: times[2],
+            // 0.8.0 does not tell, so any of its pushes may have been late.
+            lateAt: json["late"]?.integer ?? times[0],
             rejection: json["rejection"].flatMap(Outage.init), client: json["client"]?.integer ?? 0)
         return (StreamKey(hash: hash), progress)
     }
@@ -47,6 +49,7 @@ extension TenantProgress {
         json.set("key", key.hash)
         json.set("client", stream.client)
         json.set("times", row(stream.storedAt, stream.caughtUpAt, stream.unorderedAt))
+        json.set("late", stream.lateAt)
         json.set("covered", stream.covered.map { row($0.start, $0.end) })
         json.set("samples", stream.samples.map(Self.json(of:)))
         if let rejection = stream.rejection { json.set("rejection", rejection.json) }

@@ -35,6 +35,14 @@ struct TenantProgress: Equatable, Sendable {
         return past
     }
 
+    /// Whether all of the streams are known, and none has had a late push since a time.
+    func werePunctual(_ keys: [StreamKey], since: Timestamp) -> Bool {
+        let earliest = since.saturatingSubtract(Self.skewMax)
+        return keys.allSatisfy { key in
+            streams[key].map { $0.storedAt > 0 && $0.lateAt < earliest } ?? false
+        }
+    }
+
     /// Returns what has not expired, and does not lie in the future.
     func recent(at now: Timestamp) -> TenantProgress {
         var recent = withoutFuture(at: now)

@@ -32,7 +32,7 @@ final class ActivityTable: Sendable {
     private static let servicesMax = 10_000
     private static let nameLengthMax = 200
     /// An older line is history, and says nothing about lateness.
-    private static let delayMax = 86_400 * Timestamp.nanosecondsPerSecond
+    static let delayMax = 86_400 * Timestamp.nanosecondsPerSecond
 
     private let documents: DocumentStore
     private let table: DocumentTable<TenantActivity>

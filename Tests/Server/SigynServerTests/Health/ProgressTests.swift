@@ -60,8 +60,9 @@ private struct World {
         func assessment(_ keys: [StreamKey]?) -> ProgressAssessment {
             var sum = TenantProgress()
             for node in nodes { sum.merge(node.progress(of: "a", keys: keys)) }
+            let range = 120 * Timestamp.nanosecondsPerSecond
             return ProgressAssessment(
-                sum, lookback: 120 * .nanosecondsPerSecond, now: Self.time(now))
+                sum, windows: .init(shortest: range, lookback: range), now: Self.time(now))
         }
         if assessment(nil).timeOfInterest == nil { return assessment(nil).evidence(for: []) }
         let all = Array(streams.union(nodes[0].progress(of: "a").unstored))
@@ -76,6 +77,13 @@ private struct World {
         return Dictionary(pairs, uniquingKeysWith: min)
     }
 
+    func werePunctual(_ name: String, since: Int) -> Bool {
+        let keys = [StreamKey(Self.labels(name))]
+        var sum = TenantProgress()
+        for node in nodes { sum.merge(node.progress(of: "a", keys: keys)) }
+        return sum.werePunctual(keys, since: Self.time(since))
+    }
+
     func lateness(at now: Int) -> [Int64] {
         evidence(at: now).late.map { $0.lateness / .nanosecondsPerSecond }
     }
@@ -83,6 +91,16 @@ private struct World {
 
 @Suite struct ProgressTests {
     private var world = World()
+
+    @Test mutating func `one late line on any node makes only its stream unpunctual`() {
+        for now in [0, 100, 200] {
+            for name in ["shop", "cart"] { world.push(name, at: now) }
+        }
+        world.push("shop", 50...150, count: 100, at: 150, node: 1)
+        #expect(!world.werePunctual("shop", since: 140) && world.werePunctual("shop", since: 300))
+        #expect(world.werePunctual("cart", since: 140))
+        #expect(!world.werePunctual("unknown", since: 140))
+    }
 
     @Test mutating func `each stream owes its lines until it has caught up`() throws {
         for name in ["shop1", "shop2", "dead"] { world.push(name, at: 0) }

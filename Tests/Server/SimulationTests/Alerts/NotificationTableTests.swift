@@ -24,7 +24,7 @@ import Testing
         let rule: String
         let service: UndecidedWorld.Service
         let steps: [Step]
-        /// Without `max_lateness`, with `auto`, and with `40m`.
+        /// With the `max_lateness` `0s`, `auto` and `40m`.
         let expected: [String]
 
         init(

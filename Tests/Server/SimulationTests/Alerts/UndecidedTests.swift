@@ -21,7 +21,7 @@ import Testing
         """
     private static let record = "- {record: lines, expr: '\(lines)'}\n"
     private static let plain = "rules:\n"
-    private static let auto = "max_lateness: auto\nrules:\n"
+    private static let asInLoki = "max_lateness: 0s\nrules:\n"
 
     private static func during(_ minutes: Range<Int>, _ mood: UndecidedWorld.Mood = .failing)
         -> @Sendable (Int) -> UndecidedWorld.Mood
@@ -45,8 +45,7 @@ import Testing
             }
             return Service(name: name, mood: { [moods] in moods[$0] ?? .healthy })
         }
-        let rules =
-            Self.count + Self.ratio + Self.few + Self.unusual + (hasLateSources ? "" : Self.record)
+        let rules = Self.count + Self.ratio + Self.few + Self.unusual + Self.record
         let undisturbed = try UndecidedWorld(Self.plain + rules, services)
         try await undisturbed.pass(until: 100)
 
@@ -54,7 +53,7 @@ import Testing
             services[index].retryTime = number(0...3)
             services[index].lateness = hasLateSources ? max(0, number(-3...9)) : 0
         }
-        let world = try UndecidedWorld((hasLateSources ? Self.auto : Self.plain) + rules, services)
+        let world = try UndecidedWorld(Self.plain + rules, services)
         while world.now < 45 {
             try await world.pass(until: world.now + number(2...12))
             try await world.pass(
@@ -63,11 +62,14 @@ import Testing
         try await world.pass(until: 100)
         #expect(world.incidents.map(\.name).sorted() == undisturbed.incidents.map(\.name).sorted())
         #expect(world.incidents.allSatisfy { $0.closedAt != nil })
-        #expect(world.recorded == undisturbed.recorded)
+        let end = UndecidedWorld.time(90)
+        #expect(
+            world.recorded.mapValues { $0.filter { $0.time <= end } }
+                == undisturbed.recorded.mapValues { $0.filter { $0.time <= end } })
     }
 
     @Test(
-        arguments: [plain, auto, "max_lateness: 5m\nrules:\n"],
+        arguments: [asInLoki, plain, "max_lateness: 5m\nrules:\n"],
         [UndecidedWorld.Server.rejecting, .down])
     func `a burst within an outage pages once, with its time, and closes`(
         group: String, server: UndecidedWorld.Server
@@ -92,23 +94,42 @@ import Testing
             Service(name: "late", lateness: 8), Service(name: "a", mood: Self.during(10..<16)),
             Service(name: "b", mood: Self.during(10..<99, .dead)),
         ]
-        let world = try UndecidedWorld(Self.auto + Self.ratio + Self.few + total, services)
+        let world = try UndecidedWorld(Self.plain + Self.ratio + Self.few + total, services)
         try await world.pass(until: 35)
         #expect(world.incidents.map(\.name) == ["Few b 12", "Total all 12", "Ratio a 12"])
         #expect(world.incidents.map(\.pagedAt) == [12, 12, 14])
     }
 
     @Test(arguments: [true, false])
-    func `a late source fires, measured or not, but not in a plain rule`(isMeasured: Bool)
+    func `a late source fires, measured or not, unless a setting disables it`(isMeasured: Bool)
         async throws
     {
         let service = Service(
             name: "a", lateness: 8, isMeasured: isMeasured, mood: Self.during(2..<12))
-        for (group, expected) in [(Self.auto, ["Count a 4"]), (Self.plain, [])] {
+        let cases = [
+            (group: Self.plain, waitsByDefault: true, fires: true),
+            (group: Self.plain, waitsByDefault: false, fires: false),
+            (group: "max_lateness: auto\nrules:\n", waitsByDefault: false, fires: true),
+            (group: Self.asInLoki, waitsByDefault: true, fires: false),
+        ]
+        for (group, waitsByDefault, fires) in cases {
             let world = try UndecidedWorld(group + Self.count, [service])
+            world.waitsByDefault = waitsByDefault
             try await world.pass(until: 35)
-            #expect(world.incidents.map(\.name) == expected)
+            #expect(world.incidents.map(\.name) == (fires ? ["Count a 4"] : []))
         }
+    }
+
+    @Test func `an open incident outlasts the upgrade that makes its rule wait`() async throws {
+        let service = Service(name: "a", lateness: 1, mood: Self.during(2..<20))
+        let world = try UndecidedWorld(Self.plain + Self.count, [service])
+        world.waitsByDefault = false
+        try await world.pass(until: 10)
+        try world.restart()
+        world.waitsByDefault = true
+        try await world.pass(until: 35)
+        #expect(world.incidents.map(\.pagedAt) == [5])
+        #expect(world.incidents.map(\.closedAt) == [25])
     }
 
     @Test func `a past step that cannot be recorded is an error of its rule`() async throws {
@@ -129,7 +150,7 @@ import Testing
 
     @Test func `stored and imported lines page nobody`() async throws {
         let world = try UndecidedWorld(
-            Self.auto + Self.count, [Service(name: "a", mood: Self.during(-12 ..< -6))])
+            Self.plain + Self.count, [Service(name: "a", mood: Self.during(-12 ..< -6))])
         try await world.pass(until: 3)
         let time = UndecidedWorld.time
         world.imports = [
@@ -167,7 +188,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [plain, auto])
+    @Test(arguments: [asInLoki, plain])
     func `released state neither repeats nor drops an incident`(group: String) async throws {
         let services = [
             Service(name: "a", mood: Self.during(0..<3)),
@@ -186,18 +207,23 @@ import Testing
         let services = [
             Service(name: "a", mood: Self.during(0..<20)), Service(name: "b", lateness: 8),
         ]
-        let world = try UndecidedWorld(Self.auto + Self.count, services)
+        let world = try UndecidedWorld(Self.plain + Self.count, services)
         world.broken = 6..<12
         try await world.pass(until: 30)
         #expect(world.incidents.map(\.closedAt) == [24])
     }
 
-    @Test func `with prompt sources an evaluation is one query`() async throws {
-        let world = try UndecidedWorld(
-            Self.auto + Self.count, [Service(name: "a", mood: Self.during(3..<6))])
+    @Test func `with prompt sources an evaluation is one query per rule, even beside a late one`()
+        async throws
+    {
+        let rules = (Self.count + Self.record).replacing(#"job="app""#, with: #"service_name="a""#)
+        let services = [
+            Service(name: "a", mood: Self.during(3..<6)), Service(name: "b", lateness: 8),
+        ]
+        let world = try UndecidedWorld(Self.plain + rules, services)
         try await world.pass(until: 1)
         let before = world.queries
         try await world.pass(until: 21)
-        #expect(world.queries - before == 20)
+        #expect(world.queries - before == 40)
     }
 }

@@ -2,6 +2,7 @@ import LogEngine
 import LogModel
 import LogQL
 import LogScan
+import LokiAPI
 import Testing
 
 @testable import Rules
@@ -23,6 +24,8 @@ final class UndecidedWorld: @unchecked Sendable {
         /// The minutes that its agent needs after an outage.
         var retryTime = 0
         var retries = true
+        /// The minutes in which its agent is stopped, which the server does not know.
+        var agentOutage = 0..<0
         /// Whether the server knows of its lateness.
         var isMeasured = true
         var mood: @Sendable (Int) -> Mood = { _ in .healthy }
@@ -50,16 +53,26 @@ final class UndecidedWorld: @unchecked Sendable {
     /// The minutes by which the server's clock is ahead.
     var clockError = 0
     var expectsRuleErrors = false
+    /// The setting `ruler.wait_for_late_lines`.
+    var waitsByDefault = true
+    private var deleteRequests: [Int] = []
     private(set) var run: GroupRun
     private(set) var now = 0
     private(set) var incidents: [Incident] = []
+    /// What remote write has got.
     private(set) var recorded: [Labels: [RecordedSample]] = [:]
+    /// By stream and time, the sample or end marker with the highest revision.
+    private(set) var stored: [Labels: [Timestamp: RecordedSample]] = [:]
+    private(set) var revisionCount = 0
     private(set) var queries = 0
     private let limit: Int
     private var open: [Labels: Int] = [:]
     private var streams: [Labels: [TestSnapshot.Entry]] = [:]
     private var snapshot = TestSnapshot([:])
     private var arrivals = Arrivals(since: 0)
+    /// By stream, the last minute in which it has delivered late lines.
+    private var lateAt: [Labels: Int] = [:]
+    private var seriesArrivals = Arrivals(since: 0)
     private var evidence = SourceEvidence()
     private var lastOutage = Int.min
     /// The mark of the arrivals at which the rules were loaded.
@@ -93,6 +106,7 @@ final class UndecidedWorld: @unchecked Sendable {
         let text = try #require(GroupSnapshot(run).text)
         run = try GroupSnapshot(restoring: edit(text), into: run).run
         arrivals = Arrivals(since: 0)
+        seriesArrivals = Arrivals(since: 0)
         loadedAt = 0
     }
 
@@ -104,10 +118,32 @@ final class UndecidedWorld: @unchecked Sendable {
         loadedAt = arrivals.mark
     }
 
+    /// Removes all lines, as a delete request does.
+    func deleteLines() {
+        streams = [:]
+        deleteRequests.append(deleteRequests.count)
+        arrivals.add(.all, mark: arrivals.mark + 1)
+    }
+
+    /// By stream, the stored values and the ends that follow one, up to a minute.
+    func series(until minute: Int) -> [Labels: [String]] {
+        stored.compactMapValues { samples in
+            var lines: [String] = []
+            var isOpen = false
+            for (time, sample) in samples.sorted(by: { $0.key < $1.key })
+            where time <= Self.time(minute) && (isOpen || !sample.isEnd) {
+                isOpen = !sample.isEnd
+                let value = isOpen ? "\(sample.value)" : "end"
+                lines.append("\((time - Self.time(0)) / Self.minute): \(value)")
+            }
+            return lines.isEmpty ? nil : lines
+        }
+    }
+
     private func deliver() {
         evidence.backlogs = []
         evidence.late = []
-        for (index, service) in services.enumerated() {
+        for (index, service) in services.enumerated() where !service.agentOutage.contains(now) {
             let end = max(service.next, now - service.lateness)
             if service.lateness > 0 && service.isMeasured {
                 let lateness = Int64(service.lateness) * Self.minute
@@ -144,14 +180,45 @@ final class UndecidedWorld: @unchecked Sendable {
         }
         if entries.isEmpty { return }
         streams[service.stream, default: []] += entries
+        if minutes.lowerBound < now - 1 { lateAt[service.stream] = now }
         arrivals.add(times: entries.map(\.time), mark: arrivals.mark + 1)
+    }
+
+    private func store(_ sample: RecordedSample) {
+        if sample.revision == 0 {
+            recorded[sample.labels, default: []].append(sample)
+        } else {
+            revisionCount += 1
+        }
+        seriesArrivals.add(times: [sample.time], mark: seriesArrivals.mark + 1)
+        guard sample.revision >= stored[sample.streamLabels]?[sample.time]?.revision ?? 0 else {
+            return
+        }
+        stored[sample.streamLabels, default: [:]][sample.time] = sample
+    }
+
+    private var seriesStreams: [Labels: [TestSnapshot.Entry]] {
+        stored.mapValues { samples in
+            samples.values.filter { !$0.isEnd }.map {
+                TestSnapshot.Entry(time: $0.time, line: SampleLine.text($0.value), metadata: [])
+            }
+        }
+    }
+
+    private static func selects(_ selectors: [[Matcher]], _ stream: Labels) -> Bool {
+        selectors.contains { $0.allSatisfy { stream[$0.name] == $0.value } }
+    }
+
+    private static func selectsSeries(_ matchers: [Matcher]) -> Bool {
+        matchers.contains { $0.name == InternalStream.series.label }
     }
 
     private func evaluate() async {
         let time = Self.time(now + clockError)
+        let evaluation = evaluation
         for sample in await run.evaluate(at: time, evaluation).samples
         where !sample.labels.has("alertname") {
-            recorded[sample.labels, default: []].append(sample)
+            store(sample)
         }
         #expect(
             run.rules.allSatisfy { $0.health == .ok } || broken.contains(now) || expectsRuleErrors,
@@ -186,19 +253,33 @@ final class UndecidedWorld: @unchecked Sendable {
         }
         let probe = LineProbe(
             newest: { _, _, _ in [] },
-            streams: { [self] _, time in
-                streams.filter { $0.value.contains { time.contains($0.time) } }.map(\.key)
+            streams: { [self] matchers, time in
+                (Self.selectsSeries(matchers) ? seriesStreams : streams)
+                    .filter { $0.value.contains { time.contains($0.time) } }.map(\.key)
             })
         var data = RuleData(
             arrivalMark: { [self] in loadedAt },
-            history: { [self] _ in
-                SnapshotHistory(
-                    tenant: "t", arrivals: arrivals, mark: arrivals.mark, now: Self.time(now))
+            history: { [self] demand in
+                let isSeries = Self.selectsSeries(demand.selections[0].matchers)
+                let read = isSeries ? seriesArrivals : arrivals
+                return SnapshotHistory(
+                    tenant: "t", arrivals: read, mark: read.mark, now: Self.time(now)
+                ).variant(deleteRequests)
             },
             range: { [self] in try await range($0, $1, $2, $3) }, probe: probe)
-        data.sources = { [self] _, _ in evidence }
+        data.sources = { [self] selectors, _ in
+            var selected = evidence
+            selected.late.removeAll { !Self.selects(selectors, $0.stream) }
+            return selected
+        }
+        data.werePunctual = { [self] selectors, _, since in
+            !lateAt.contains { Self.time($1 + clockError) >= since && Self.selects(selectors, $0) }
+        }
         evaluation.late = LateSource(data, interval: Self.minute) { [self] in imports }
         evaluation.late?.limit = Int64(limit) * Self.minute
+        evaluation.late?.waitsByDefault = waitsByDefault
+        let unwritten = run.unwrittenSeries
+        evaluation.late?.unwrittenSeries = { unwritten }
         return evaluation
     }
 
@@ -213,7 +294,9 @@ final class UndecidedWorld: @unchecked Sendable {
         let plan =
             try count == 1
             ? QueryPlan(InstantQueryRequest(query: metric, time: start)) : QueryPlan(request)
-        let result = try await Self.engine.run(plan, over: snapshot).0
+        let readsSeries = metric.rangeAggregations.contains { Self.selectsSeries($0.log.matchers) }
+        let read = readsSeries ? TestSnapshot(seriesStreams) : snapshot
+        let result = try await Self.engine.run(plan, over: read).0
         return Backtest.RangeResult(result, start: start, step: step, count: count)
     }
 }

@@ -1,8 +1,8 @@
 import LogModel
 import LogQL
 
-/// The samples that a recording rule has not written yet. A sample cannot be corrected, and remote
-/// write needs each series in order, so a series waits from its first undecided step on.
+/// The samples that a recording rule has not written yet. Remote write needs each series in order
+/// and cannot correct a sample, so a series waits from its first undecided step on.
 struct RecordingBacklog: Sendable {
     /// A series' first unwritten step is the earliest of those whose labels agree with its own.
     typealias Cursors = [Labels: Timestamp]
@@ -11,7 +11,6 @@ struct RecordingBacklog: Sendable {
     private static let samplesMax = 50_000
     /// With more, all series wait together.
     private static let cursorsMax = 200
-    private static let rangeStepsMax = 60
 
     var cursors = Cursors()
     /// Whether the last attempt could not read its first step.
@@ -20,6 +19,10 @@ struct RecordingBacklog: Sendable {
     private(set) var failure: String?
 
     func waits(_ series: Labels) -> Bool { cursors.keys.contains(where: series.agrees) }
+
+    func waits(_ series: Labels, at step: Timestamp) -> Bool {
+        Self.first(series, in: cursors) <= step
+    }
 
     /// Makes all series wait from this step on.
     mutating func postpone(from step: Timestamp) {
@@ -35,9 +38,8 @@ struct RecordingBacklog: Sendable {
         _ run: RecordingRule, present: [RecordedSample], open: inout Set<Labels>, _ tick: LateTick
     ) async -> [RecordedSample] {
         failure = nil
-        guard !cursors.isEmpty || tick.coverage.hasBacklog, let metric = run.compiled.metric else {
-            return []
-        }
+        let isWaiting = !cursors.isEmpty || !tick.coverage.debts.isEmpty
+        guard isWaiting, let metric = run.compiled.metric else { return [] }
         let names = Set(open.union(present.map(\.labels)).flatMap { $0.pairs.map(\.name) })
         var owed = Self.cursors(
             of: tick.coverage, by: names.subtracting(run.rule.labels.map(\.name)))
@@ -45,34 +47,23 @@ struct RecordingBacklog: Sendable {
         let losses =
             steps.isEmpty
             ? [] : await Loss.measured(by: run.compiled, series: [], from: steps[0], tick)
-        let offset = tick.group.queryOffset
-        let end = (steps.last ?? tick.time).saturatingSubtract(offset)
-        let results = StepResults(
-            step: tick.interval, end: end, stepsMax: Self.rangeStepsMax,
-            query: tick.source.data.range)
+        let results = PastResults(
+            metric, from: steps.first ?? tick.time, to: (steps.last ?? tick.time) + 1, tick)
         var samples: [RecordedSample] = []
-        for step in steps {
-            let time = step.saturatingSubtract(offset)
-            let isLost = losses.contains {
-                $0.steps.contains(step) && time < $0.outage.end && $0.affects(Labels())
-            }
-            if isLost { continue }
-            let answer = await results.result(metric, at: time)
-            if results.failure != nil || samples.count >= Self.samplesMax {
-                failure = results.failure.map { "\($0)" } ?? failure
+        for step in steps where !losses.contains(where: { $0.leavesGap(at: step, tick) }) {
+            let time = step.saturatingSubtract(tick.group.queryOffset)
+            let answer = await results.result(at: step)
+            if answer.unavailability != nil || samples.count >= Self.samplesMax {
+                failure = answer.unavailability ?? failure
                 // A step that stays unreadable must not hold back the present forever.
                 if !samples.isEmpty || !exchange(&hasFailed, with: true) { owed[Labels()] = step }
                 break
             }
             hasFailed = false
             // As in a live evaluation, a step at which the rule fails has no samples.
-            guard case .samples(let found) = answer else {
-                failure = "the query has failed"
-                continue
-            }
             let recorded: [RecordedSample]
             do {
-                recorded = try run.samples(of: found, at: time, limit: tick.group.limit)
+                recorded = try run.samples(of: answer, at: time, limit: tick.group.limit)
             } catch {
                 failure = error.reason
                 continue

@@ -7,6 +7,7 @@ struct RecordingRule: RuleKind {
     let compiled: CompiledRule
     private var wait = BacklogWait()
     private var backlog = RecordingBacklog()
+    private var review = RecordingReview()
 
     init?(_ rule: CompiledRule, isLive: Bool) {
         guard rule.rule.kind == .record else { return nil }
@@ -19,7 +20,9 @@ struct RecordingRule: RuleKind {
     }
 
     var status: RuleStatus {
-        RuleStatus(idleState: "recording", undecided: wait.undecided, recordedName: rule.name)
+        RuleStatus(
+            idleState: "recording", undecided: wait.undecided, recordedName: rule.name,
+            unwritten: backlog.cursors, byteCount: review.byteCount)
     }
 
     mutating func prepare(_ step: inout RuleStep) async {
@@ -29,19 +32,24 @@ struct RecordingRule: RuleKind {
         if !step.isFirst && tick.firstUnevaluated < tick.time {
             backlog.postpone(from: tick.firstUnevaluated)
         }
+        await review.begin(compiled, step, tick)
     }
 
-    /// Returns the samples whose lines have arrived, including those of past steps.
+    /// Returns the samples whose lines have arrived, including those of past steps, and revisions
+    /// of those that late lines have changed.
     mutating func evaluate(_ step: RuleStep) async throws(RuleRun.Failure) -> RuleOutput {
         let found = try await step.samples(of: compiled)
-        let present = try samples(of: found, at: step.queryTime, limit: step.group.limit)
+        let present = try samples(of: .samples(found), at: step.queryTime, limit: step.group.limit)
         guard let tick = step.tick else { return RuleOutput(samples: present) }
-        var open = step.openSeries
+        let revised = await review.revise(self, backlog: backlog, tick)
+        var open = step.openSeries.union(revised.reopened)
         let past = await backlog.release(self, present: present, open: &open, tick)
+        let written = revised.samples + past + present.filter { !backlog.waits($0.labels) }
+        review.note(written, of: compiled, at: tick.time)
         return RuleOutput(
-            samples: past + present.filter { !backlog.waits($0.labels) },
-            waitingSeries: open.filter(backlog.waits),
-            error: backlog.failure.map { "cannot record a past step: \($0)" })
+            samples: written, waitingSeries: open.filter(backlog.waits),
+            reopenedSeries: revised.reopened,
+            error: (backlog.failure ?? revised.failure).map { "cannot record a past step: \($0)" })
     }
 
     mutating func fail(_ failure: RuleRun.Failure, _ step: RuleStep) {
@@ -50,9 +58,12 @@ struct RecordingRule: RuleKind {
     }
 
     /// Applies the rule's name and labels.
-    func samples(of found: [RuleSample], at time: Timestamp, limit: Int) throws(RuleRun.Failure)
+    func samples(of answer: RuleAnswer, at time: Timestamp, limit: Int) throws(RuleRun.Failure)
         -> [RecordedSample]
     {
+        guard case .samples(let found) = answer else {
+            throw RuleRun.Failure("the query has failed")
+        }
         if limit > 0, found.count > limit {
             throw RuleRun.Failure("exceeded limit of \(limit) with \(found.count) series")
         }
@@ -76,9 +87,11 @@ struct RecordingRule: RuleKind {
     mutating func inherit(_ old: RecordingRule, at time: Timestamp) {
         wait = old.wait
         backlog = old.backlog
+        review = old.review
     }
 
     func write(to object: inout JSONObject) {
+        review.write(to: &object)
         if backlog.cursors.isEmpty && wait.undecided == nil { return }
         object.object("undecided") { object in
             wait.write(to: &object)
@@ -90,6 +103,7 @@ struct RecordingRule: RuleKind {
     }
 
     mutating func restore(_ stored: StoredRule) throws(FormatError) {
+        try review.restore(stored.json)
         let json = stored.json["undecided"] ?? .null
         try wait.restore(json)
         for member in try json.elements("unwritten") {

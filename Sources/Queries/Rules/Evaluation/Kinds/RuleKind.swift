@@ -78,6 +78,8 @@ struct RuleStatus {
     var substitutes = Substitutes()
     /// The name of the series that Sigyn stores for it.
     var recordedName: String?
+    /// The first step of each series that waits for lines.
+    var unwritten = RecordingBacklog.Cursors()
     /// The memory of its state, apart from its alerts, including the copies as JSON.
     var byteCount = 0
     /// Changes with any state that a crash must not lose, which is then stored at once.

@@ -36,6 +36,8 @@ public struct RuleOutput: Sendable {
     /// Oldest first. A series without a sample at this step ends, unless it is waiting.
     public var samples: [RecordedSample] = []
     var waitingSeries: Set<Labels> = []
+    /// The series that revised samples have opened. They end like any other.
+    var reopenedSeries: Set<Labels> = []
     /// Notices that are sent once, and never resolve.
     public var events: [ErrorEvent] = []
     /// Set if the rule has failed in part.

@@ -1,6 +1,5 @@
 import LogModel
 import LogQL
-import LogScan
 
 /// Evaluates the past steps of an alerting rule that were undecided, missed, or changed by late
 /// lines (decision 0081). While there are none, the rule is evaluated as in Loki. A fixed
@@ -29,8 +28,6 @@ struct AlertReview: Sendable {
 
     /// A failed past step fails so many evaluations, which a self-alert needs.
     private static let failuresMax = 3
-    /// Lines that are this late, and at most a tenth of the window, change no past step.
-    private static let toleranceMax: Int64 = 5 * .nanosecondsPerSecond
     /// Results are kept for this long after a review, for sources that deliver in batches.
     private static let resultsAge: Int64 = 900 * .nanosecondsPerSecond
 
@@ -39,7 +36,7 @@ struct AlertReview: Sendable {
     private var cache = Monitor(Results())
     /// The last evaluation that had steps to review.
     private var reviewedAt = Timestamp.min
-    private var version: SnapshotHistory.Version?
+    private var arrivals = LateArrivals()
     /// The last step that the alerts reflect, unless they are in review.
     private var previous = Timestamp.min
     private var failures = 0
@@ -78,7 +75,7 @@ struct AlertReview: Sendable {
         let lost = Loss.suspected(by: rule, from: tick.time, tick).isEmpty ? nil : tick.time
         let late =
             tick.hasFixedLateness
-            ? min(last, tick.time) - tick.group.maxLateness : firstChangedStep(of: rule, tick)
+            ? min(last, tick.time) - tick.group.maxLateness : await firstChangedStep(of: rule, tick)
         state.since = [state.since, missed, lost, late, tick.coverage.debts.first?.step]
             .compactMap(\.self).min()
         if state.since != nil { reviewedAt = tick.time }
@@ -108,21 +105,14 @@ struct AlertReview: Sendable {
     }
 
     /// Returns the first decided step for which lines have arrived that nobody expected.
-    private mutating func firstChangedStep(of rule: CompiledRule, _ tick: LateTick) -> Timestamp? {
+    private mutating func firstChangedStep(of rule: CompiledRule, _ tick: LateTick) async
+        -> Timestamp?
+    {
         // A change may be a deletion, which is no silence of the service.
-        guard let history = tick.history, !rule.firesOnSilence else { return nil }
-        var changes =
-            version.map(history.changes(since:))
-            ?? history.changes(sinceMark: tick.source.startMark)
-        version = history.version
-        if !tick.group.measuresLateness(of: rule) {
-            changes = changes.flatMap { tick.coverage.outages.map($0.intersection) }
-        }
-        let oldestRead = tick.oldestStep.saturatingSubtract(tick.lookback(of: rule))
-        let starts = changes.filter { !$0.isEmpty && $0.end > oldestRead }.map(\.start)
-        guard let first = starts.min()?.saturatingAdd(tick.delay(of: rule)) else { return nil }
-        let tolerance = min(Self.toleranceMax, rule.shortestRange / 10)
-        return first <= tick.time - tick.interval - tolerance ? max(first, tick.oldestStep) : nil
+        if rule.firesOnSilence { return nil }
+        let first = await arrivals.takeSteps(of: rule, tick).filter { $0.end > tick.oldestStep }
+            .map(\.start).min()
+        return first.map { max($0, tick.oldestStep) }
     }
 
     /// Late lines may be older than the rule. So that only they are news, this mutes what the stored

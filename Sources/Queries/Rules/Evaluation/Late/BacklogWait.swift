@@ -25,6 +25,8 @@ struct BacklogWait: Sendable {
     private var flowingSince: Timestamp?
     /// Recorded series are stored some time after the lines that they have waited for.
     private var lingering: (debts: [Coverage.Debt], until: Timestamp)?
+    /// The same for the series that wait for late sources, whose debts change with each evaluation.
+    private var recentLate: [(debts: [Coverage.Debt], until: Timestamp)] = []
 
     /// Agents retry within this time.
     private static let retryTime: Int64 = 60 * .nanosecondsPerSecond
@@ -66,6 +68,12 @@ struct BacklogWait: Sendable {
     }
 
     private mutating func linger(_ tick: inout LateTick) {
+        let late = tick.coverage.debts.filter(\.isLate)
+        recentLate.removeAll { [time = tick.time] in $0.until <= time }
+        let earlier = recentLate.flatMap(\.debts)
+        if !late.isEmpty {
+            recentLate.append((late, tick.time + tick.interval + Self.recordingTime))
+        }
         if tick.coverage.hasBacklog {
             lingering = (tick.coverage.debts, tick.time + 2 * tick.interval + Self.recordingTime)
         } else if let lingering, tick.time < lingering.until {
@@ -73,5 +81,6 @@ struct BacklogWait: Sendable {
         } else {
             lingering = nil
         }
+        tick.coverage.add(earlier)
     }
 }

@@ -18,6 +18,23 @@ extension CompiledRule {
         selectors.contains { InternalStream.selected(by: $0).contains(.series) }
     }
 
+    /// A test for the streams that it may select. Those of series may lack some of their labels.
+    var streamTest: (Labels) -> Bool {
+        // The parser has checked the regular expressions.
+        let matchings = selectors.compactMap { try? LabelMatching($0) }
+        return { stream in
+            matchings.contains { matching in
+                guard stream.has(InternalStream.series.label) else {
+                    return matching.matches(stream)
+                }
+                return InternalStream.selected(by: matching.matchers).contains(.series)
+                    && matching.matchers.enumerated().allSatisfy { index, matcher in
+                        stream[matcher.name].map { matching.holds(index, $0) } ?? true
+                    }
+            }
+        }
+    }
+
     /// For each log query, the values that its search requires.
     var searchedLabels: [Labels] {
         aggregations.flatMap(\.log.withSubqueries).map { query in
@@ -36,14 +53,6 @@ extension CompiledRule {
 
     /// Whether the mere lack of recent lines can make its condition hold.
     var firesOnSilence: Bool { metric?.holdsOnSilence(atOffset: shortestOffset) ?? false }
-}
-
-extension RuleGroup {
-    /// Whether an alerting rule waits for sources that the server has found to be late.
-    func measuresLateness(of rule: CompiledRule) -> Bool {
-        guard maxLateness == 0, !rule.readsSeries else { return false }
-        return hasAutomaticLateness || rule.meaning.isSearch
-    }
 }
 
 extension LogQuery {

@@ -1,6 +1,7 @@
 import LogModel
 import LogQL
 import LogScan
+import LokiAPI
 
 /// Which steps of one rule lack lines, and for which series (decision 0081).
 struct Coverage: Sendable {
@@ -112,7 +113,9 @@ struct Coverage: Sendable {
 
     /// A label that no stream has is a field, which the lines of any stream may have.
     private func feeds(_ stream: Labels, _ series: Labels) -> Bool {
-        stream.pairs.isEmpty
+        // Only some labels of a recorded series are known before it is written.
+        if stream.has(InternalStream.series.label) { return stream.agrees(with: series) }
+        return stream.pairs.isEmpty
             || series.pairs.allSatisfy { label in
                 stream[label.name].map { $0 == label.value } ?? !streamLabels.contains(label)
             }

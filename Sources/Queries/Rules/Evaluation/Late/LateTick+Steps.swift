@@ -26,9 +26,18 @@ extension LateTick {
     /// No earlier step is read. It leaves time for a backlog after the longest downtime.
     var horizon: Timestamp { time - (2 * reach / interval) * interval }
 
+    /// Whether a rule waits for the sources that are known to be late, and follows other late lines.
+    func measuresLateness(of rule: CompiledRule) -> Bool {
+        if rule.selectors.isEmpty { return false }
+        // With a duration, an alerting rule judges its windows by their lines instead.
+        if group.maxLateness > 0 { return rule.rule.kind == .record }
+        let isAutomatic = group.lateness.map { $0 == .automatic } ?? source.waitsByDefault
+        return isAutomatic || rule.meaning.isSearch
+    }
+
     /// Whether lines that arrive late without an outage of the server can raise a rule's alerts.
     func announcesLateLines(of rule: CompiledRule) -> Bool {
-        hasFixedLateness || group.measuresLateness(of: rule) && !rule.firesOnSilence
+        hasFixedLateness || measuresLateness(of: rule) && !rule.firesOnSilence
     }
 
     func checkLateSteps(of rule: Rule) throws(RuleRun.Failure) {

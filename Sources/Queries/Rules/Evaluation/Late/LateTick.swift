@@ -11,7 +11,7 @@ struct LateTick: Sendable {
 
     private struct Reading: Hashable {
         var selectors: [[Matcher]]
-        var lookback: Int64
+        var windows: SourceEvidence.Windows
     }
 
     let time: Timestamp
@@ -59,23 +59,38 @@ struct LateTick: Sendable {
             let rule = run.compiled
             // A recorded series may wait for the lines of any stream.
             let selectors = rule.readsSeries ? [[]] : rule.selectors
-            let reading = Reading(selectors: selectors, lookback: lookback(of: rule))
+            let windows = SourceEvidence.Windows(
+                shortest: rule.shortestRange, lookback: lookback(of: rule))
+            let reading = Reading(selectors: selectors, windows: windows)
             if known[reading] == nil && !selectors.isEmpty && run.kind.timing != .arrivals {
-                known[reading] = await source.data.sources(selectors, reading.lookback)
+                known[reading] = await source.data.sources(selectors, windows)
             }
             var evidence = known[reading] ?? SourceEvidence()
-            if !run.reviewsSteps || !group.measuresLateness(of: rule) { evidence.late = [] }
+            evidence.late = awaitedStreams(of: run, among: evidence.late)
             coverages.append(Coverage(evidence, for: rule, self))
         }
         return coverages
     }
 
+    private func awaitedStreams(of run: RuleRun, among found: [SourceEvidence.LateStream])
+        -> [SourceEvidence.LateStream]
+    {
+        let rule = run.compiled
+        guard measuresLateness(of: rule) else { return [] }
+        var late = found
+        if rule.readsSeries {
+            let maySelect = rule.streamTest
+            late = (late + source.unwrittenSeries()).filter { maySelect($0.stream) }
+        }
+        // A longer delay would hold back samples, and still leave them incomplete.
+        return run.reviewsSteps ? late : late.filter { $0.lateness <= limit }
+    }
+
     private func needsHistory(_ run: RuleRun, _ coverage: Coverage) -> Bool {
         let rule = run.compiled
-        guard case .reviewedSteps(let isInReview) = run.kind.timing, !rule.selectors.isEmpty else {
-            return false
-        }
-        if group.maxLateness > 0 || group.measuresLateness(of: rule) { return true }
+        guard run.kind.timing != .arrivals, !rule.selectors.isEmpty else { return false }
+        if group.maxLateness > 0 || measuresLateness(of: rule) { return true }
+        guard case .reviewedSteps(let isInReview) = run.kind.timing else { return false }
         return coverage.hasBacklog || !coverage.outages.isEmpty || isInReview
     }
 

@@ -60,6 +60,12 @@ struct Loss: Sendable {
         return losses
     }
 
+    /// Whether a recording rule leaves a gap at a step, rather than record the silence.
+    func leavesGap(at step: Timestamp, _ tick: LateTick) -> Bool {
+        steps.contains(step) && step.saturatingSubtract(tick.group.queryOffset) < outage.end
+            && affects(Labels())
+    }
+
     func affects(_ series: Labels) -> Bool {
         streams.contains(where: series.agrees) && !delivered.contains(where: series.agrees)
     }

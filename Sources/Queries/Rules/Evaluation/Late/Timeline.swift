@@ -1,7 +1,6 @@
 import LogModel
 import LogQL
 import LogScan
-import LokiAPI
 
 /// The results of a query at a group's past evaluation times, which are called steps. Only steps that new lines may have changed are
 /// evaluated again. It is not stored.
@@ -12,16 +11,6 @@ struct Timeline: Sendable {
         /// The evaluation since which the step has had this value.
         var since: Timestamp
     }
-
-    /// Up to this many steps are instant queries, which the rules of a group share.
-    private static let instantStepsMax: Int64 = 2
-    /// One range query covers this time, as far as that gives a number of steps in ``rangeSteps``.
-    private static let rangeTime = 600 * Timestamp.nanosecondsPerSecond
-    private static let rangeSteps = 60...600
-    /// A range query caches a pane for each step of its window, and none if they are too many.
-    private static let windowStepsMax: Int64 = 10_000
-    /// From this range on, an instant query caches whole hours.
-    private static let longRangeMin = 6 * 3600 * Timestamp.nanosecondsPerSecond
 
     let query: MetricQuery
     /// Steps without series are left out.
@@ -67,19 +56,10 @@ struct Timeline: Sendable {
 
     private mutating func evaluate(_ stale: TimeRange, _ tick: LateTick) async throws(RuleRun.Failure) {
         let first = tick.time - (tick.time - stale.start) / tick.interval * tick.interval
-        let pastSteps = (stale.end - 1 - first) / tick.interval
-        let isInstant = pastSteps < Self.instantStepsMax || isCachedOnlyAsInstant(every: tick.interval)
-        let end = (stale.end - 1).saturatingSubtract(tick.group.queryOffset)
-        let stepsMax = min(max(Int(Self.rangeTime / tick.interval), Self.rangeSteps.lowerBound), Self.rangeSteps.upperBound)
-        let ranges = StepResults(step: tick.interval, end: end, stepsMax: stepsMax, query: tick.source.data.range)
+        let results = PastResults(query, from: first, to: stale.end, tick)
         valid.append(TimeRange(start: stale.start, end: min(first, stale.end)))
         for step in stride(from: first, to: stale.end, by: Int(tick.interval)) {
-            let time = step.saturatingSubtract(tick.group.queryOffset)
-            let result = isInstant ? await tick.evaluation.query(query, time) : await ranges.result(query, at: time)
-            if let failure = ranges.failure {
-                throw RuleRun.Failure(query: (failure as? APIError)?.message ?? "\(failure)", isUnavailable: true)
-            }
-            switch result {
+            switch await results.result(at: step) {
             case .unavailable(let reason): throw RuleRun.Failure(query: reason, isUnavailable: true)
             case .failed(let reason):
                 steps[step] = nil
@@ -90,13 +70,6 @@ struct Timeline: Sendable {
             }
             valid[valid.count - 1].end = min(step + tick.interval, stale.end)
         }
-    }
-
-    private func isCachedOnlyAsInstant(every interval: Int64) -> Bool {
-        let long = query.rangeAggregations.filter { $0.range >= Self.longRangeMin }
-        // Quantiles are never cached.
-        if long.contains(where: { $0.operation == .quantileOverTime }) { return false }
-        return long.contains { $0.range / interval > Self.windowStepsMax }
     }
 
     private mutating func replace(_ step: Timestamp, with samples: [RuleSample], at time: Timestamp) {

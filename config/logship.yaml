@@ -2,7 +2,7 @@
 # ${NAME} and ${NAME:-default} expand environment variables.
 
 state_dir: /var/lib/logship        # read positions and disk buffers
-service_names: auto                # each program is a service; an installation from before 0.7.0 keeps its names
+service_names: programs            # each program is a service
 line_bytes_max: 256KiB             # longer lines are truncated, and get the metadata truncated="true"
 shutdown_timeout: 30s              # for delivering pending batches after SIGTERM
 
@@ -26,8 +26,8 @@ targets:                           # every line goes to all of them
     # tls: {ca_file: ca.pem, cert_file: client.pem, key_file: client.key}
     timeout: 30s
     backoff: {min: 500ms, max: 30s}
-    memory: 8MiB                   # in-memory queue; when it is full, sources pause
-    buffer: {bytes: 1GiB}          # disk queue, for stdin and syslog, which cannot be read again
+    memory: 8MiB                   # for batches that wait; when it is full, sources pause
+    buffer: {bytes: 1GiB}          # on disk, for batches that the target does not accept in time
 
 sources:
   - name: apps
@@ -35,7 +35,7 @@ sources:
     paths: [/var/log/*.log, /var/log/apps/**/*.log]
     exclude: [/var/log/lastlog]
     format: raw                    # raw, cri, docker, elb, cloudfront, cloudfront_realtime, auto
-    detect: true                   # timestamps, levels, stack traces and trace IDs
+    detect: true                   # before the stages, so that they see `detected_level`
     start_at: beginning            # or end; for files that exist on the first start
     labels: {job: apps}
     stages:

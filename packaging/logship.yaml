@@ -2,7 +2,7 @@
 # `systemctl reload logship` applies it. ${NAME} and ${NAME:-default} expand environment variables.
 
 state_dir: /var/lib/logship        # read positions and disk buffers
-service_names: auto                # each program is a service; an installation from before 0.7.0 keeps its names
+service_names: programs            # each program is a service
 
 server:
   listen: 127.0.0.1:9080           # /metrics and /ready

@@ -326,7 +326,7 @@ Resources:
                 - !Ref AWS::NoValue
               - !If
                 - HasLogGroups
-                - {Effect: Allow, Action: ["logs:DescribeLogGroups", "logs:FilterLogEvents"], Resource: "*"}
+                - {Effect: Allow, Action: ["logs:DescribeLogGroups", "logs:DescribeLogStreams", "logs:FilterLogEvents"], Resource: "*"}
                 - !Ref AWS::NoValue
               - !If
                 - HasMetrics

@@ -1,6 +1,6 @@
 # The agent of compose.yaml: ships what Docker's containers write to stdout and stderr.
 state_dir: /var/lib/logship
-service_names: auto                # each program is a service; an installation from before 0.7.0 keeps its names
+service_names: programs            # each program is a service
 ephemeral: true                    # a new container has a new host name
 
 targets:

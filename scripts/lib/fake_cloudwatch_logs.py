@@ -29,6 +29,8 @@ class FakeCloudWatchLogs(Listener):
         # By group, further members of its description.
         self.details: defaultdict[str, dict[str, object]] = defaultdict(dict)
         self.downloads: Counter[tuple[str, str]] = Counter()
+        # AWS updates the times of a stream only eventually.
+        self.lists_streams = True
         super().__init__(LOOPBACK, _Handler)
         self.url = f"http://{self.address}"
 
@@ -38,11 +40,30 @@ class FakeCloudWatchLogs(Listener):
             described = [{"logGroupName": name} | self.details[name] for name in self.groups]
             return {"logGroups": described}
         now = time.time() * 1000
-        times = range(query["startTime"], query.get("endTime", 2**62) + 1)
         arrived = [event for event in self.groups[group] if event.arrival_milliseconds <= now]
+        if "orderBy" in query:
+            return {"logStreams": _streams(arrived) if self.lists_streams else []}
+        times = range(query["startTime"], query.get("endTime", 2**62) + 1)
         found = [event for event in arrived if event.milliseconds in times]
+        if "logStreamNames" in query:
+            found = [event for event in found if event.stream in query["logStreamNames"]]
         self.downloads.update((group, event.id) for event in found)
         return {"events": [_fields(event) for event in found]}
+
+
+def _streams(events: list[Event]) -> list[dict[str, object]]:
+    streams = defaultdict(list)
+    for event in events:
+        streams[event.stream].append(event)
+    return [
+        {
+            "logStreamName": name,
+            "firstEventTimestamp": min(event.milliseconds for event in own),
+            "lastEventTimestamp": max(event.milliseconds for event in own),
+            "lastIngestionTime": max(e.arrival_milliseconds or e.milliseconds for e in own),
+        }
+        for name, own in streams.items()
+    ]
 
 
 def _fields(event: Event) -> dict[str, object]:

@@ -7,6 +7,16 @@ struct Backlog<Message: QueuedMessage> {
         var messages: [Message]?
         var completion: DeliveryQueue<Message>.Completion?
         var unsent = 0
+        /// Set while it is in memory and may be moved to a file.
+        var spill: Spill?
+
+        /// A small file takes a whole block.
+        var fileBytes: Int { messages == nil ? max(bytes, 4096) : 0 }
+    }
+
+    struct Spill {
+        var addedAt: Int64
+        var onDisk: @Sendable () -> Void
     }
 
     /// One message of an entry.
@@ -45,13 +55,47 @@ struct Backlog<Message: QueuedMessage> {
     private var lanes: [String: Lane] = [:]
     /// Ascending.
     private var unopened: ArraySlice<UInt64> = []
+    private(set) var memoryBytes = 0
+    /// The disk space that the files take.
+    private(set) var fileBytes = 0
+    /// The number of messages in memory, by lane.
+    private(set) var memoryCounts: [String: Int] = [:]
+    /// Ascending. The first is that of an entry with a ``Spill``.
+    private var spillable: ArraySlice<UInt64> = []
 
-    func has(lane: String) -> Bool { lanes[lane] != nil || !unopened.isEmpty }
+    var oldestSpillable: UInt64? { spillable.first }
+
+    /// Whether a new message would have to wait long.
+    var isBehind: Bool { backoff.failures > 0 || fileBytes > 0 }
+
+    /// Records that an entry's messages are now in its file. Returns false if it is gone.
+    mutating func spilled(_ number: UInt64, bytes: Int) -> Bool {
+        guard var entry = take(number) else { return false }
+        entry.bytes = bytes
+        entry.messages = nil
+        entry.spill = nil
+        entries[number] = entry
+        account(entry, sign: 1)
+        return true
+    }
+
+    private mutating func account(_ entry: Entry, sign: Int) {
+        changes += 1
+        bytes += sign * entry.bytes
+        fileBytes += sign * entry.fileBytes
+        guard let messages = entry.messages else { return }
+        memoryBytes += sign * entry.bytes
+        for message in messages {
+            let count = memoryCounts[message.lane, default: 0] + sign
+            memoryCounts[message.lane] = count == 0 ? nil : count
+        }
+    }
 
     /// - Parameter lanes: of each message; nil: the file has not been read.
     mutating func add(_ entry: Entry, number: UInt64, lanes: [String]?) {
         entries[number] = entry
-        (bytes, changes) = (bytes + entry.bytes, changes + 1)
+        account(entry, sign: 1)
+        if entry.spill != nil { spillable.append(number) }
         if let lanes { enqueue(number, lanes) } else { unopened.append(number) }
     }
 
@@ -119,8 +163,10 @@ struct Backlog<Message: QueuedMessage> {
     var oldest: UInt64? { (lanes.values.compactMap(\.items.first?.entry) + unopened.prefix(1)).min() }
 
     private mutating func take(_ number: UInt64) -> Entry? {
-        let entry = entries.removeValue(forKey: number)
-        (bytes, changes) = (bytes - (entry?.bytes ?? 0), changes + 1)
+        guard let entry = entries.removeValue(forKey: number) else { return nil }
+        account(entry, sign: -1)
+        while let first = spillable.first, entries[first]?.spill == nil { spillable.removeFirst() }
+        if spillable.startIndex > spillable.count { spillable = Array(spillable)[...] }
         return entry
     }
 }

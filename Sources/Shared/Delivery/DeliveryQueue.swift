@@ -38,7 +38,7 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
 
     public enum Problem: Sendable {
         /// The file was renamed, and its messages are lost.
-        case corruptFile(number: UInt64)
+        case corruptFile(number: UInt64, bytes: Int)
         /// Reading is retried. A file that cannot be removed is sent again by the next process.
         case disk(DiskError)
     }
@@ -76,8 +76,16 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
 
     public var bytes: Int { state.withLock { $0.backlog.bytes } }
 
-    /// The messages in memory that wait, oldest first.
-    public var unsent: [Message] { state.withLock { $0.backlog.entries }.sorted { $0.key < $1.key }.flatMap { $0.value.messages ?? [] } }
+    /// The disk space that the files take.
+    public var fileBytes: Int { state.withLock { $0.backlog.fileBytes } }
+
+    /// Removes the messages in memory, oldest first, without calling their completions.
+    public func takeUnsent() -> [Message] {
+        state.change { state in
+            let numbers = state.backlog.entries.filter { $0.value.messages != nil }.keys.sorted()
+            return numbers.flatMap { state.backlog.remove($0)?.messages ?? [] }
+        }
+    }
 
     /// Adds messages; with files they are durable when this returns. Returns false if the queue has finished without them.
     @discardableResult
@@ -90,9 +98,11 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
         return true
     }
 
+    /// - Parameter onDisk: allows ``spill(_:)``, which calls it.
     @discardableResult
-    public func appendInMemory(_ messages: [Message], completion: Completion? = nil) -> Bool {
-        let entry = Backlog.Entry(bytes: messages.reduce(0) { $0 + $1.byteCount }, messages: messages, completion: completion)
+    public func appendInMemory(_ messages: [Message], completion: Completion? = nil, onDisk: (@Sendable () -> Void)? = nil) -> Bool {
+        var entry = Backlog.Entry(bytes: messages.reduce(0) { $0 + $1.byteCount }, messages: messages, completion: completion)
+        if let onDisk, files != nil { entry.spill = Backlog<Message>.Spill(addedAt: clock.monotonic(), onDisk: onDisk) }
         return state.change { state in
             if state.isFinished { return false }
             if !messages.isEmpty { state.backlog.add(entry, number: state.takeNumber(), lanes: messages.map(\.lane)) }
@@ -100,12 +110,51 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
         }
     }
 
-    /// Blocks while the queue is full, and returns false if it finishes first. An empty lane always has room.
+    /// Blocks while the memory is full, and returns false if the queue finishes first. A lane with nothing in memory always has room.
     public func waitForRoom(for message: Message, bytesMax: Int) -> Bool {
         state.wait { state in
             if state.isFinished { return false }
-            return state.backlog.bytes + message.byteCount <= bytesMax || !state.backlog.has(lane: message.lane) ? true : nil
+            let fits = state.backlog.memoryBytes + message.byteCount <= bytesMax
+            return fits || state.backlog.memoryCounts[message.lane] == nil ? true : nil
         } == true
+    }
+
+    /// Blocks until messages in memory should move to a file: they have waited for `patience` nanoseconds, or the receiver is behind.
+    ///
+    /// - Returns: nil once the queue has finished.
+    public func waitForOverdue(patience: Int64) -> (number: UInt64, bytes: Int)? {
+        while true {
+            _ = state.wait { $0.isFinished || $0.backlog.oldestSpillable != nil ? true : nil }
+            let (isFinished, isBehind, number, entry) = state.withLock { state in
+                let number = state.backlog.oldestSpillable
+                return (state.isFinished, state.backlog.isBehind, number, number.flatMap { state.backlog.entries[$0] })
+            }
+            if isFinished { return nil }
+            guard let number, let entry, let spill = entry.spill else { continue }
+            let left = spill.addedAt.saturatingAdd(patience) - clock.monotonic()
+            if isBehind || left <= 0 { return (number, entry.bytes) }
+            _ = state.wait(nanoseconds: left) { $0.isFinished || $0.backlog.isBehind || $0.backlog.oldestSpillable != number ? true : nil }
+        }
+    }
+
+    /// Moves an entry from memory to its file, where it keeps its place in the order. One thread at a time may call this.
+    public func spill(_ number: UInt64) throws(DiskError) {
+        guard let files, let entry = state.withLock({ $0.backlog.entries[number] }), let messages = entry.messages else { return }
+        let file = try files.write(messages, number: number)
+        entry.spill?.onDisk()
+        // It may have been sent meanwhile.
+        if !state.change({ $0.backlog.spilled(number, bytes: file.bytes) }) { try files.remove(number) }
+    }
+
+    /// The entries in memory that ``spill(_:)`` can move, oldest first.
+    public func spillable(where isWanted: (Message) -> Bool) -> [UInt64] {
+        state.withLock { $0.backlog.entries.filter { $0.value.spill != nil && $0.value.messages?.contains(where: isWanted) == true } }
+            .keys.sorted()
+    }
+
+    /// Blocks until no message is in memory. Returns false if the queue finishes first.
+    public func waitUntilMemoryIsEmpty() -> Bool {
+        state.wait { $0.backlog.memoryCounts.isEmpty ? true : $0.isFinished ? false : nil } == true
     }
 
     /// Drops the oldest messages, but never those of the last ``append(_:completion:)``. Returns their number.
@@ -193,7 +242,7 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
             let seconds = retry.pauseSeconds(afterFailures: backoff.failures, retryAfter: retryAfter, random: random)
             backoff.until = now.saturatingAdd(Int64(min(seconds, 1e9) * 1e9))
         }
-        state.withLock { if let lane { $0.backlog.pause(lane: lane, extend) } else { extend(&$0.backlog.backoff) } }
+        state.change { if let lane { $0.backlog.pause(lane: lane, extend) } else { extend(&$0.backlog.backoff) } }
     }
 
     /// Returns nil after removing a corrupt file, or pausing for one that cannot be read.
@@ -207,7 +256,7 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
         }
         guard let removed = state.change({ $0.backlog.remove(number) }) else { return nil }
         do throws(DiskError) { try files.setAside(number) } catch { if !error.isNotFound { report(.disk(error)) } }
-        report(.corruptFile(number: number))
+        report(.corruptFile(number: number, bytes: removed.bytes))
         removed.completion?(false)
         return nil
     }

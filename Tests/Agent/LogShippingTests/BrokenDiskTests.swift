@@ -30,23 +30,24 @@ import Testing
         #expect(failures > 10)
     }
 
-    @Test func `a full disk makes who fills a buffer wait, and no batch is lost`() throws {
-        let (listener, server, stored) = (Listener(disk: disk), PushReceiver(), Counter())
+    @Test func `batches wait in memory while the disk is full, and none is lost`() throws {
+        let (listener, opened, stored) = (Listener(disk: disk), Counter(), Counter())
+        let server = PushReceiver { _, _ in PushReceiver.Answer(opened.value > 0 ? 204 : 503) }
         var options = TargetOptions(name: "t", url: server.url)
+        options.backoff = .unlimited(baseSeconds: 0.001, capSeconds: 0.01)
         options.bufferFolder = "state/buffer"
         let target = try Target(options, world: listener.world, metrics: Metrics())
         disk.fail(at: 0, .error(Self.noSpace), lasting: true)
-        OwnThread.start {
-            for number in 0..<3 { _ = target.offer(DeliveryTests.batch(["\(number)"]), stored: { stored.add() }) }
-        }
+        OwnThread.start { target.run() }
+        for number in 0..<3 { _ = target.offer(DeliveryTests.batch(["\(number)"]), stored: { stored.add() }) }
         try eventually { listener.said.contains { $0.contains("No space left") } }
         #expect(stored.value == 0)
         disk.heal()
         try eventually { stored.value == 3 }
-        OwnThread.start { target.run() }
+        opened.add()
         target.stop(by: .max)
         _ = target.finish()
-        #expect(server.stored.map(\.text) == ["0", "1", "2"])
+        #expect(server.stored.map(\.text) == ["0", "1", "2"] && stored.value == 3)
     }
 
     @Test func `a buffer takes no more than it may`() throws {

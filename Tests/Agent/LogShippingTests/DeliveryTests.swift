@@ -203,12 +203,15 @@ import Testing
         options.bufferFolder = "\(folder.path)/buffer"
         let first = try Target(options, world: Listener().world, metrics: Metrics())
         let stored = Counter()
+        OwnThread.start { first.run() }
         for line in ["one", "two", "three"] {
-            // Safe as soon as it is on disk, though nobody sends.
             let isTaken = first.offer(Self.batch([line]), stored: { stored.add() })
             #expect(isTaken)
         }
-        #expect(stored.value == 3)
+        // Safe as soon as it is on disk, though no server has it.
+        try eventually { stored.value == 3 }
+        first.stop(by: .max)
+        #expect(first.finish(leavesBuffer: true) == 0)
         let server = PushReceiver()
         options.url = Secret(url: server.url)
         let second = try Target(options, world: Listener().world, metrics: Metrics())

@@ -17,6 +17,7 @@ import Testing
                     rescan: 30ms
                     rotate_wait: 200ms
                     partial_line_wait: 200ms
+                \(more.contains("detect") ? "" : "    detect: false")
                 \(more)
                 """)
     }

@@ -54,7 +54,7 @@ import Testing
         let files = try #require(source.kind as? FileOptions)
         #expect(files.paths == ["/var/log/*log"] && files.exclude == ["/var/log/*.gz"] && files.positionsFrom == "/tmp/positions.yaml")
         #expect(Labels(source.labels).description == #"{job="varlogs"}"# && config.targets[0].externalLabels == [Label("host", "web-1")])
-        #expect(source.stages.count == 4 && source.name == "system")
+        #expect(source.stages.count == 5 && source.stages[4] is DetectStage && source.name == "system")
         #expect((source.stages[3] as? PackStage)?.takesNow == true)
         #expect(yaml.hasPrefix("# Not carried over:\n# - server"))
     }
@@ -263,7 +263,7 @@ import Testing
                       took: {type: Histogram, prefix: my_, config: {buckets: [1, 10]}}
                       lines: {type: Counter, config: {match_all: true, action: inc}}
             """)
-        var pipeline = Pipeline(config.sources[0].stages)
+        var pipeline = Pipeline(config.sources[0].stages.filter { !($0 is DetectStage) })
         let metrics = Metrics()
         for line in ["level=error took=5", "level=info took=50"] {
             var record = Record()

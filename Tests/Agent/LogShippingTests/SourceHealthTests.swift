@@ -38,7 +38,10 @@ import Testing
         }
         _ = fail([])
         _ = fail((0..<30).map { "a\($0)" })
-        health.recordLoss(of: "gone", SourceProblem("deleted", remedy: "Keep it"))
+        health.record(
+            Gap(
+                cause: .rotated, subject: "gone", error: "deleted", remedy: "Keep it", size: 1,
+                unit: .bytes))
         #expect(fail(["z"]).failures.prefix(4).map(\.subject) == ["z", "gone", "disk", "a0"])
         time.withLock { $0 += 3600 * .nanosecondsPerSecond }
         #expect(fail([]).passed == [AgentReport.lossCheck])

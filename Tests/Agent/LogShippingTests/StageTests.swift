@@ -25,7 +25,7 @@ import Testing
         let config = try Configuration.read(
             "targets: [{url: http://h}]\nsources:\n  - type: stdin\n    stages:\n"
                 + stages.split(separator: "\n").map { "      \($0)\n" }.joined())
-        var pipeline = Pipeline(config.sources[0].stages)
+        var pipeline = Pipeline(config.sources[0].stages.filter { !($0 is DetectStage) })
         var context = StageContext(now: 1_782_900_000_000_000_000, random: { 0.5 }, pause: { _ in })
         var out: [String] = []
         func show(_ record: Record, _ verdict: Verdict) {

@@ -31,6 +31,7 @@ enum Configuration {
     static func text(_ receiver: PushReceiver, state: String, sources: String, target: String = "") -> String {
         """
         state_dir: \(state)
+        service_names: labels
         shutdown_timeout: 10m
         batch: {age: 50ms}
         targets:

@@ -6,6 +6,7 @@ CORE_MODULES = {
     "test_failing_sources",
     "test_files",
     "test_origins",
+    "test_outages",
     "test_reload",
     "test_services",
 }

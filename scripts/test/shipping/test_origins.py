@@ -222,14 +222,14 @@ class SyslogTests(OriginTest):
 
 
 class PackagedTests(OriginTest):
-    def install(self, without=""):
+    def install(self):
         """Uses the package's configuration on this test's directories and server."""
         journal = self.directory / "journal"
         journal.mkdir(exist_ok=True)
         text = PACKAGED.read_text().replace("/var/", f"{self.directory}/var/")
         text = text.replace("127.0.0.1:9080", self.status).replace(":3100", f":{free_port()}")
         text = text.replace("type: journal", f"type: journal\n    path: {journal}")
-        (self.directory / "logship.yaml").write_text(text.replace(without, ""))
+        (self.directory / "logship.yaml").write_text(text)
         self.write("target.yaml", {"url": self.push_url})
 
     def services_after_run(self, number):
@@ -245,12 +245,6 @@ class PackagedTests(OriginTest):
         self.install()
         for number in [1, 2]:
             self.assertEqual(self.services_after_run(number), {"nginx", "postgresql", "shop-web"})
-
-    def test_an_upgrade_that_replaces_the_configuration_keeps_the_names(self):
-        self.install(without="service_names: auto")
-        self.services_after_run(1)
-        self.install()
-        self.assertEqual(self.services_after_run(2), {"files"})
 
     def test_the_override_file_may_be_absent_but_not_invalid(self):
         self.install()

@@ -1,3 +1,4 @@
+import Delivery
 import LogModel
 import LogParsing
 import ObjectStores
@@ -40,8 +41,6 @@ public final class Agent: Sendable {
         (self.config, self.world, self.show, self.resources) = (config, world, show, resources)
         do {
             if show == nil { try resources.lock(directory: config.stateFolder, "state_dir", on: world.disk) }
-            let namesPrograms = try config.serviceNaming.namesPrograms(
-                stateFolder: config.stateFolder, on: world.disk, records: show == nil)
             let delivery = try Delivery(config.targets, world: world, metrics: metrics, resources: resources)
             self.delivery = delivery
             sources = try config.sources.map { [control] source in
@@ -53,7 +52,7 @@ public final class Agent: Sendable {
                     source, delivery: delivery, limits: config.batch, lineBytesMax: config.lineBytesMax,
                     isStopping: { control.isStopping.load(ordering: .acquiring) })
                 flow.show = show
-                if namesPrograms { flow.serviceNames = ServiceNames() }
+                flow.nameServices(config.serviceNaming)
                 let place = SourcePlace(
                     flow: flow, stateFolder: config.stateFolder, lineBytesMax: flow.readBytesMax,
                     isDelivered: { control.isDelivered.load(ordering: .acquiring) },
@@ -90,9 +89,15 @@ public final class Agent: Sendable {
             let used = config.targets.compactMap(\.bufferFolder).map(Nearby.realpath)
             for name in try world.disk.list(config.stateFolder) where name.hasPrefix("buffer-") {
                 let folder = "\(config.stateFolder)/\(name)"
-                guard !used.contains(Nearby.realpath(folder)), try world.disk.list(folder).contains(where: { $0.hasSuffix(".batch") })
-                else { continue }
-                world.say("\(folder) has undelivered batches, but no target uses it: make it a target's `buffer.dir`, or delete it")
+                if used.contains(Nearby.realpath(folder)) { continue }
+                let files = try QueueFiles(BatchFormat(), on: world.disk, directory: folder).existing()
+                if files.isEmpty { continue }
+                let error = "\(folder) has undelivered batches, but no target uses it"
+                world.say("\(error): make it a target's `buffer.dir`, or delete it")
+                delivery.bufferGaps.first?.record(
+                    Gap(
+                        cause: .stranded, subject: folder, error: error, remedy: "Make it a target's `buffer.dir`, or delete it",
+                        size: Int64(files.reduce(0) { $0 + $1.bytes }), unit: .bytes))
             }
         } catch { world.say("\(error)") }
     }
@@ -103,9 +108,11 @@ public final class Agent: Sendable {
     }
 
     /// Stops reading, delivers what was read and commits positions. Returns the number of batches that were not delivered in time.
+    ///
+    /// - Parameter leavesBuffers: it does not wait for batches that are on disk. Files would rotate unread meanwhile.
     @discardableResult
-    public func stop() -> Int {
-        halt(within: config.shutdownSeconds)
+    public func stop(leavesBuffers: Bool = false) -> Int {
+        halt(within: config.shutdownSeconds, leavesBuffers: leavesBuffers)
         _ = control.threads.wait(nanoseconds: 5 * Timestamp.nanosecondsPerSecond) { $0.running == 0 ? true : nil }
         resources.release()
         return delivery.unsentCount
@@ -138,11 +145,11 @@ public final class Agent: Sendable {
     /// A reload does not wait long for a target: its outage may be the reason for the reload.
     private static let reloadSeconds = 3.0
 
-    private func halt(within seconds: Double) {
+    private func halt(within seconds: Double, leavesBuffers: Bool = false) {
         control.isStopping.store(true, ordering: .releasing)
         let deadline = world.clock.now() + Int64(seconds * 1e9)
         _ = waitForSources(nanoseconds: Int64(seconds * 1e9))
-        _ = delivery.stop(by: deadline)
+        _ = delivery.stop(by: deadline, leavesBuffers: leavesBuffers)
         control.isDelivered.store(true, ordering: .releasing)
     }
 }

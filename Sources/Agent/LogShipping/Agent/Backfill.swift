@@ -41,13 +41,7 @@ public final class Backfill {
         flow.show = show
         // A file may be loaded again after it has grown.
         flow.batcher.mayBeJoined = false
-        do throws(DiskError) {
-            if source.kind.followsFiles,
-                try config.serviceNaming.namesPrograms(stateFolder: config.stateFolder, on: delivery.world.disk, records: false)
-            {
-                flow.serviceNames = ServiceNames()
-            }
-        } catch { delivery.world.say("\(error); service names may differ from those of the running agent") }
+        if source.kind.followsFiles { flow.nameServices(config.serviceNaming) }
         ledger = flow.batcher.ledger
         isOver = isStopping
         world = delivery.world

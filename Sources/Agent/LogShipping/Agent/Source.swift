@@ -32,6 +32,10 @@ package protocol SourceType: Sendable {
     var isReadOnly: Bool { get }
     /// Whether it reads again, after a restart, what was not stored.
     var comesAgain: Bool { get }
+    /// Whether AWS keeps its lines until they are stored. That is safer than a local disk, which may go with its host.
+    var isRetained: Bool { get }
+    /// Whether it reads text that programs have logged, so that detection applies.
+    var hasLogText: Bool { get }
     /// Whether lines that come again are batched as before.
     var repeatsBatches: Bool { get }
     /// Whether it knows when each line was written, rather than when it was read.
@@ -47,6 +51,8 @@ extension SourceType {
     package mutating func check(_ section: Section) throws(ConfigError) {}
     package var isReadOnly: Bool { true }
     package var comesAgain: Bool { true }
+    package var isRetained: Bool { false }
+    package var hasLogText: Bool { true }
     package var repeatsBatches: Bool { !comesAgain }
     package var hasOwnTimes: Bool { false }
     package var followsFiles: Bool { false }

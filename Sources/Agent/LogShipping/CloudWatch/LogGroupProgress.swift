@@ -51,7 +51,7 @@ struct LogGroupProgress: Equatable {
     /// Returns the event's hash if it is new.
     mutating func take(_ event: LogsClient.Event) -> UInt64? {
         guard event.ingested >= arrivedFrom else { return nil }
-        let hash = Self.hash(event.identifier.isEmpty ? "\(event.stream) \(event.milliseconds) \(event.message)" : event.identifier)
+        let hash = Self.hash(event)
         return seen.updateValue(event.milliseconds, forKey: hash) == nil ? hash : nil
     }
 
@@ -77,6 +77,10 @@ struct LogGroupProgress: Equatable {
 
     /// Remembers events that were stored before a restart, and have timestamps up to `newest`.
     mutating func restore(_ hashes: [UInt64], newest: Int64) { if newest >= final { for hash in hashes { seen[hash] = newest } } }
+
+    static func hash(_ event: LogsClient.Event) -> UInt64 {
+        hash(event.identifier.isEmpty ? "\(event.stream) \(event.milliseconds) \(event.message)" : event.identifier)
+    }
 
     static func hash(_ identifier: String) -> UInt64 {
         CryptoHash.sha256.digest(Array(identifier.utf8)).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }

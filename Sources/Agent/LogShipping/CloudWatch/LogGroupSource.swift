@@ -23,11 +23,22 @@ final class LogGroupSource: Source {
     private var listed: [String: [LogsClient.Group]] = [:]
     /// The groups in which Lambda has marked a request.
     private var functions: Set<String> = []
+    /// By group.
+    private var searches: [String: LateEventSearch] = [:]
+    private var searchTimes: [String: (due: Int64, count: Int)] = [:]
+    /// The groups whose streams cannot be listed.
+    private var unlistable: Set<String> = []
+    /// The groups whose expired events have been reported, until they have caught up.
+    private var expired: Set<String> = []
     /// How far this machine's clock is ahead of AWS', in milliseconds.
     private var clockAhead: Int64 = 0
 
     /// A new group is listed within so many milliseconds.
     private static let listingDelay: Int64 = 60_000
+    private static let pollsPerSearch = 6.0
+    /// The first search for late events, and every so many, list more streams.
+    private static let searchesPerLongListing = 30
+    private static let listingPages = (short: 2, long: 40)
     private static let classRemedy = "Use a log group of the Standard class, or remove it from logship's configuration"
 
     init(_ options: LogGroupOptions, _ place: SourcePlace) throws {
@@ -87,6 +98,9 @@ final class LogGroupSource: Source {
                     "AWS does not allow polling the class of any matching log group", remedy: Self.classRemedy)
             }
         }
+        for group in unlistable.intersection(names) {
+            notes.append("Cannot list the streams of \(group), so late events in idle streams are missed: allow logs:DescribeLogStreams")
+        }
         reader.lines.flow.health.setNotes(names.isEmpty ? ["No log group was found"] : notes)
         return groups
     }
@@ -94,9 +108,16 @@ final class LogGroupSource: Source {
     /// Reports the events that CloudWatch may have deleted while the group was not polled.
     private func checkRetention(of group: LogsClient.Group, _ progress: LogGroupProgress) {
         guard let retention = group.retention, progress.hasAdvanced, progress.final < now.saturatingSubtract(retention)
-        else { return }
+        else {
+            expired.remove(group.name)
+            return
+        }
+        guard expired.insert(group.name).inserted else { return }
         let error = "log group \(group.name) was not polled for longer than its retention, so events may have expired unread"
-        reader.lines.flow.health.recordLoss(of: group.name, SourceProblem(error, remedy: "Keep logship running, or raise the retention"))
+        reader.lines.flow.gaps.report(
+            Gap(
+                cause: .expired, subject: group.name, error: error, remedy: "Keep logship running, or raise the retention",
+                size: (now.saturatingSubtract(retention) - progress.final) / 1000, unit: .seconds, isExact: false))
     }
 
     private func attempt(_ what: String, _ body: () throws(AWSError) -> Void) {
@@ -130,6 +151,12 @@ final class LogGroupSource: Source {
                 start = min(start, created)
             }
             state.groups[group.name] = LogGroupProgress(arrivedFrom: start, final: start - lookBack)
+            state.late[group.name] = LateEvents(lookBack: lookBack, arrivedFrom: start)
+            state.isUrgent = true
+        }
+        if state.late[group.name] == nil {
+            // Which late events are stored is not known after an upgrade, or a change of `look_back`.
+            state.late[group.name] = LateEvents(lookBack: lookBack, arrivedFrom: now)
             state.isUrgent = true
         }
         let place = LogGroupName(group)
@@ -142,12 +169,100 @@ final class LogGroupSource: Source {
                 if pass != .final { break }
             }
         }
+        if !isOver { try searchIfDue(group.name) }
+    }
+
+    private func searchIfDue(_ group: String) throws(AWSError) {
+        let (start, interval) = (now, Int64(min(options.pollSeconds * Self.pollsPerSearch, 1800) * 1000))
+        let (due, count) = searchTimes[group] ?? (start + interval, 0)
+        searchTimes[group] = start < due ? (due, count) : (start + interval, count + 1)
+        guard start >= due, let final = state.groups[group]?.final, let arrivedFrom = state.late[group]?.arrivedFrom else { return }
+        var search = searches.removeValue(forKey: group) ?? LateEventSearch()
+        defer { searches[group] = search }
+        let pages = count % Self.searchesPerLongListing == 0 ? Self.listingPages.long : Self.listingPages.short
+        for stream in listStreams(of: group, pages: pages) { search.note(stream, arrivedFrom: arrivedFrom, final: final) }
+        let isComplete = try search.run(final: final) { (streams, range, eventsMax) throws(AWSError) in
+            try readLate(range, streams: streams, of: group, eventsMax: eventsMax)
+        }
+        if isComplete { state.late[group]?.finishSearch(of: start) }
+    }
+
+    /// A policy that was written for an earlier release may not allow this, so a failure does not stop the group.
+    private func listStreams(of group: String, pages: Int) -> [LogsClient.Stream] {
+        var streams: [LogsClient.Stream] = []
+        var page: String?
+        do throws(AWSError) {
+            for _ in 0..<pages where !isOver {
+                let listing = try logs.streams(in: group, page: page)
+                streams += listing.streams
+                page = listing.next
+                if page == nil || listing.streams.last?.lastEvent ?? .max < now - LateEventSearch.ageMax { break }
+            }
+            unlistable.remove(group)
+        } catch {
+            metrics.add("logship_listing_failures_total", [("source", name)])
+            if unlistable.insert(group).inserted { world.say("source \(name): late events in idle streams may be missed: \(error)") }
+        }
+        return streams
+    }
+
+    /// Ships the late events of some streams that are new. Returns nil if the agent stops.
+    private func readLate(
+        _ range: ClosedRange<Int64>, streams: [String], of group: String, eventsMax: Int
+    ) throws(AWSError) -> LateEventSearch.Finding? {
+        var finding = LateEventSearch.Finding()
+        var taken = LateHashes()
+        var page: String?
+        var failure: AWSError?
+        repeat {
+            let next: LogsClient.Page
+            do {
+                next = try logs.events(
+                    in: group, from: range.lowerBound, to: range.upperBound, pattern: options.pattern, streams: streams, page: page)
+            } catch {
+                failure = error
+                break
+            }
+            page = next.next
+            for (event, (line, request)) in zip(next.events, lines(of: next, in: group)) {
+                let isNew = takeLate(event, of: group, into: &taken)
+                finding.add(event, isNew: isNew)
+                if isNew { reader.lines.take(line, of: event.stream, in: request) }
+            }
+            reader.lines.flow.tick()
+        } while page != nil && !isOver && finding.count <= eventsMax
+        guard deliver() else { return nil }
+        state.stored(late: taken.hashes, newestArrival: taken.newestArrival, in: group)
+        if let failure { throw failure }
+        return isOver ? nil : finding
+    }
+
+    /// The late events of one read.
+    private struct LateHashes {
+        var hashes: [UInt64] = []
+        var newestArrival = Int64.min
+    }
+
+    /// Returns whether an event is late and new.
+    private func takeLate(_ event: LogsClient.Event, of group: String, into taken: inout LateHashes) -> Bool {
+        guard let hash = state.late[group]?.take(event) else { return false }
+        taken.hashes.append(hash)
+        taken.newestArrival = max(taken.newestArrival, event.ingested)
+        return true
+    }
+
+    /// Waits until the events that were read are stored. When the agent stops, they are still delivered.
+    private func deliver() -> Bool {
+        reader.lines.end(at: 0)
+        reader.lines.flow.finish()
+        return !reader.lines.flow.batcher.isClosed && ledger.settle(unless: isDelivered)
     }
 
     private func read(_ pass: LogGroupProgress.Pass, _ range: ClosedRange<Int64>, of group: String) throws(AWSError) {
         guard var progress = state.groups[group] else { return }
         var (found, newest, new, page) = (0, Int64?.none, [UInt64](), String?.none)
         var failure: AWSError?
+        var late = LateHashes()
         repeat {
             let next: LogsClient.Page
             do {
@@ -160,9 +275,7 @@ final class LogGroupSource: Source {
             if let date = next.date { clockAhead = max(0, (world.clock.now().saturatingSubtract(date)) / 1_000_000 - 5000) }
             page = next.next
             found += next.events.count
-            let lines = next.events.map { LogEvents.Event(identifier: $0.identifier, milliseconds: $0.milliseconds, message: $0.message) }
-            let requests = requests(of: lines, in: next.events.map(\.stream), group: group)
-            for (event, (line, request)) in zip(next.events, zip(lines, requests)) {
+            for (event, (line, request)) in zip(next.events, lines(of: next, in: group)) {
                 newest = max(newest ?? .min, event.milliseconds)
                 // A later pass sees more of the request. Sent now, the line could come again with its ID, and be stored twice.
                 let isOfFunction = request == .unknown && functions.contains(group) && event.stream.contains("]")
@@ -172,15 +285,15 @@ final class LogGroupSource: Source {
                 }
                 guard let hash = progress.take(event) else { continue }
                 new.append(hash)
+                let isLate = takeLate(event, of: group, into: &late)
+                searches[group, default: LateEventSearch()].note(event, isLate: isLate, final: progress.final)
                 reader.lines.take(line, of: event.stream, in: request)
             }
             reader.lines.flow.tick()
         } while page != nil && !isOver
         if !new.isEmpty || failure != nil { paces[group] = nil }
-        reader.lines.end(at: 0)
-        reader.lines.flow.finish()
-        // When the agent stops, what was read is still delivered.
-        guard !reader.lines.flow.batcher.isClosed, ledger.settle(unless: isDelivered) else { return }
+        guard deliver() else { return }
+        state.stored(late: late.hashes, newestArrival: late.newestArrival, in: group)
         if failure == nil && page == nil {
             progress.finish(pass, range, found: found, newest: newest, complete: LogGroupProgress.complete(at: now, lookBack: lookBack))
         }
@@ -192,6 +305,11 @@ final class LogGroupSource: Source {
             state.save(force: false)
         }
         if let failure { throw failure }
+    }
+
+    private func lines(of page: LogsClient.Page, in group: String) -> [(LogEvents.Event, LambdaRequests.Request)] {
+        let lines = page.events.map { LogEvents.Event(identifier: $0.identifier, milliseconds: $0.milliseconds, message: $0.message) }
+        return Array(zip(lines, requests(of: lines, in: page.events.map(\.stream), group: group)))
     }
 
     /// Returns Lambda's request for each event of a page.

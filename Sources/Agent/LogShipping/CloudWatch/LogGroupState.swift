@@ -9,6 +9,8 @@ struct LogGroupState {
     }
 
     var groups: [String: LogGroupProgress] = [:]
+    /// By group.
+    var late: [String: LateEvents] = [:]
     /// In milliseconds, when all groups were last listed; nil before the first time.
     var listedAt: Int64?
     private var unsaved: [String: Events] = [:]
@@ -20,6 +22,8 @@ struct LogGroupState {
     var isUrgent = false
     private let (source, prefix): (String, String)
     private let delivery: Delivery
+    /// Precedes the name of a group for its late events, whose `newest` is an arrival time. No group's name has a space.
+    private static let latePrefix = "late "
     private static let remedy = "begin at `start_from` again"
 
     init(_ place: SourcePlace, lookBack: Int64) throws {
@@ -29,6 +33,12 @@ struct LogGroupState {
             let document = try StateFile.read(bytes, path: path, version: 2, remedy: Self.remedy)
             for (name, value) in document["groups"]?.object ?? [] {
                 guard add(name, value, lookBack: lookBack) else { throw ConfigError("\(path) is corrupt; remove it to \(Self.remedy)") }
+            }
+            for (name, value) in document["late"]?.object ?? [] where value[0]?.integer == lookBack {
+                guard let arrivedFrom = value[1]?.integer, Timestamp(unixMilliseconds: arrivedFrom) != nil else {
+                    throw ConfigError("\(path) is corrupt; remove it to \(Self.remedy)")
+                }
+                late[name] = LateEvents(lookBack: lookBack, arrivedFrom: arrivedFrom)
             }
             listedAt = document["listed"]?.integer.map { max(0, $0) } ?? groups.values.map(\.final).max()
         }
@@ -44,6 +54,7 @@ struct LogGroupState {
                     bytes[$0..<$0 + 8].reversed().reduce(0) { $0 << 8 | UInt64($1) }
                 }
                 groups[group]?.restore(hashes, newest: newest)
+                if let name = Self.group(ofLateKey: group) { late[name]?.restore(hashes, newest: newest) }
                 files[number]?[group] = newest
             }
         }
@@ -80,6 +91,18 @@ struct LogGroupState {
         unsaved[group] = events
     }
 
+    mutating func stored(late hashes: [UInt64], newestArrival: Int64, in group: String) {
+        stored(hashes, newest: newestArrival, in: Self.latePrefix + group)
+    }
+
+    private static func group(ofLateKey key: String) -> String? { key.hasPrefix(latePrefix) ? String(key.dropFirst(latePrefix.count)) : nil }
+
+    /// The earliest `newest` of a file's member that is still needed.
+    private func neededFrom(_ key: String, oldest: Int64) -> Int64 {
+        guard let group = Self.group(ofLateKey: key) else { return max(oldest, groups[key]?.final ?? .max) }
+        return max(oldest, late[group]?.arrivedFrom ?? .max)
+    }
+
     /// Writes the new events. Otherwise the progress only saves downloads after a restart, so it is written rarely.
     mutating func save(force: Bool) {
         if !unsaved.isEmpty {
@@ -97,13 +120,17 @@ struct LogGroupState {
         var members: [(name: String, value: JSONValue)] = [
             ("groups", .members(groups.sorted { $0.key < $1.key }.map { ($0.key, $0.value.json) }))
         ]
+        let searches = late.sorted { $0.key < $1.key }.map { group, events in
+            (group, JSONValue.array([.number("\(events.lookBack)"), .number("\(events.arrivedFrom)")]))
+        }
+        members.append(("late", .members(searches)))
         if let listedAt { members.append(("listed", .number("\(listedAt)"))) }
         let bytes = StateFile.bytes(version: 2, members)
         guard bytes == saved || write(bytes, to: "\(prefix).groups.json") else { return }
         (saved, savedAt, isUrgent) = (bytes, now, false)
         // A group that is no longer polled never advances.
         let oldest = now / 1_000_000 - 7 * 86_400_000
-        for (number, newest) in files where newest.allSatisfy({ $0.value < max(oldest, groups[$0.key]?.final ?? .max) }) {
+        for (number, newest) in files where newest.allSatisfy({ $0.value < neededFrom($0.key, oldest: oldest) }) {
             do throws(DiskError) {
                 try delivery.world.disk.remove(eventsPath(number))
                 files[number] = nil

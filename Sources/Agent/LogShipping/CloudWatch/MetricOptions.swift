@@ -62,6 +62,8 @@ package struct MetricOptions: SourceType {
 
     package var summary: String { "\(metrics.count) CloudWatch metrics" }
     package var isReadOnly: Bool { false }
+    package var isRetained: Bool { true }
+    package var hasLogText: Bool { false }
     package var hasOwnTimes: Bool { true }
 
     package func open(_ place: SourcePlace) throws -> any Source { try MetricSource(self, place) }

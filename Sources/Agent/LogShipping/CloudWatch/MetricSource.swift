@@ -78,8 +78,11 @@ final class MetricSource: Source {
         let open = now - Int64(options.lookBackSeconds * 1e9)
         if completeUntil < now - Self.ageMax - Self.hour {
             flow.world.say("source \(flow.name): skipping data points older than 14 days, for which CloudWatch lists no metrics")
-            let problem = SourceProblem("unread data points older than 14 days are skipped", remedy: "Keep logship running")
-            if hasProgress { flow.health.recordLoss(of: "CloudWatch metrics in \(region)", problem) }
+            let gap = Gap(
+                cause: .expired, subject: "CloudWatch metrics in \(region)", error: "unread data points older than 14 days are skipped",
+                remedy: "Keep logship running", size: (now - Self.ageMax).saturatingSubtract(completeUntil) / .nanosecondsPerSecond,
+                unit: .seconds)
+            if hasProgress { flow.gaps.record(gap) }
         }
         // The saved time lies in the future if the clock was set back.
         var start = max(min(completeUntil, end - period), now - Self.ageMax) / period * period

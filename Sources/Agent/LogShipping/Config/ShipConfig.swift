@@ -8,7 +8,8 @@ public struct ShipConfig: Sendable {
     public var listen: String?
     /// Of every line.
     package var labels: [Label] = []
-    package var serviceNaming = ServiceNaming.labels
+    /// Nil: the default, `programs`.
+    package var serviceNaming: ServiceNaming?
     public var targets: [TargetOptions] = []
     public var sources: [SourceOptions] = []
     public var batch = BatchLimits()

@@ -51,12 +51,22 @@ public struct SourceOptions: Sendable {
         },
         Setting(
             "detect", as: "boolean, or see [detect](#detect)",
-            "[Detects](sources.md#application-logs) timestamps, levels, stack traces and trace IDs before all stages.", standard: "false"
+            "[Detects](sources.md#application-logs) timestamps, levels, stack traces and trace IDs. If set, it runs before the stages; by default, after them.",
+            standard: "on"
         ) { (section, source) throws(ConfigError) in
-            guard var stage = try DetectStage.read(section) else { return }
-            stage.joinsLines = !(source.stages.first is MultilineStage)
+            let isDefault = !section.names.contains("detect")
+            guard var stage = isDefault && source.kind.hasLogText ? DetectStage() : try DetectStage.read(section) else { return }
             stage.times.hasSourceTimes = source.kind.hasOwnTimes
-            source.stages.insert(stage, at: stage.joinsLines ? 0 : 1)
+            guard isDefault else {
+                stage.joinsLines = !(source.stages.first is MultilineStage)
+                return source.stages.insert(stage, at: stage.joinsLines ? 0 : 1)
+            }
+            // Stages that were written for single lines would miss the rest of a joined entry, or cut it off.
+            let configured = Pipeline(source.stages)
+            stage.isDefault = true
+            stage.joinsLines = !configured.contains(MultilineStage.self)
+            stage.times.keepsChangedTimes = configured.contains(TimestampStage.self)
+            source.stages.append(stage)
         },
     ]
 

@@ -22,7 +22,7 @@ extension TargetOptions {
     private mutating func read(_ section: Section, stateFolder: String) throws(ConfigError) {
         try Self.settings.read(section, into: &self)
         try section.finish()
-        if let bufferFolder, bufferFolder.isEmpty { self.bufferFolder = "\(stateFolder)/buffer-\(name)" }
+        if bufferFolder?.isEmpty != false { bufferFolder = "\(stateFolder)/buffer-\(name)" }
     }
 
     package static let settings: [Setting<TargetOptions>] = [
@@ -87,13 +87,15 @@ extension TargetOptions {
         Setting("timeout", .seconds, \.timeoutSeconds, "Timeout for one push request."),
         Setting("report", .flag, \.sendsReports, "Reports [failing sources](../how-to/failing-sources.md) to this target."),
         Setting("backoff", backoff, \.backoff),
-        Setting("memory", .size, \.memoryBytes, "Maximum size of the in-memory queue. When it is full, sources pause (backpressure)."),
+        Setting("memory", .size, \.memoryBytes, "Maximum size of the batches in memory. When it is reached, sources pause (backpressure)."),
         Setting(
-            "buffer", as: "`dir`, `bytes`", "Queues batches on disk instead. Use it for syslog and stdin, which cannot be read again.",
-            standard: "in memory"
+            "buffer", as: "`dir`, `bytes`",
+            "Directory and maximum size of the [disk buffer](logship.md#disk-buffer). If it is set, AWS sources use it too, and syslog and stdin are written before they are sent.",
+            standard: "1GiB in `state_dir`"
         ) {
             (section, target) throws(ConfigError) in
             guard let buffer = try section.section("buffer") else { return }
+            target.hasBufferSetting = true
             target.bufferFolder = try buffer.string("dir") ?? ""
             target.bufferBytes = try buffer.value("bytes", .size) ?? target.bufferBytes
             try buffer.finish()

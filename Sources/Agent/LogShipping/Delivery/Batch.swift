@@ -12,6 +12,8 @@ public struct Batch: Sendable {
     var source: String { String(lane.prefix { $0 != " " }) }
     /// Whether the source reads its lines again when they are not stored.
     var comesAgain = true
+    /// Whether another service keeps its lines safely until they are stored.
+    var isRetained = false
     /// Whether its lines are never sent again in another batch, so that the server may join them.
     var mayBeJoined = false
     var tally: DeliveryTally?

@@ -25,6 +25,8 @@ struct Batcher {
     var tally: DeliveryTally?
     /// Whether the server may join the lines of its batches.
     var mayBeJoined = false
+    /// Whether another service keeps the lines safely until they are stored.
+    var isRetained = false
 
     /// - Parameters:
     ///   - lane: the source's name.
@@ -93,6 +95,7 @@ struct Batcher {
             // A tenant that has met a limit holds back no other.
             batch.lane = batch.tenant.isEmpty ? lane : "\(lane) for \(batch.tenant)"
             batch.comesAgain = comesAgain
+            batch.isRetained = isRetained
             batch.mayBeJoined = mayBeJoined
             batch.tally = tally
             if !delivery.offer(batch, stored: { left.step() }) { isClosed = true }

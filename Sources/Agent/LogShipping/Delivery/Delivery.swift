@@ -7,7 +7,7 @@ public final class Delivery: Sendable {
     let targets: [Target]
     public let metrics: Metrics
     public let world: World
-    private let healthBySource = Mutex<[String: SourceHealth]>([:])
+    private let healths: SourceHealths
 
     /// For commands that wait until everything is stored: a target's disk buffer, which belongs to the agent, is not used.
     public convenience init(_ options: [TargetOptions], world: World, metrics: Metrics) throws {
@@ -20,17 +20,30 @@ public final class Delivery: Sendable {
     }
 
     init(_ options: [TargetOptions], world: World, metrics: Metrics, resources: SharedResources) throws {
+        let healths = SourceHealths(world: world, metrics: metrics)
+        self.healths = healths
         targets = try options.map { options in
-            let buffer = try options.bufferFolder.map { folder in
-                try resources.lock(directory: folder, "the buffer", on: world.disk)
-                return try resources.claim("the buffer \(Nearby.realpath(folder))") {
-                    try TargetQueue(options, world: world, metrics: metrics)
-                }
+            var options = options
+            var buffer: TargetQueue?
+            do { buffer = try Self.openBuffer(options, world: world, metrics: metrics, resources: resources) } catch let error as DiskError
+                where !options.hasBufferSetting
+            {
+                world.say("target \(options.name) has no disk buffer, so batches wait in memory: \(error)")
+                metrics.add("logship_buffer_failures_total", [("target", options.name)])
+                options.bufferFolder = nil
             }
-            return try Target(options, world: world, metrics: metrics, queue: buffer)
+            return try Target(options, world: world, metrics: metrics, queue: buffer, healths: healths)
         }
         self.metrics = metrics
         self.world = world
+    }
+
+    private static func openBuffer(
+        _ options: TargetOptions, world: World, metrics: Metrics, resources: SharedResources
+    ) throws -> TargetQueue? {
+        guard let folder = options.bufferFolder else { return nil }
+        try resources.lock(directory: folder, "the buffer", on: world.disk)
+        return try resources.claim("the buffer \(Nearby.realpath(folder))") { try TargetQueue(options, world: world, metrics: metrics) }
     }
 
     /// Starts a thread per target.
@@ -46,13 +59,14 @@ public final class Delivery: Sendable {
         for target in targets { metrics.account(change, source: source, target: target.options.name) }
     }
 
-    package func health(of source: String) -> SourceHealth {
-        healthBySource.withLock { all in
-            let health = all[source] ?? SourceHealth(clock: world.clock)
-            all[source] = health
-            return health
-        }
-    }
+    package func health(of source: String) -> SourceHealth { healths.health(of: source) }
+
+    func gaps(of source: String) -> GapReporter { healths.gaps(of: source) }
+
+    var bufferGaps: [GapReporter] { targets.map(\.bufferGaps) }
+
+    /// The disk space that undelivered batches take.
+    public var bufferedBytes: Int { targets.reduce(0) { $0 + $1.bufferedBytes } }
 
     /// Whether every target answered last time.
     public var isUp: Bool { targets.allSatisfy(\.isUp) }
@@ -68,19 +82,20 @@ public final class Delivery: Sendable {
 
     /// Sends what waits, up to the deadline, and ends the threads.
     ///
+    /// - Parameter leavesBuffers: batches on disk wait for the next process.
     /// - Returns: batches in memory that were not delivered.
-    public func stop(by deadline: Timestamp) -> Int {
+    public func stop(by deadline: Timestamp, leavesBuffers: Bool = false) -> Int {
         for target in targets { target.stop(by: deadline) }
-        return targets.reduce(0) { $0 + $1.finish() }
+        return targets.reduce(0) { $0 + $1.finish(leavesBuffer: leavesBuffers) }
     }
 
-    /// After ``stop(by:)``: the batches that are neither delivered nor on disk.
+    /// After ``stop(by:leavesBuffers:)``: the batches that are neither delivered nor on disk.
     var unsentCount: Int { targets.reduce(0) { $0 + $1.unsent.count } }
 
     /// - Throws: if a buffer with undelivered batches would be left behind.
     func requireBuffers(in next: [TargetOptions]) throws(ConfigError) {
         let kept = next.compactMap(\.bufferFolder).map(Nearby.realpath)
-        for target in targets where !target.isEmpty {
+        for target in targets where target.needsBuffer {
             guard let folder = target.options.bufferFolder, !kept.contains(Nearby.realpath(folder)) else { continue }
             throw ConfigError(
                 "the buffer of target \(target.options.name) has undelivered batches: keep `buffer: {dir: \(folder)}` until it is empty")

@@ -14,49 +14,71 @@ final class Target: Sendable {
     private let authorization = Mutex<HTTPHeader?>(nil)
     private let world: World
     private let metrics: Metrics
-    /// Batches that were offered after the queue had finished.
-    private let late = Mutex<[Batch]>([])
+    private let buffer: TargetQueue
+    private let healths: SourceHealths
+    /// Batches that were left in memory when the queue had finished, or were offered later.
+    private let leftovers = Mutex<[Batch]>([])
+    private let hasEnded = Monitor(false)
 
     /// - Parameter queue: the buffer of the configuration before a reload.
-    init(_ options: TargetOptions, world: World, metrics: Metrics, queue: TargetQueue? = nil) throws(DiskError) {
+    init(
+        _ options: TargetOptions, world: World, metrics: Metrics, queue: TargetQueue? = nil, healths: SourceHealths? = nil
+    ) throws(DiskError) {
         (self.options, self.world, self.metrics) = (options, world, metrics)
+        self.healths = healths ?? SourceHealths(world: world, metrics: metrics)
         http = HTTPClient(connectionsMax: 1, tls: options.tls)
-        self.queue = if let queue { queue.batches } else { try TargetQueue(options, world: world, metrics: metrics).batches }
+        buffer = if let queue { queue } else { try TargetQueue(options, world: world, metrics: metrics) }
+        self.queue = buffer.batches
     }
+
+    private var writer: BufferWriter { BufferWriter(options: options, queue: buffer, world: world, metrics: metrics) }
+
+    var bufferGaps: GapReporter { buffer.gaps }
 
     /// Whether the last attempt was answered.
     var isUp: Bool { wasUp.load(ordering: .relaxed) }
 
-    var isEmpty: Bool { queue.bytes == 0 }
+    /// The disk space that undelivered batches take.
+    var bufferedBytes: Int { queue.fileBytes }
+
+    /// Whether batches are on disk, or are about to be.
+    var needsBuffer: Bool { queue.fileBytes > 0 || !isUp && queue.bytes > 0 }
 
     /// Takes a batch; waits while the target holds as much as it may. `stored` is called once it is safe: on the server, or on our disk.
     ///
     /// - Returns: false when the target stops before there was room; the batch is ``unsent`` then.
     func offer(_ batch: Batch, stored: @escaping @Sendable () -> Void) -> Bool {
-        let isDurable = options.bufferFolder != nil
         let (source, entries, name, metrics) = (batch.source, batch.entries, options.name, metrics)
-        while true {
-            let hasRoom = queue.waitForRoom(for: batch, bytesMax: isDurable ? options.bufferBytes : options.memoryBytes)
-            // At a stop, what cannot be read again goes to the buffer even if that is full.
-            guard hasRoom || isDurable && !batch.comesAgain else { break }
-            do throws(DiskError) {
-                let isTaken = try queue.append([batch]) { [weak self] wasSent in
-                    self?.updateQueueBytes()
-                    if !wasSent { metrics.account(RecordCounts(rejected: entries, pending: -entries), source: source, target: name) }
-                    if !isDurable { stored() }
-                }
-                guard isTaken else { break }
-                updateQueueBytes()
-                if isDurable { stored() }
-                return true
-            } catch {
-                metrics.add("logship_buffer_failures_total", [("target", options.name)])
-                world.say("target \(options.name): \(error); retrying in a second")
-                guard hasRoom else { break }
-                queue.waitUntilFinished(nanoseconds: .nanosecondsPerSecond)
-            }
+        // The first of its two callers counts.
+        let safe = CountDown(1, stored)
+        let onDisk: @Sendable () -> Void = { safe.step() }
+        let completion: DeliveryQueue<Batch>.Completion = { [weak self] wasSent in
+            self?.updateQueueBytes()
+            if !wasSent { metrics.account(RecordCounts(rejected: entries, pending: -entries), source: source, target: name) }
+            safe.step()
         }
-        late.withLock { $0.append(batch) }
+        let hasRoom = queue.waitForRoom(for: batch, bytesMax: options.memoryBytes)
+        if hasRoom, options.hasBufferSetting, !batch.comesAgain, writer.writeThrough(batch, completion: completion) {
+            updateQueueBytes()
+            safe.step()
+            return true
+        }
+        if hasRoom,
+            queue.appendInMemory([batch], completion: completion, onDisk: !batch.isRetained || options.hasBufferSetting ? onDisk : nil)
+        {
+            updateQueueBytes()
+            return true
+        }
+        // At a stop, what cannot be read again goes to the buffer even if that is full.
+        do throws(DiskError) {
+            if !batch.comesAgain, try queue.append([batch], completion: completion) {
+                safe.step()
+                return true
+            }
+        } catch { world.say("target \(options.name): \(error)") }
+        // The batches that were left in memory come first.
+        _ = hasEnded.wait { $0 ? true : nil }
+        leftovers.withLock { $0.append(batch) }
         return false
     }
 
@@ -66,26 +88,46 @@ final class Target: Sendable {
     func stop(by deadline: Timestamp) { queue.stop(within: deadline.saturatingSubtract(world.clock.now())) }
 
     /// Waits until ``run()`` has ended; how many batches are left in memory, unsent.
-    func finish() -> Int {
-        queue.waitUntilFinished()
+    ///
+    /// - Parameter leavesBuffer: the process is about to exit, so batches on disk wait for the next one.
+    func finish(leavesBuffer: Bool = false) -> Int {
+        var patience: Int64?
+        if leavesBuffer && queue.waitUntilMemoryIsEmpty() {
+            let sendingTime = isUp ? BufferWriter.patience : 0
+            queue.stop(within: sendingTime)
+            // A push may hang until its timeout.
+            patience = sendingTime + .nanosecondsPerSecond
+        }
+        _ = hasEnded.wait(nanoseconds: patience) { $0 ? true : nil }
         return unsent.count
     }
 
-    /// After ``finish()``: the batches that are neither delivered nor on disk.
-    var unsent: [Batch] { queue.unsent + late.withLock { $0 } }
+    /// After ``finish(leavesBuffer:)``: the batches that are neither delivered nor on disk.
+    var unsent: [Batch] { leftovers.withLock { $0 } }
 
     /// Prepares the queue, which the target before a reload may have used.
     func resume() { queue.resume(retry: options.backoff) }
 
     /// Takes what an agent before could not send, whether there is room or not.
     func adopt(_ batch: Batch) {
-        do throws(DiskError) { try queue.append([batch]) } catch { queue.appendInMemory([batch]) }
+        do throws(DiskError) { try queue.append([batch]) } catch { queue.appendInMemory([batch], onDisk: {}) }
     }
 
     /// Sends until it is stopped.
     func run() {
+        let hasWritten = Monitor(buffer.directory == nil)
+        if buffer.directory != nil {
+            OwnThread.start {
+                self.writer.run()
+                hasWritten.change { $0 = true }
+            }
+        }
         queue.run(send)
+        _ = hasWritten.wait { $0 ? true : nil }
+        let left = queue.takeUnsent()
+        leftovers.withLock { $0 = left }
         updateQueueBytes()
+        hasEnded.change { $0 = true }
     }
 
     private func send(_ batch: Batch, failures: Int) -> DeliveryOutcome<Batch> {
@@ -178,6 +220,13 @@ final class Target: Sendable {
         if reason.isEmpty { return }
         metrics.add("logship_dropped_entries_total", [("reason", DropReason.rejected.rawValue), ("target", options.name)], entries)
         world.say("target \(options.name) rejected \(entries) lines: \(reason)")
+        if entries == 0 { return }
+        // The response may quote a line, and the report goes to every target.
+        (batch.source.isEmpty ? buffer.gaps : healths.gaps(of: batch.source)).record(
+            Gap(
+                cause: .rejected, subject: "target \(options.name)",
+                error: "target \(options.name) has rejected lines with status \(reason.prefix(3))",
+                remedy: "See the reason in logship's log, and check the server's limits", size: Int64(entries), unit: .lines))
     }
 
     /// Says once that the target is away, and once that it is back.

@@ -25,6 +25,9 @@ public struct TargetOptions: Sendable, Equatable {
     public var memoryBytes = 8 << 20
     /// Where batches are kept on disk; nil: in memory only.
     public var bufferFolder: String?
+    /// Whether the configuration names a buffer. It then also takes the lines that AWS would retain, and those of syslog
+    /// and stdin at once.
+    var hasBufferSetting = false
     /// Bytes on disk; a source waits when there are more.
     public var bufferBytes = 1 << 30
 

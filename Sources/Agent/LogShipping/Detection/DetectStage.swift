@@ -48,6 +48,8 @@ struct DetectStage: Stage {
     var times = DetectedTimes()
     /// False if the source has `multiline`.
     var joinsLines = true
+    /// Whether the source has no setting `detect`.
+    var isDefault = false
     var counts = DetectionCounts()
     private(set) var joinedCount = 0
     private var waitNanoseconds = Timestamp.nanosecondsPerSecond
@@ -98,7 +100,8 @@ struct DetectStage: Stage {
     }
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {
-        if record.isOfAWS { return .keep }
+        if record.isOfAWS || isDefault && context.predatesDefaults(record) { return .keep }
+        if exchange(&record.hasLineFeed, with: false) && record.line.last == 0x0A { record.line.removeLast() }
         record.readSyslogFileHeader()
         let writer = Writer(sender: record.sender, isStandardError: record.labels.valueBytes(of: "stream")?.last == UInt8(ascii: "r"))
         // Taken out of the table, so that appending to a line does not copy it.

@@ -99,7 +99,7 @@ final class DockerSource: Source {
             flow.tick()
             commit(force: false)
         }
-        flow.suspend()
+        flow.suspend(endedSlots: containers.values.map(\.log.slot))
     }
 
     func finish() { commit(force: true) }

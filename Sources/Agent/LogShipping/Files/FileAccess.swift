@@ -59,7 +59,7 @@ final class FileAccess: ObservedFileSystem {
         }
     }
 
-    private var nearby: Nearby { Nearby { [self] in names(in: $0, isGuess: true) ?? [] } }
+    var nearby: Nearby { Nearby { [self] in names(in: $0, isGuess: true) ?? [] } }
 
     /// Finds a file that was renamed or moved nearby.
     ///

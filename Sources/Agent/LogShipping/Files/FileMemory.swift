@@ -18,7 +18,7 @@ struct FileMemory {
     private(set) var horizon: Int64
     /// The time for which the source was stopped before this start, or a longer one; nil at the first start.
     let stop: TimeRange?
-    /// The files that globs match. Their entries never expire.
+    /// The files that globs match, and rotated ones that are still followed. Their entries never expire.
     var matched: Set<FileNode> = []
     /// Files that are not open.
     private(set) var known: [Positions.Entry] = [] { didSet { knownBytes = nil } }
@@ -73,6 +73,11 @@ struct FileMemory {
     mutating func remove(_ entries: [Positions.Entry]) {
         known.removeAll { entries.contains($0) }
         for (slot, closed) in closing where entries.contains(closed.entry) { supersede(slot: slot) }
+    }
+
+    /// Marks the entries of files that are gone, so that their gap is reported only once.
+    mutating func noteGapReported(_ entries: [Positions.Entry]) {
+        for index in known.indices where entries.contains(known[index]) { known[index].isGapReported = true }
     }
 
     /// Records a file that is not shipped, such as one rotated before the first start, so that it is not taken for new later.

@@ -23,7 +23,7 @@ package struct FileOptions: SourceType {
     package var hasShortLivedFiles = false
     package var eventScanSeconds: Double { hasShortLivedFiles ? min(0.05, rescanSeconds) : rescanSeconds }
     var includesHidden = false
-    /// A file that was renamed is read for so long after its last byte.
+    /// A file that was renamed stays open for so long after its last byte.
     var rotateWaitSeconds = 5.0
     /// A last line without line feed is sent after so long without a byte.
     var partialLineSeconds = 5.0
@@ -55,7 +55,9 @@ package struct FileOptions: SourceType {
             Setting("start_at", .choice, \.start, "Where to start reading the files that exist on the first start."),
             Setting("poll", .seconds, \.pollSeconds, "Interval for polling open files."),
             Setting("rescan", .seconds, \.rescanSeconds, "Interval for discovering new files."),
-            Setting("rotate_wait", .seconds, \.rotateWaitSeconds, "Idle time after which a rotated or deleted file is closed."),
+            Setting(
+                "rotate_wait", .seconds, \.rotateWaitSeconds,
+                "Idle time after which a rotated or deleted file is closed. A rotated file is opened again when it grows."),
             Setting("partial_line_wait", .seconds, \.partialLineSeconds, "Timeout after which a last line without a newline is sent."),
             Setting(
                 "ignore_older", .seconds, \.ignoreOlderSeconds,

@@ -94,6 +94,7 @@ final class FileReader {
         let count = got - before
         defer { if count < room { file.writes.sawEnd(at: readAt) } }
         if count == 0 { return 0 }
+        if count == room, let info = file.info() { file.sizeSeen = max(file.sizeSeen, Int64(info.st_size)) }
         if file.readOffset == 0 && Packing(buffer[..<got]) != nil {
             reading.event = .compressed
             return 0
@@ -152,6 +153,10 @@ final class FileReader {
             }
         } catch {
             access.report(file.path, "\(error); the rest of the file is skipped")
+            flow.gaps.record(
+                Gap(
+                    cause: .corrupt, subject: file.path, error: "\(file.path) is corrupt, so its rest is skipped", remedy: "Check the file",
+                    size: max(0, Int64(file.info()?.st_size ?? 0) - file.readOffset) + Int64(packed.count), unit: .bytes, isExact: false))
             reading.event = .finished
         }
         return packed.count

@@ -45,7 +45,7 @@ final class FileScanner {
         markRotated(except: matches.nodes)
         tracker.policy.beginScan(unopened: Set(matches.new.map { FileNode($0.info) }), now: now)
         finished = finished.filter { matches.nodes.contains($0.key) }
-        followed.memory.matched = matches.nodes
+        followed.memory.matched = matches.nodes.union(tracker.resting.nodes)
         var closed: KnownFiles?
         for file in matches.new where !followed.reader.flow.isOver {
             if options.isTooOld(file.info, now: now, stop: followed.memory.stop) { continue }
@@ -55,7 +55,9 @@ final class FileScanner {
         releasePinned()
         RotatedFileScan(options: options, targets: targets, matched: matches.nodes, followed: followed, tracker: tracker, access: access)
             .run(matches.lookouts)
-        if !followed.reader.flow.isOver { recordHealth(hasMatches: !matches.nodes.isEmpty) }
+        if followed.reader.flow.isOver { return }
+        tracker.reportVanishedFiles()
+        recordHealth(hasMatches: !matches.nodes.isEmpty)
     }
 
     private func recordHealth(hasMatches: Bool) {

@@ -11,6 +11,7 @@ package final class FileSource: Source {
     private let scanner: FileScanner
     private var scannedAt: Timestamp = .min
     private var sweptAt: Timestamp = .min
+    private var restingCheckedAt: Timestamp = .min
     private var lookedAt: Timestamp = .min
 
     /// All files and folders are checked this often, even if the kernel reports no change.
@@ -51,7 +52,7 @@ package final class FileSource: Source {
             }
         }
         // What stages and files hold is read again: only whole lines are handed in.
-        reader.flow.suspend()
+        reader.flow.suspend(endedSlots: followed.files.filter { $0.sizeSeen <= $0.readOffset }.map(\.slot))
     }
 
     /// Commits what has been stored meanwhile.
@@ -71,6 +72,10 @@ package final class FileSource: Source {
         if changes.names { tracker.hasNewNames = true }
         pollTargets()
         scanIfDue(isSweep: isSweep)
+        if Double(time.saturatingSubtract(restingCheckedAt)) >= options.rescanSeconds * 1e9 {
+            restingCheckedAt = time
+            tracker.wakeRestingFiles(scanner.targets)
+        }
         if followed.isIdle && !isSweep && changes.files.isEmpty { return false }
         followed.isIdle = true
         var hasRead = false
@@ -131,6 +136,6 @@ package final class FileSource: Source {
             file.rotatedAt.map { Double(now - $0) / 1e9 >= options.rotateWaitSeconds && idle >= options.rotateWaitSeconds } ?? false
         let hasCarriageReturns = file.last.last == 0x0D && Double(now - file.lineBegunAt) / 1e9 >= options.partialLineSeconds
         if file.holdsText && (idle >= options.partialLineSeconds || isOver || hasCarriageReturns) { reader.cut(file) }
-        if isOver { followed.close(file) }
+        if isOver { tracker.rest(file) }
     }
 }

@@ -62,7 +62,7 @@ final class FollowedFiles {
         }
         if reader.flow.mayChangeTimes { file.writes = observer(of: file, view) }
         file.isWatched = watch.watch(file: file.descriptor, slot: file.slot)
-        reader.flow.begin(slot: file.slot, at: from.place)
+        reader.flow.begin(slot: file.slot, at: from.place, earlierEnd: marks.earlierEnd)
         files.append(file)
         isIdle = false
         return file

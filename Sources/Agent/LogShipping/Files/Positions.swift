@@ -18,9 +18,14 @@ struct Positions: Equatable, Sendable {
         var place: LinePlaces.Place?
         /// Of a packed file: its size when it was read to its end; 0: it was not.
         var packedBytes: Int64?
+        /// Its file was not found, and that has been reported.
+        var isGapReported = false
 
         /// Whether it is of a rotated file that was left out on purpose.
         var wasSkipped: Bool { path != name && offset > 0 && marks.marks.isEmpty }
+
+        /// The bytes that were read, but are not known to be stored.
+        var unstoredBytes: Int64 { max(0, (marks.marks.last?.end ?? 0) - offset) }
     }
 
     var entries: [Entry] = []
@@ -44,14 +49,15 @@ struct Positions: Equatable, Sendable {
         }
         horizon = document["horizon"]?.integer.map { max(0, $0) }
         for file in files {
-            guard let entry = Entry(file) else { throw broken }
+            guard var entry = Entry(file) else { throw broken }
+            if document["defaults"] == nil && entry.unstoredBytes > 0 { entry.marks.earlierEnd = entry.offset + entry.unstoredBytes }
             entries.append(entry)
         }
     }
 
     /// The file, of entries that were written before.
     static func bytes(_ entries: [[UInt8]], horizon: Int64?) -> [UInt8] {
-        var out = Array("{\"version\":\(version),\"files\":[".utf8)
+        var out = Array("{\"version\":\(version),\"defaults\":2,\"files\":[".utf8)
         out.reserveCapacity(entries.reduce(64) { $0 + $1.count + 1 })
         for (index, entry) in entries.enumerated() {
             if index > 0 { out.append(UInt8(ascii: ",")) }
@@ -87,6 +93,8 @@ extension Positions.Entry {
             self.place = LinePlaces.Place(start: start, time: time, offset: file["place_offset"]?.integer ?? 0)
         }
         packedBytes = file["packed_bytes"]?.integer
+        isGapReported = file["gap_reported"] == .boolean(true)
+        self.marks.earlierEnd = file["earlier_end"]?.integer ?? 0
         guard isValid else { return nil }
     }
 
@@ -119,6 +127,8 @@ extension Positions.Entry {
         if let place { members.append(("place", numbers(place.start, place.time))) }
         if let place, place.offset > 0 { members.append(("place_offset", .number("\(place.offset)"))) }
         if let packedBytes { members.append(("packed_bytes", .number("\(packedBytes)"))) }
+        if isGapReported { members.append(("gap_reported", .boolean(true))) }
+        if marks.earlierEnd > 0 { members.append(("earlier_end", .number("\(marks.earlierEnd)"))) }
         return Array(JSONValue.members(members).text.utf8)
     }
 }

@@ -89,7 +89,7 @@ struct RotatedFileScan {
         case .finished: break
         case .read:
             if sighting.past.isEmpty && followed.reader.rejectsAsBinary(head: view.head, path: path) { break }
-            if sighting.past.isEmpty { tracker.noteUnreadRotation(of: name) }
+            if sighting.past.isEmpty { tracker.noteUnreadRotation(view, of: name) }
             closed?.use(sighting.past)
             tracker.follow(view, at: path, name: name, labels: labels, after: sighting.past).rotatedAt = now
             followed.readLast(name)

@@ -13,8 +13,8 @@ final class RotationTracker {
     private let access: FileAccess
     /// Names whose entries from before the start have not been continued yet.
     private var unresumed: Set<String>
-    /// Names whose file from before the start is gone, without a copy.
-    private var vanished: Set<String> = []
+    private var gaps: FileGaps
+    private(set) var resting = RestingFiles()
 
     /// - Throws: if the file of `positions_from` is needed and cannot be read.
     init(_ options: FileOptions, followed: FollowedFiles, access: FileAccess) throws {
@@ -24,6 +24,7 @@ final class RotationTracker {
         schemes = RotationSchemes(includesHidden: options.includesHidden)
         lineage = FileLineage(files: access)
         unresumed = Set(followed.memory.known.map(\.name))
+        gaps = FileGaps(followed.reader.flow.gaps)
         self.followed = followed
         self.access = access
     }
@@ -81,6 +82,7 @@ final class RotationTracker {
             rest.rotatedAt = now
             if !rest.isPacked { rest.writes = file.writes }
         } else {
+            gaps.noteTruncated(file, hasPaused: policy.hasJustPaused(at: now))
             followed.close(file)
         }
         // There may be further copies.
@@ -107,7 +109,8 @@ final class RotationTracker {
             // The scan continues with it.
             if inPlace != nil && entry.path == entry.name { continue }
             guard let (path, view) = inPlace ?? access.moved(entry, &nodes) ?? lineage.copy(of: entry) else {
-                if wasCurrent(entry) { vanished.insert(entry.name) }
+                let wasCurrent = wasCurrent(entry)
+                gaps.noteVanished(entry, wasCurrent: wasCurrent, isReplaced: wasCurrent && hasUnknownFile(at: entry.path))
                 continue
             }
             if followed.files.contains(where: { $0.identity.node == view.node }) { continue }
@@ -117,6 +120,8 @@ final class RotationTracker {
             // It is read to its end and closed, unless a glob leads there.
             if !found.past.isEmpty && !found.isRead {
                 follow(view, at: path, name: entry.name, labels: labels, after: found.past).rotatedAt = now
+            } else if !found.past.isEmpty && !view.isPacked {
+                resting.add(RestingFiles.File(node: view.node, path: path, name: entry.name, size: view.size))
             }
         }
     }
@@ -127,13 +132,49 @@ final class RotationTracker {
         return !followed.memory.known.contains { $0.path == entry.name && $0.seenAt >= entry.seenAt && $0 != entry }
     }
 
+    private func hasUnknownFile(at path: String) -> Bool {
+        guard let view = access.file(at: path) else { return false }
+        return !followed.memory.known.contains { $0.identity.isSame(as: view) && view.holds($0.identity, $0.tail) }
+    }
+
     /// Call it for a rotated file that was never read. If the file before it is gone, rotation has outrun the agent.
-    func noteUnreadRotation(of name: String) {
-        guard vanished.remove(name) != nil else { return }
-        let flow = followed.reader.flow
-        let error = "rotation has deleted files of \(name) while logship was stopped, so their unread lines are missing"
-        flow.world.say("source \(flow.name): \(error)")
-        flow.health.recordLoss(of: name, SourceProblem(error, remedy: "Keep logship running, or keep more rotated files"))
+    func noteUnreadRotation(_ view: FileView, of name: String) {
+        if let entry = gaps.noteUnread(view, of: name) { return followed.memory.noteGapReported([entry]) }
+        let earlier = followed.files.filter { !$0.isClosed && $0.name == name }.compactMap { file in file.info().map { (file, $0) } }
+        guard let (file, info) = earlier.filter({ $0.1.modified <= view.modified }).max(by: { $0.1.modified < $1.1.modified }),
+            info.st_nlink == 0, lineage.copy(of: file.entry(seenAt: 0)) == nil
+        else { return }
+        gaps.noteUnread(view, of: name, afterDeleted: info)
+    }
+
+    /// Call it after a scan.
+    func reportVanishedFiles() {
+        guard gaps.hasVanishedFiles, !policy.isWaiting else { return }
+        followed.memory.noteGapReported(gaps.settle(known: followed.memory.known))
+    }
+
+    /// Closes a rotated file that is idle, and keeps checking it while it exists.
+    func rest(_ file: TailedFile) {
+        if !file.isClosed, !file.isPacked, let info = file.info(), info.st_nlink > 0 {
+            resting.add(RestingFiles.File(node: FileNode(info), path: file.currentPath, name: file.name, size: file.readOffset))
+        }
+        followed.close(file)
+    }
+
+    /// Opens the resting files that have grown.
+    func wakeRestingFiles(_ targets: FileTargets) {
+        for file in resting.takeChanged(access.nearby) where !followed.isOpen(file.node) {
+            guard let labels = targets.labels(of: file.name) else { continue }
+            guard let view = access.file(at: file.path), view.node == file.node else {
+                resting.add(file)
+                continue
+            }
+            let found = sighting(of: view, at: file.path, name: file.name, followed.memory.closed)
+            // Otherwise another file has got its inode.
+            guard found.past.contains(where: { $0.identity.node == file.node }) else { continue }
+            follow(view, at: file.path, name: file.name, labels: labels, after: found.past).rotatedAt = now
+            followed.readLast(file.name)
+        }
     }
 
     /// Finds out where an open file was rotated to.

@@ -22,6 +22,8 @@ final class TailedFile: FollowedFile {
     var identity: FileIdentity { didSet { isChanged = true } }
     /// The next byte to read; of a packed file, of its packed bytes.
     var readOffset: Int64
+    /// The size on disk when reading was last behind it.
+    var sizeSeen: Int64 = 0
     /// The last bytes before it: still there, unless somebody has emptied the file.
     var last: [UInt8] = []
     /// Everything before is stored.

@@ -18,10 +18,13 @@ struct TimeMarks: Equatable, Sendable {
     private(set) var marks: [Mark] = []
     /// Positions at which a line was ended though it had no line feed.
     private(set) var cuts: [Int64] = []
+    /// Up to where a release before 0.9.0 has read, without today's defaults; 0 once that is stored.
+    var earlierEnd: Int64 = 0
 
     init() {}
 
-    init(marks: [Mark], cuts: [Int64]) {
+    init(marks: [Mark], cuts: [Int64], earlierEnd: Int64 = 0) {
+        self.earlierEnd = earlierEnd
         self.marks = marks.sorted { $0.start < $1.start }
         self.cuts = cuts.sorted()
     }
@@ -60,10 +63,13 @@ struct TimeMarks: Equatable, Sendable {
             marks.removeFirst(marks.count - 1)
         }
         cuts.removeAll { $0 <= offset }
+        if earlierEnd <= offset { earlierEnd = 0 }
     }
 
     mutating func merge(_ other: TimeMarks) {
-        self = TimeMarks(marks: marks + other.marks.filter { !marks.contains($0) }, cuts: Array(Set(cuts + other.cuts)))
+        self = TimeMarks(
+            marks: marks + other.marks.filter { !marks.contains($0) }, cuts: Array(Set(cuts + other.cuts)),
+            earlierEnd: max(earlierEnd, other.earlierEnd))
     }
 }
 

@@ -81,8 +81,16 @@ public final class AgentReporter: Sendable {
         report.sources = config.sources.map {
             delivery.health(of: $0.name).report(name: $0.name, type: type(of: $0.kind).type)
         }
+        // A buffer is listed like a source, but only while it has something to report.
+        let buffers = delivery.bufferGaps.map { $0.health.report(name: $0.source, type: "buffer") }
+        report.sources += buffers.filter { !$0.failures.isEmpty }
         report.shrink()
         return report
+    }
+
+    private func prolongGaps() {
+        for source in config.sources { delivery.health(of: source.name).prolongGaps() }
+        for buffer in delivery.bufferGaps { buffer.health.prolongGaps() }
     }
 
     /// Sends each change, and repeats the report at its interval.
@@ -102,6 +110,7 @@ public final class AgentReporter: Sendable {
                 isAccepting = status == 202
                 if isAccepting { accepted = current }
                 let isUnavailable = [nil, 502, 503, 504].contains(status)
+                if isUnavailable { prolongGaps() }
                 isUnsupported = accepted == nil && !isUnavailable && ![401, 429].contains(status)
                 let pause = isUnavailable ? Self.retryPause : interval
                 due = clock.monotonic() + (isUnsupported ? Self.unsupportedPause : pause)

@@ -25,6 +25,18 @@ package final class SourceHealth: Sendable {
         var cleanSince: Int64?
     }
 
+    private struct Loss {
+        var gap: Gap
+        var since: Int64
+        var until: Int64
+
+        var failure: AgentReport.Failure {
+            AgentReport.Failure(
+                check: AgentReport.lossCheck, subject: gap.subject, error: gap.text,
+                remedy: gap.remedy)
+        }
+    }
+
     private static let attemptsMin = 3
     private static let subjectsMax = 1000
     /// A check passes after this long without a failure.
@@ -38,8 +50,8 @@ package final class SourceHealth: Sendable {
     private typealias DatedFailure = (failure: AgentReport.Failure, since: Int64)
 
     private let clock: WallClock
-    /// By subject.
-    private let losses = Mutex<[String: DatedFailure]>([:])
+    /// By cause and subject.
+    private let losses = Mutex<[String: Loss]>([:])
     private let checks = Mutex<[Check: Results]>([:])
     private let notes = Mutex<[String]>([])
 
@@ -76,15 +88,27 @@ package final class SourceHealth: Sendable {
         update(check) { streaks, now in streaks = streaks.filter { now - $1.last < age } }
     }
 
-    /// Records that lines will never be shipped. It is reported at once.
-    func recordLoss(of subject: String, _ problem: SourceProblem) {
-        let failure = AgentReport.Failure(
-            check: AgentReport.lossCheck, subject: subject, error: problem.error,
-            remedy: problem.remedy)
+    /// Records that lines will never be shipped. It is reported at once, with the sum of the gaps
+    /// of its subject and cause.
+    func record(_ gap: Gap) {
         let now = clock.monotonic()
+        let key = "\(gap.cause.rawValue) \(gap.subject)"
         losses.withLock { losses in
-            guard losses[subject] != nil || losses.count < Self.subjectsMax else { return }
-            losses[subject] = (failure, now)
+            guard losses[key] != nil || losses.count < Self.subjectsMax else { return }
+            var sum = gap
+            if let earlier = losses[key]?.gap {
+                sum.size = sum.size.saturatingAdd(earlier.size)
+                sum.isExact = sum.isExact && earlier.isExact
+            }
+            losses[key] = Loss(gap: sum, since: now, until: now + Self.lossTime)
+        }
+    }
+
+    /// Keeps the gaps for a server that is unavailable, and has not seen them.
+    func prolongGaps() {
+        let until = clock.monotonic() + Self.lossTime
+        losses.withLock { losses in
+            for key in Array(losses.keys) { losses[key]?.until = until }
         }
     }
 
@@ -97,9 +121,9 @@ package final class SourceHealth: Sendable {
         var source = AgentReport.Source(name: name, type: type)
         let results = checks.withLock { $0 }
         let now = clock.monotonic()
-        var failures = losses.withLock { losses in
-            losses = losses.filter { now - $0.value.since < Self.lossTime }
-            return Array(losses.values)
+        var failures = losses.withLock { losses -> [DatedFailure] in
+            losses = losses.filter { now < $0.value.until }
+            return losses.values.map { ($0.failure, $0.since) }
         }
         if failures.isEmpty { source.passed.append(AgentReport.lossCheck) }
         for check in Check.allCases {

@@ -39,7 +39,9 @@ package struct SourceProblem: Sendable {
         return SourceProblem(error, remedy: remedy)
     }
 
-    static func state(_ error: any Error) -> SourceProblem {
-        SourceProblem("\(error)", remedy: "Free space in logship's state_dir, or make it writable")
+    static func state(_ error: any Error) -> SourceProblem { state("\(error)") }
+
+    static func state(_ error: String) -> SourceProblem {
+        SourceProblem(error, remedy: "Free space in logship's state_dir, or make it writable")
     }
 }

@@ -2,7 +2,7 @@ import Glibc
 import LogModel
 import LogParsing
 
-/// Reads lines of standard input up to its end. They cannot be asked for again: a target with a buffer on disk keeps them.
+/// Reads lines of standard input up to its end. They cannot be asked for again, so the disk buffer keeps them.
 final class StdinSource: Source {
     /// The line that has not ended yet, which survives a reload.
     private final class Input: SharedResource, @unchecked Sendable {

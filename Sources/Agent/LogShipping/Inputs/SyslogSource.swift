@@ -2,7 +2,7 @@ import Glibc
 import LogModel
 import LogParsing
 
-/// Receives syslog over UDP and TCP, on one thread. Its messages cannot be asked for again: a target with a buffer on disk keeps them.
+/// Receives syslog over UDP and TCP, on one thread. Its messages cannot be asked for again, so the disk buffer keeps them.
 final class SyslogSource: Source {
     private let options: SyslogOptions
     private var flow: SourceFlow
@@ -18,6 +18,9 @@ final class SyslogSource: Source {
     private var count: Int64 = 0
     private var hasLoggedTLSFailure = false
     private var buffer = [UInt8](repeating: 0, count: 64 << 10)
+    private var dropsCheckedAt: Timestamp = 0
+
+    private static let dropCheckInterval = 2 * Timestamp.nanosecondsPerSecond
 
     init(_ options: SyslogOptions, _ place: SourcePlace) throws {
         self.options = options
@@ -41,18 +44,34 @@ final class SyslogSource: Source {
     /// Receives until the agent stops.
     func run() {
         while !flow.isOver {
-            wait()
+            wait(milliseconds: 200)
             flow.tick()
             closeIdle()
+            if abs(world.clock.now() - dropsCheckedAt) >= Self.dropCheckInterval { reportDrops() }
         }
+        // The kernel has accepted these messages, and would discard them with the sockets.
+        let deadline = world.clock.monotonic() + .nanosecondsPerSecond
+        while !isReloading(), !flow.batcher.isClosed, world.clock.monotonic() < deadline, wait(milliseconds: 0) {}
+        reportDrops()
         if !isReloading() { for connection in tcp?.connections ?? [] { connection.framer.rest { give($0, from: connection) } } }
         flow.finish()
     }
 
-    private func wait() {
+    private func reportDrops() {
+        dropsCheckedAt = world.clock.now()
+        guard let count = udp?.takeDropCount(), count > 0 else { return }
+        flow.gaps.report(
+            Gap(
+                cause: .overflow, subject: "syslog over UDP", error: "the kernel has dropped messages that logship did not read in time",
+                remedy: "Send over TCP, or raise net.core.rmem_max", size: Int64(count), unit: .lines))
+    }
+
+    /// Returns false if nothing arrived.
+    @discardableResult
+    private func wait(milliseconds: Int32) -> Bool {
         let listeners = [udp, tcp].compactMap { $0?.descriptor }
         var polled = (listeners + (tcp?.connections ?? []).map(\.descriptor)).map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
-        guard poll(&polled, nfds_t(polled.count), 200) > 0 else { return }
+        guard poll(&polled, nfds_t(polled.count), milliseconds) > 0 else { return false }
         for entry in polled where entry.revents != 0 {
             if entry.fd == udp?.descriptor {
                 receiveDatagrams()
@@ -62,6 +81,7 @@ final class SyslogSource: Source {
                 receive(entry.fd)
             }
         }
+        return true
     }
 
     private func receiveDatagrams() {

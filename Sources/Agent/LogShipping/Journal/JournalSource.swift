@@ -132,9 +132,10 @@ final class JournalSource: Source {
         // With matches, the entries in between may all be unwanted.
         guard options.matches.isEmpty, let count = last.flatMap({ JournalCursor($0) })?.entries(since: JournalCursor(previous)), count > 0
         else { return }
-        let error = "journald has removed \(count) entries before they were read"
-        world.say("source \(name): \(error)")
-        flow.health.recordLoss(of: "the journal", SourceProblem(error, remedy: "Keep logship running, or raise journald's SystemMaxUse"))
+        flow.gaps.report(
+            Gap(
+                cause: .vacuumed, subject: "the journal", error: "journald has removed entries before they were read",
+                remedy: "Keep logship running, or raise journald's SystemMaxUse", size: Int64(clamping: count), unit: .lines))
     }
 
     /// Returns false, and takes nothing, if the entry was read from a truncated file.

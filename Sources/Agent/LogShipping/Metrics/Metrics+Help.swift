@@ -11,6 +11,8 @@ extension Metrics {
         "logship_dropped_entries_total": "Entries dropped by a source or rejected by a target.",
         "logship_failed_objects_total": "Failures to ship an S3 object.",
         "logship_file_failures_total": "Failures to open or read a file or directory.",
+        "logship_gap_size_total": "Size of the gaps, as far as it is known, in the label `unit`.",
+        "logship_gaps_total": "Gaps: logs that will never be stored, by `cause`.",
         "logship_geoip_failures_total": "Lookups that failed because a MaxMind database is corrupt.",
         "logship_journal_failures_total": "Failures to read the systemd journal.",
         "logship_last_success_seconds": "Time of the last accepted push, in Unix seconds.",

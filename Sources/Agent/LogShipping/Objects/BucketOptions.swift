@@ -31,6 +31,7 @@ package struct BucketOptions: SourceType {
 
     package var summary: String { "objects of s3://\(bucket), prefixes \(prefixes.joined(separator: ", "))" }
     package var isReadOnly: Bool { false }
+    package var isRetained: Bool { true }
 
     package func open(_ place: SourcePlace) throws -> any Source { try BucketSource(self, place) }
 }

@@ -115,8 +115,10 @@ final class BucketSource: Source {
         let abandoned = failing.filter { $0.value.modified < min(checkpoint.unreadFrom, now - lookBack) }.keys
         if let key = abandoned.min() {
             let error = "objects that have failed for longer than `look_back` are skipped, such as \(url(of: key))"
-            world.say("source \(name): \(error)")
-            health.recordLoss(of: "s3://\(options.bucket)", SourceProblem(error, remedy: "Correct the cause, and upload them again"))
+            fetcher.reader.lines.flow.gaps.report(
+                Gap(
+                    cause: .corrupt, subject: "s3://\(options.bucket)", error: error, remedy: "Correct the cause, and upload them again",
+                    size: Int64(abandoned.count), unit: .objects))
         }
         if checkpoint.unreadFrom.saturatingSubtract(savedUnreadFrom) >= Self.saveInterval { save() }
     }

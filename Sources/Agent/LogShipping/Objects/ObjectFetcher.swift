@@ -77,7 +77,8 @@ final class ObjectFetcher {
         let bucket = "s3://\(reference.bucket)"
         let fate = reason == .archived ? "archived" : "deleted"
         let error = "objects were \(fate) before they were read, such as \(bucket)/\(reference.key)"
-        reader.lines.flow.health.recordLoss(of: bucket, SourceProblem(error, remedy: "Check the bucket's lifecycle rules"))
+        reader.lines.flow.gaps.report(
+            Gap(cause: .expired, subject: bucket, error: error, remedy: "Check the bucket's lifecycle rules", size: 1, unit: .objects))
     }
 
     /// The objects' lines are stored: they need not be read again.

@@ -38,6 +38,7 @@ package struct QueueOptions: SourceType {
 
     package var summary: String { "S3 notifications from \(queueURL), objects as \(format.format.rawValue)" }
     package var isReadOnly: Bool { false }
+    package var isRetained: Bool { true }
 
     package func open(_ place: SourcePlace) throws -> any Source { try QueueSource(self, place) }
 }

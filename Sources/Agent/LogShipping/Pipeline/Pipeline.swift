@@ -27,6 +27,11 @@ struct Pipeline: Sendable {
         return nil
     }
 
+    /// Whether it has a stage of that type, also within `match`.
+    func contains<Wanted: Stage>(_ type: Wanted.Type) -> Bool {
+        stages.contains { $0 is Wanted || ($0 as? MatchStage)?.stages.contains(type) == true }
+    }
+
     var isEmpty: Bool { stages.isEmpty }
 
     /// Whether labels can decide if a line is dropped, masked or sent for another tenant.

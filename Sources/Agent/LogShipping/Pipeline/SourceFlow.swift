@@ -28,6 +28,8 @@ package struct SourceFlow {
     private var placedCount: Int64 = 0
     /// By slot, the start of a partial line that the source holds. A record that a stage releases later must not commit past it.
     private var sourceHeldStarts: [Int: Int64] = [:]
+    /// By slot, the end of a line that was dropped while a later stage held an earlier one.
+    private var droppedEnds: [Int: Int64] = [:]
     private var unparsed: [LineFormat: Int] = [:]
     /// Entries so far that have kept the time that the source gave them.
     private(set) var givenTimeCount = 0
@@ -37,8 +39,9 @@ package struct SourceFlow {
     var logGroupService: LogGroupService?
     /// These follow the stages too, so that a stage's selector matches the configured labels.
     var serviceNames: ServiceNames?
+    private var namesServicesByDefault = false
     private var senderHosts: SenderHosts?
-    /// Nil without detection.
+    /// Nil if no stage reads timestamps.
     private var zones: TimeZones?
     /// Shows what comes out instead of sending it (`--dry-run`, `logship test`).
     package var show: ((Record) -> Void)?
@@ -51,8 +54,10 @@ package struct SourceFlow {
         pipeline = Pipeline(options.stages)
         senderHosts = options.agentHost.map(SenderHosts.init)
         zones = options.stages.lazy.compactMap { $0 as? DetectStage }.first?.times.zones
+        if zones == nil && pipeline.contains(TimestampStage.self) { zones = TimeZones() }
         batcher = Batcher(limits, delivery: delivery, lane: options.name, comesAgain: options.kind.comesAgain)
         batcher.mayBeJoined = options.kind.repeatsBatches && !pipeline.joinsLines
+        batcher.isRetained = options.kind.isRetained
         self.delivery = delivery
         self.lineBytesMax = lineBytesMax
         sentBytesMax = lineBytesMax
@@ -67,11 +72,19 @@ package struct SourceFlow {
             now: 0, random: delivery.world.random, pause: pause, metrics: delivery.metrics, say: delivery.world.say, source: options.name,
             entryBytesMax: lineBytesMax)
         context.lineBytesMax = readBytesMax
+        context.hasSourceTimes = options.kind.hasOwnTimes
+    }
+
+    /// - Parameter naming: nil is the default.
+    mutating func nameServices(_ naming: ServiceNaming?) {
+        if naming != .labels { serviceNames = ServiceNames() }
+        namesServicesByDefault = naming == nil
     }
 
     package var world: World { delivery.world }
     var metrics: Metrics { delivery.metrics }
     var health: SourceHealth { delivery.health(of: name) }
+    var gaps: GapReporter { delivery.gaps(of: name) }
     /// The agent stops, or nothing is taken any more.
     var isOver: Bool { isStopping() || batcher.isClosed }
 
@@ -95,7 +108,10 @@ package struct SourceFlow {
     var readBytesMax: Int { max(lineBytesMax, hasStages ? 16 << 20 : 1 << 20) }
 
     /// Begins with a file or an object, or goes on behind what is stored of it.
-    mutating func begin(slot: Int, at place: LinePlaces.Place? = nil) {
+    ///
+    /// - Parameter earlierEnd: see ``TimeMarks/earlierEnd``.
+    mutating func begin(slot: Int, at place: LinePlaces.Place? = nil, earlierEnd: Int64 = 0) {
+        if earlierEnd > 0 { context.earlierEnds[slot] = earlierEnd }
         places.begin(slot, at: place)
         if let place { _ = pipeline.withDetection { $0.times.resume(slot: slot, after: place.time) } }
     }
@@ -117,6 +133,8 @@ package struct SourceFlow {
         // Held records need the slot's places, or they could be taken for equal ones before them.
         flush(all: false, endedSlot: slot)
         sourceHeldStarts[slot] = nil
+        droppedEnds[slot] = nil
+        context.earlierEnds[slot] = nil
         places.forget(slot)
     }
 
@@ -162,6 +180,7 @@ package struct SourceFlow {
     /// Counts a line that is not sent.
     private mutating func drop(_ reason: String, slot: Int, end: Int64, heldStart: Int64? = nil) {
         counts.dropped[reason, default: 0] += 1
+        if !hasAnonymousSlots && pipeline.heldStart(slot) != nil { droppedEnds[slot] = max(end, droppedEnds[slot] ?? end) }
         reached(slot, end, heldStart)
     }
 
@@ -184,7 +203,12 @@ package struct SourceFlow {
     }
 
     /// Sends the complete records. The others are read again by the next agent.
-    mutating func suspend() {
+    ///
+    /// - Parameter endedSlots: those that were read to their end. Default detection releases their last entries: no next agent may come.
+    mutating func suspend(endedSlots: [Int]) {
+        if pipeline.withDetection({ $0.isDefault && $0.joinsLines }) == true {
+            for slot in endedSlots { flush(all: false, endedSlot: slot) }
+        }
         tellCounts()
         batcher.seal()
         let count = accounted.held + batcher.count
@@ -251,7 +275,7 @@ package struct SourceFlow {
         }
         record.metadata.repairText()
         logGroupService?.addName(to: &record.labels)
-        serviceNames?.addName(to: &record)
+        if !(namesServicesByDefault && context.predatesDefaults(record)) { serviceNames?.addName(to: &record) }
         senderHosts?.relabel(&record)
         if let assumed = record.assumedTime, assumed.time == record.time, !record.line.allSatisfy(Bytes.isSpace) {
             untimed.add(assumed)
@@ -284,7 +308,7 @@ package struct SourceFlow {
     }
 
     private mutating func reached(_ slot: Int, _ end: Int64, _ heldStart: Int64?) {
-        var position = end
+        var position = droppedEnds.isEmpty ? end : max(end, droppedEnds[slot] ?? end)
         if let heldStart { position = min(position, heldStart) }
         if !pipeline.isEmpty, let held = pipeline.heldStart(slot) { position = min(position, held) }
         batcher.reached(slot, Reached(position: position, place: places.settle(slot, at: position)))

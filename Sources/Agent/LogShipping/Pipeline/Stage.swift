@@ -46,4 +46,11 @@ struct StageContext: Sendable {
     var entryBytesMax = 256 << 10
     /// A slot that gets no more lines, so that its held records are due.
     var endedSlot: Int?
+    /// Whether the source knows when each line was written or sent.
+    var hasSourceTimes = false
+    /// By slot, the ``TimeMarks/earlierEnd`` of a file that has one.
+    var earlierEnds: [Int: Int64] = [:]
+
+    /// Whether a release before 0.9.0 may have sent the record. With today's defaults it would be another entry, and be stored twice.
+    func predatesDefaults(_ record: borrowing Record) -> Bool { !earlierEnds.isEmpty && record.start < earlierEnds[record.slot] ?? 0 }
 }

@@ -5,11 +5,16 @@ struct TimestampFailures: Sendable {
     var hasSucceeded = false
     private var missing = 0
     private var invalid = 0
+    private var future = 0
     /// The form of the first invalid value. The value itself may be text that a later stage masks.
     private var example: String?
     private var hasLoggedMissing = false
     private var hasLoggedInvalid = false
+    private var hasLoggedFuture = false
     private static let exampleBytesMax = 64
+
+    /// Counts a timestamp without a zone that lies in the future.
+    mutating func addFuture() { future += 1 }
 
     /// - Parameter value: nil if the line has none.
     mutating func add(_ value: [UInt8]?) {
@@ -27,7 +32,7 @@ struct TimestampFailures: Sendable {
     }
 
     mutating func report(valueName: String, _ context: StageContext) {
-        for (reason, count) in [("invalid", invalid), ("missing", missing)] {
+        for (reason, count) in [("future", future), ("invalid", invalid), ("missing", missing)] {
             context.metrics?.add("logship_timestamp_failures_total", [("reason", reason), ("source", context.source)], count)
         }
         let prefix = "source \(context.source): the timestamp stage cannot"
@@ -38,6 +43,9 @@ struct TimestampFailures: Sendable {
         if missing > 0 && !hasSucceeded && !exchange(&hasLoggedMissing, with: true) {
             context.say("\(prefix) find `\(valueName)` in any line so far: check the stage that extracts it")
         }
-        (missing, invalid) = (0, 0)
+        if future > 0 && !exchange(&hasLoggedFuture, with: true) {
+            context.say("\(prefix) use timestamps in the future: set its `location` to the application's zone")
+        }
+        (missing, invalid, future) = (0, 0, 0)
     }
 }

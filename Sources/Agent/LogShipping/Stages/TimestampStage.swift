@@ -27,6 +27,9 @@ struct TimestampStage: Stage {
     private static let slotsMax = 50_000
     /// For RFC 3339 without a zone; a layout has its own.
     private var zone: WallClockZone?
+    /// The indexes of the formats whose times may lack a zone, if there is no `location`.
+    private var zoneless: Set<Int> = []
+    private var times = DetectedTimes()
     private var failures = TimestampFailures()
 
     static let type = StageType(
@@ -44,6 +47,7 @@ struct TimestampStage: Stage {
                     guard let format = format(name, location: location) else {
                         throw section.error("location", WallClockZone.unknown(location ?? ""))
                     }
+                    if location == nil && mayLackZone(name, format) { stage.zoneless.insert(stage.formats.count) }
                     stage.formats.append(format)
                     guard case .iso = format, let location else { continue }
                     // Like layouts, `Local` means UTC.
@@ -54,9 +58,10 @@ struct TimestampStage: Stage {
             Setting("fallback_formats", as: "list of names or layouts", "Formats to try if `format` does not match.") {
                 (_, _) throws(ConfigError) in
             },
-            Setting("location", as: "time zone", "Time zone for timestamps without one, such as `Europe/Berlin`.", standard: "UTC") {
-                (_, _) throws(ConfigError) in
-            },
+            Setting(
+                "location", as: "time zone", "Time zone for timestamps without one, such as `UTC` or `Europe/Berlin`.",
+                standard: "[detected](sources.md#application-logs)"
+            ) { (_, _) throws(ConfigError) in },
             Setting(
                 "action_on_failure", .choice, \.failure,
                 "If parsing fails, `fudge` uses the previous timestamp plus a nanosecond, and `skip` keeps the read time."),
@@ -66,8 +71,11 @@ struct TimestampStage: Stage {
         let text = StageText.value(source, record)
         // Slots only grow, so the lowest are those of files and objects that have ended.
         if last.count > Self.slotsMax { for slot in last.keys.sorted().prefix(Self.slotsMax / 2) { last[slot] = nil } }
-        for format in formats {
-            guard let text, let time = read(text, format, now: context.now) else { continue }
+        for (index, format) in formats.enumerated() {
+            guard let text, var time = read(text, format, now: context.now) else { continue }
+            if zoneless.contains(index), !Self.hasZone(text, format), !context.predatesDefaults(record) {
+                time = instant(wall: time, of: record, context)
+            }
             failures.hasSucceeded = true
             record.time = time
             if failure == .fudge { last[record.slot] = time }
@@ -86,10 +94,34 @@ struct TimestampStage: Stage {
         return nil
     }
 
+    /// Fits the zone to the time at which the line was written, as detection does.
+    private mutating func instant(wall: Timestamp, of record: borrowing Record, _ context: StageContext) -> Timestamp {
+        times.hasSourceTimes = context.hasSourceTimes
+        let time = times.instant(wall: wall, of: record)
+        if time <= max(record.time, context.now).saturatingAdd(TimeZones.futureNanosecondsMax) { return time }
+        failures.addFuture()
+        return record.time
+    }
+
+    private static func mayLackZone(_ name: String, _ format: Format) -> Bool {
+        switch format {
+        case .iso: return true
+        case .unix: return false
+        case .layout:
+            let layout = layouts[name] ?? name
+            return layout.contains("4") && !["Z", "-07", "MST", "UTC", "GMT", "+00"].contains { layout.contains($0) }
+        }
+    }
+
+    /// Whether an RFC 3339 time ends with a zone.
+    private static func hasZone(_ text: [UInt8], _ format: Format) -> Bool {
+        guard case .iso = format else { return false }
+        return text.dropFirst("2006-01-02T15:04:05".utf8.count).contains { "Zz+-".utf8.contains($0) }
+    }
+
     private mutating func readRFC3339(_ text: [UInt8]) -> Timestamp? {
         guard let time = text.withUnsafeBytes({ TimeText.iso($0) }) else { return nil }
-        let hasZone = text.dropFirst("2006-01-02T15:04:05".utf8.count).contains { "Zz+-".utf8.contains($0) }
-        return hasZone ? time : zone?.instant(wall: time) ?? time
+        return Self.hasZone(text, .iso) ? time : zone?.instant(wall: time) ?? time
     }
 
     private mutating func read(_ text: [UInt8], _ format: Format, now: Timestamp) -> Timestamp? {

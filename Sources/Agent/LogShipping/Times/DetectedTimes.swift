@@ -29,6 +29,8 @@ struct DetectedTimes: Sendable {
     var zones = TimeZones()
     /// The source knows when each line was written or sent.
     var hasSourceTimes = false
+    /// A `timestamp` stage has run, and its result takes precedence.
+    var keepsChangedTimes = false
     /// Whole files are read, so a line without a timestamp gets that of the line before.
     var isBackfill = false
     /// The latest timestamp, by slot.
@@ -45,6 +47,7 @@ struct DetectedTimes: Sendable {
     mutating func forget(slot: Int) { previous[slot] = nil }
 
     mutating func apply(_ header: LineHeader, to record: inout Record, now: Timestamp) -> Outcome {
+        if keepsChangedTimes && record.time != record.givenTime { return .absent }
         // A container format, or an event of CloudWatch Logs, has a time of its own.
         let hasSourceTime =
             hasSourceTimes || record.time != record.givenTime
@@ -134,13 +137,30 @@ struct DetectedTimes: Sendable {
         return zones.instant(time, readAt: end)
     }
 
+    /// Finds the zone of a time that a `timestamp` stage has read as UTC.
+    mutating func instant(wall: Timestamp, of record: borrowing Record) -> Timestamp {
+        guard wall >= 0 else { return wall }
+        var window = record.window
+        if hasSourceTimes || record.time != record.givenTime
+            || record.metadata.index(of: "event_id") != nil
+        {
+            window.start = record.time
+            window.isLive = true
+        }
+        let layout = window.zones.first { !$0.layout.isEmpty }?.layout ?? ""
+        return time(Self.zoneless(wall), layout: layout, in: window, readAt: record.time) ?? wall
+    }
+
+    private static func zoneless(_ wall: Timestamp) -> LineHeader.Time {
+        let date = CivilDate(dayNumber: UTCDay.number(wall))
+        return .written(
+            WrittenTime(day: .date(date), nanoseconds: wall % UTCDay.nanoseconds, offsetSeconds: nil))
+    }
+
     /// Finds the zone of an RFC 3164 time, which the parser has read as UTC.
     private mutating func placeSyslogHeader(of record: inout Record) {
         guard record.time >= 0 else { return }
-        let date = CivilDate(dayNumber: UTCDay.number(record.time))
-        let clock = record.time % UTCDay.nanoseconds
-        let header = LineHeader.Time.written(
-            WrittenTime(day: .date(date), nanoseconds: clock, offsetSeconds: nil))
+        let header = Self.zoneless(record.time)
         let layout = ClaimedTime.syslogLayout
         var window = record.window
         if hasSourceTimes {

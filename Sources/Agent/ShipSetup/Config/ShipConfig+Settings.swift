@@ -42,9 +42,14 @@ extension ShipConfig {
             "server",
             [Setting("listen", .listenAddress, \.listen, "Listen address for `/metrics` and `/ready`; unset disables them.")], \.self),
         Setting(
-            "service_names", .choice, \.serviceNaming,
-            "`programs` makes [each program a service](sources.md#services); `auto` does so only if `state_dir` was new. With `labels`, the server chooses a label such as `job`."
-        ),
+            "service_names", as: "programs, labels, auto",
+            "`programs` and `auto` make [each program a service](sources.md#services). With `labels`, the server chooses a label such as `job`.",
+            standard: "programs"
+        ) { (section, config) throws(ConfigError) in
+            guard let name = try section.string("service_names") else { return }
+            config.serviceNaming = ServiceNaming(rawValue: name)
+            if config.serviceNaming == nil { throw section.error("service_names", "must be programs, labels or auto, not `\(name)`") }
+        },
         Setting("batch", BatchLimits.settings, \.batch),
         Setting("labels", as: "map of strings", "Labels added to every line.") { (section, config) throws(ConfigError) in
             config.labels = try section.labels("labels")

@@ -63,8 +63,13 @@ struct RunCommand: ParsableCommand {
         }
         // First, because a host that shuts down may not wait for the delivery.
         reporter.stop()
-        let left = agent.stop()
+        // After the end of a pipe, or on a host that is removed, no next start may come.
+        let comesBack = running.isStopping.load(ordering: .relaxed) && !agent.config.isEphemeral
+        let left = agent.stop(leavesBuffers: comesBack)
+        let isBuffered = agent.delivery.bufferedBytes > 0
+        if isBuffered { StandardError.say("undelivered batches stay in the disk buffer, and the next start sends them") }
         if left > 0 { throw CommandFailure("\(left) batches were not delivered within the shutdown_timeout") }
+        if isBuffered && !comesBack { throw CommandFailure("some batches were not delivered within the shutdown_timeout") }
     }
 
     private func makeReporter(_ config: ShipConfig, _ delivery: Delivery) -> AgentReporter {

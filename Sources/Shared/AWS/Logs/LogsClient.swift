@@ -35,11 +35,22 @@ public final class LogsClient: Sendable {
         public var created: Int64?
         public var retention: Int64?
 
-        /// `FilterLogEvents` rejects the groups of the other classes.
-        public var isReadable: Bool { logClass != "INFREQUENT_ACCESS" && logClass != "DELIVERY" }
+        /// `FilterLogEvents` rejects the groups of the other classes. Essentials is the new name of Infrequent Access.
+        public var isReadable: Bool { !["INFREQUENT_ACCESS", "ESSENTIALS", "DELIVERY"].contains(logClass) }
 
         public init(name: String, resource: String = "") { (self.name, self.resource) = (name, resource) }
     }
+
+    /// A log stream. AWS updates its times eventually, usually within an hour; a new stream may have none.
+    public struct Stream: Equatable, Sendable {
+        public var name: String
+        public var firstEvent: Int64?
+        public var lastEvent: Int64?
+        public var lastIngestion: Int64?
+    }
+
+    /// The most streams that one request for events may name.
+    public static let streamsMax = 100
 
     private let caller: AWSCaller
     private let endpoint: Endpoint
@@ -58,9 +69,10 @@ public final class LogsClient: Sendable {
     ///   - group: its name, or the resource name of one in another account.
     ///   - from: the earliest time, in milliseconds; `to`: the latest; nil: there is none.
     ///   - pattern: a filter in CloudWatch's own language.
+    ///   - streams: only these; none: all.
     ///   - page: what the page before has named.
     public func events(
-        in group: String, from: Int64, to: Int64? = nil, pattern: String? = nil, page: String? = nil
+        in group: String, from: Int64, to: Int64? = nil, pattern: String? = nil, streams: [String] = [], page: String? = nil
     ) throws(AWSError) -> Page {
         var members: [(name: String, value: JSONValue)] = [
             (group.hasPrefix("arn:") ? "logGroupIdentifier" : "logGroupName", .text(group)), ("startTime", .number("\(max(0, from))")),
@@ -69,6 +81,7 @@ public final class LogsClient: Sendable {
         ]
         if let to { members.append(("endTime", .number("\(to)"))) }
         if let pattern { members.append(("filterPattern", .text(pattern))) }
+        if !streams.isEmpty { members.append(("logStreamNames", .array(streams.map(JSONValue.text)))) }
         if let page { members.append(("nextToken", .text(page))) }
         var date: Timestamp?
         let answer = try caller.perform("Logs_20140328.FilterLogEvents", "1.1", on: group, at: endpoint, members) {
@@ -81,6 +94,23 @@ public final class LogsClient: Sendable {
                 ingested: event["ingestionTime"]?.integer ?? time, message: message)
         }
         return Page(events: events, next: answer["nextToken"]?.string, date: date)
+    }
+
+    /// Up to 50 streams of a group, those with the latest events first, and the name of the next page.
+    public func streams(in group: String, page: String? = nil) throws(AWSError) -> (streams: [Stream], next: String?) {
+        var members: [(name: String, value: JSONValue)] = [
+            (group.hasPrefix("arn:") ? "logGroupIdentifier" : "logGroupName", .text(group)), ("orderBy", .text("LastEventTime")),
+            ("descending", .boolean(true)),
+        ]
+        if let page { members.append(("nextToken", .text(page))) }
+        let answer = try caller.perform("Logs_20140328.DescribeLogStreams", "1.1", on: group, at: endpoint, members)
+        let streams = (answer["logStreams"]?.array ?? []).compactMap { stream -> Stream? in
+            guard let name = stream["logStreamName"]?.string else { return nil }
+            return Stream(
+                name: name, firstEvent: stream["firstEventTimestamp"]?.integer, lastEvent: stream["lastEventTimestamp"]?.integer,
+                lastIngestion: stream["lastIngestionTime"]?.integer)
+        }
+        return (streams, answer["nextToken"]?.string)
     }
 
     /// Groups whose names begin so.

@@ -77,6 +77,9 @@ struct RotationPolicy {
         lookedAt = now
     }
 
+    /// Whether a gap in watching lasts, or has just ended.
+    func hasJustPaused(at now: Timestamp) -> Bool { now - lookedAt > Self.gapNanoseconds || lookedAt == gapEndedAt }
+
     /// A followed path was renamed or truncated, or its first bytes were read.
     mutating func noteRotation(of name: String, at time: Timestamp) { rotationSeenAt[name] = time }
 

@@ -63,7 +63,6 @@ sources:
   - type: file
     paths: [/var/log/web.stdout.log]
     format: syslog
-    detect: true
     labels: {service: ${quoted(service)}}
 END
 

@@ -42,13 +42,11 @@ const runAgent = (target, name, source) =>
     lines(
         `(umask 077; cat > logship-${name}.yaml) <<'END'`,
         `state_dir: logship-${name}-state`,
-        "service_names: programs",
         "targets:",
         `  - ${targetSettings(target).join("\n    ")}`,
         `labels: {host: "\${HOSTNAME}"}`,
         "sources:",
         source,
-        "    detect: true",
         "END",
         `HOSTNAME=$(uname -n) logship run --config logship-${name}.yaml`,
     );

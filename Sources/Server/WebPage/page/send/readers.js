@@ -97,7 +97,7 @@ function lambdaBlocks(target) {
     const name = `lambda-${target.lambda}`;
     const Resource = arn(target, "logs", `log-group:\${LOG_GROUP}:*`);
     const permission = allow(target.role, name, [{ Action: "logs:FilterLogEvents", Resource }]);
-    const source = `type: cloudwatch, aws: {region: ${target.region}}, groups: ["$LOG_GROUP"], detect: true`;
+    const source = `type: cloudwatch, aws: {region: ${target.region}}, groups: ["$LOG_GROUP"]`;
     const commands = [findAccount, findLogGroup(target), permission];
     return readFromInstance(target, ...commands, printSource("logs$LOG_GROUP", source));
 }

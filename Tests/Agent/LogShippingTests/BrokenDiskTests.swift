@@ -50,6 +50,22 @@ import Testing
         #expect(server.stored.map(\.text) == ["0", "1", "2"] && stored.value == 3)
     }
 
+    @Test func `a buffer leaves free space on its disk`() throws {
+        let (listener, server, stored) = (Listener(disk: disk), PushReceiver { _, _ in PushReceiver.Answer(503) }, Counter())
+        var options = TargetOptions(name: "t", url: server.url)
+        options.bufferFolder = "state/buffer"
+        let target = try Target(options, world: listener.world, metrics: Metrics())
+        disk.setFree(BufferWriter.reserveBytes)
+        OwnThread.start { target.run() }
+        _ = target.offer(DeliveryTests.batch(["one"]), stored: { stored.add() })
+        try eventually { listener.said.contains { $0.contains("no room") } }
+        #expect(stored.value == 0 && disk.paths(below: "state/buffer/").isEmpty)
+        disk.setFree(2 * BufferWriter.reserveBytes)
+        try eventually { stored.value == 1 }
+        target.stop(by: 0)
+        #expect(target.finish() == 0)
+    }
+
     @Test func `a buffer takes no more than it may`() throws {
         let (opened, stored) = (Counter(), Counter())
         let server = PushReceiver { _, _ in PushReceiver.Answer(opened.value > 0 ? 204 : 503) }

@@ -74,7 +74,8 @@ class FileTests(ShippingTest):
         (self.directory / "markers").mkdir(exist_ok=True)
         paths = [str(self.directory / glob), str(self.directory / "markers/*")]
         source = {"type": "file", "paths": paths, "poll": "20ms", "rescan": "50ms", "rotate_wait": "300ms"}
-        self.configure([source | settings], {"memory": "4KiB"}, batch={"age": "30ms", "bytes": "4KiB"}, shutdown_timeout="300ms")
+        self.configure([source | settings], {"memory": "4KiB", "buffer": {"bytes": "4KiB"}}, batch={"age": "30ms", "bytes": "4KiB"},
+                       shutdown_timeout="300ms")
 
     def await_decisions(self):
         """Returns when the agent has decided about every file that exists now, and read those that it ships.
@@ -202,7 +203,7 @@ class FileTests(ShippingTest):
         resource.prlimit(self.agent.pid, resource.RLIMIT_NOFILE, limits)
         self.expect_lines(writer.lines)
 
-    def test_files_rotated_while_memory_is_full_are_shipped_after_the_outage(self):
+    def test_files_rotated_while_the_buffer_is_full_are_shipped_after_the_outage(self):
         writer = Writer(self.directory / "logs", "kubelet", Random(1))
         while writer.path.stat().st_size < 500_000:
             writer.write()

@@ -148,6 +148,30 @@ class GapTests(OutageTest):
         self.start_agent()
         self.expect_alert("Source shop .* truncated or replaced .* after byte 6")
 
+    def test_rotation_that_outruns_a_blocked_source(self) -> None:
+        self.configure(self.files(), {"url": self.server.url})
+        self.append("first\n")
+        self.start_agent()
+        self.expect_lines(["first"])
+        with self.suspended_agent():
+            for number in range(5):
+                self.log.rename(f"{self.log}.1")
+                self.append(f"in file {number}\n" * 100)
+                # File times advance in ticks.
+                end = time.time() + 0.02
+                self.until(lambda end=end: time.time() > end)
+        self.expect_alert("Source shop .* rotation has deleted files .* before logship could open")
+
+    def test_rejected_lines(self) -> None:
+        stages = [{"timestamp": {"source": "at", "format": "Unix"}}]
+        stages.insert(0, {"regex": {"expression": r"(?P<at>\d+)"}})
+        limits = {"reject_old_samples": True, "reject_old_samples_max_age": "1h"}
+        self.server = self.serve({"limits": limits}, name="strict")
+        self.configure(self.files(stages=stages), {"url": self.server.url})
+        self.append("1000000000 a\n1000000001 b\n")
+        self.start_agent()
+        self.expect_alert(r"Source shop .* rejected lines with status 400 \(2 lines\)")
+
     def test_a_corrupt_buffer(self) -> None:
         self.configure(self.files())
         self.outage = "down"
@@ -191,7 +215,7 @@ class DefaultTests(OutageTest):
             self.append(time.strftime("paid at %d.%m.%Y/%H:%M:%S\n", wall))
         count = 'sum(count_over_time({filename=~".+"} |= "paid" [5m]))'
         self.until(lambda: self.server.number(count), equals=2)
-        self.assertNotIn("future", self.metrics())
+        self.assertNotIn('reason="future"', self.metrics())
 
     def test_lines_that_the_previous_release_may_have_sent_are_not_doubled(self) -> None:
         lines = self.TRACE.split("\n")

@@ -26,7 +26,8 @@ struct LateEventSearch {
 
     /// Reads some streams, and stops after the page that exceeds a number of events.
     /// It returns nil if the agent stops.
-    typealias Reader = (_ streams: [String], ClosedRange<Int64>, _ eventsMax: Int) throws(AWSError) ->
+    typealias Reader = (_ streams: [String], ClosedRange<Int64>, _ eventsMax: Int) throws(AWSError)
+        ->
         Finding?
 
     private struct Stream {
@@ -91,7 +92,8 @@ struct LateEventSearch {
 
     /// Searches before `final`. Returns false if the agent stops first.
     mutating func run(final: Int64, _ read: Reader) throws(AWSError) -> Bool {
-        for (end, names) in Dictionary(grouping: suspects.keys.sorted(), by: { suspects[$0]?.last }) {
+        for (end, names) in Dictionary(grouping: suspects.keys.sorted(), by: { suspects[$0]?.last })
+        {
             for part in Self.parts(of: names) {
                 guard try search(suspects: part, before: end ?? final, read) else { return false }
                 for name in part { suspects[name] = nil }
@@ -110,7 +112,8 @@ struct LateEventSearch {
         return true
     }
 
-    private func search(suspects names: [String], before end: Int64, _ read: Reader) throws(AWSError)
+    private func search(suspects names: [String], before end: Int64, _ read: Reader)
+        throws(AWSError)
         -> Bool
     {
         var open = names

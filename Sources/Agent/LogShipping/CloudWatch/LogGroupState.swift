@@ -95,7 +95,9 @@ struct LogGroupState {
         stored(hashes, newest: newestArrival, in: Self.latePrefix + group)
     }
 
-    private static func group(ofLateKey key: String) -> String? { key.hasPrefix(latePrefix) ? String(key.dropFirst(latePrefix.count)) : nil }
+    private static func group(ofLateKey key: String) -> String? {
+        key.hasPrefix(latePrefix) ? String(key.dropFirst(latePrefix.count)) : nil
+    }
 
     /// The earliest `newest` of a file's member that is still needed.
     private func neededFrom(_ key: String, oldest: Int64) -> Int64 {

@@ -48,7 +48,8 @@ struct BufferWriter: Sendable {
 
     /// Writes a batch before it is sent, as the setting `buffer` asks for. Returns false if it has
     /// to wait in memory, where ``run()`` finds it and reports the cause.
-    func writeThrough(_ batch: Batch, completion: @escaping DeliveryQueue<Batch>.Completion) -> Bool {
+    func writeThrough(_ batch: Batch, completion: @escaping DeliveryQueue<Batch>.Completion) -> Bool
+    {
         guard let directory = queue.directory else { return false }
         let problem = write(bytes: batch.byteCount, to: directory) { () throws(DiskError) in
             try queue.batches.append([batch], completion: completion)

@@ -40,7 +40,8 @@ struct FileGaps {
         // Files that rotate by size are equally long.
         let rest = max(entry.unstoredBytes, next.size - entry.offset)
         let size = max(rest, Self.bytes(from: lastRead, before: next) ?? 0)
-        report(.rotated, name, "rotation has deleted files of \(name) while logship was stopped", size)
+        report(
+            .rotated, name, "rotation has deleted files of \(name) while logship was stopped", size)
         return entry
     }
 
@@ -61,7 +62,8 @@ struct FileGaps {
             let name = entry.name
             if file.isReplaced {
                 let error = "\(name) was truncated or replaced while logship was stopped"
-                report(.truncated, name, error + ", after byte \(entry.offset)", entry.unstoredBytes)
+                report(
+                    .truncated, name, error + ", after byte \(entry.offset)", entry.unstoredBytes)
             } else if entry.unstoredBytes > 0 {
                 let error = "a file of \(name) was deleted before all its lines were stored"
                 report(.rotated, name, error, entry.unstoredBytes)
@@ -79,7 +81,8 @@ struct FileGaps {
     func noteTruncated(_ file: TailedFile, hasPaused: Bool) {
         let unread = max(0, file.sizeSeen - file.readOffset)
         guard unread > 0 || hasPaused else { return }
-        let error = "\(file.name) was truncated while logship was behind, after byte \(file.readOffset)"
+        let error =
+            "\(file.name) was truncated while logship was behind, after byte \(file.readOffset)"
         report(.truncated, file.name, error, unread)
     }
 

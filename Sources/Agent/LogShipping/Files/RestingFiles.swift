@@ -52,6 +52,7 @@ struct RestingFiles {
 
     private static func size(of file: File) -> Int64? {
         var info = stat()
-        return stat(file.path, &info) == 0 && FileNode(info) == file.node ? Int64(info.st_size) : nil
+        return stat(file.path, &info) == 0 && FileNode(info) == file.node
+            ? Int64(info.st_size) : nil
     }
 }

@@ -52,5 +52,7 @@ struct StageContext: Sendable {
     var earlierEnds: [Int: Int64] = [:]
 
     /// Whether a release before 0.9.0 may have sent the record. With today's defaults it would be another entry, and be stored twice.
-    func predatesDefaults(_ record: borrowing Record) -> Bool { !earlierEnds.isEmpty && record.start < earlierEnds[record.slot] ?? 0 }
+    func predatesDefaults(_ record: borrowing Record) -> Bool {
+        !earlierEnds.isEmpty && record.start < earlierEnds[record.slot] ?? 0
+    }
 }

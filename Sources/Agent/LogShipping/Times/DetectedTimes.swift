@@ -154,7 +154,8 @@ struct DetectedTimes: Sendable {
     private static func zoneless(_ wall: Timestamp) -> LineHeader.Time {
         let date = CivilDate(dayNumber: UTCDay.number(wall))
         return .written(
-            WrittenTime(day: .date(date), nanoseconds: wall % UTCDay.nanoseconds, offsetSeconds: nil))
+            WrittenTime(
+                day: .date(date), nanoseconds: wall % UTCDay.nanoseconds, offsetSeconds: nil))
     }
 
     /// Finds the zone of an RFC 3164 time, which the parser has read as UTC.

@@ -141,7 +141,8 @@ public final class ReceiverChannel: Sendable {
     func makeQueue<Message>(files: QueueFiles<Message>?, retry: RetryPolicy) throws(DiskError) -> DeliveryQueue<Message> {
         try DeliveryQueue(files: files, retry: retry, clock: around.clock, random: around.random) { [self] problem in
             switch problem {
-            case .corruptFile(let number, _): drop(1, .corrupt, "file \(number) in \(files?.directory ?? "") is corrupt, and was quarantined")
+            case .corruptFile(let number, _):
+                drop(1, .corrupt, "file \(number) in \(files?.directory ?? "") is corrupt, and was quarantined")
             case .disk(let error): around.log.warning("cannot use a receiver's queue, retrying", metadata: metadata(["error": "\(error)"]))
             }
         }

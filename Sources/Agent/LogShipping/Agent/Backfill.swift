@@ -39,7 +39,7 @@ public final class Backfill {
     ) {
         var flow = SourceFlow(source, delivery: delivery, limits: config.batch, lineBytesMax: config.lineBytesMax, isStopping: isStopping)
         flow.show = show
-        // A file may be loaded again after it has grown.
+        // A file is read whole.
         flow.batcher.mayBeJoined = false
         if source.kind.followsFiles { flow.nameServices(config.serviceNaming) }
         ledger = flow.batcher.ledger

@@ -14,7 +14,7 @@ public struct Batch: Sendable {
     var comesAgain = true
     /// Whether another service keeps its lines safely until they are stored.
     var isRetained = false
-    /// Whether its lines are never sent again in another batch, so that the server may join them.
+    /// Whether its first lines may continue an entry of the previous batch, so that the server has to join them.
     var mayBeJoined = false
     var tally: DeliveryTally?
 

@@ -188,7 +188,7 @@ final class Target: Sendable {
 
     private func push(_ batch: Batch) -> PushOutcome {
         var request = request(.post, options.url.revealed, type: "application/x-protobuf", body: batch.body, tenant: batch.tenant)
-        if batch.mayBeJoined { request.headers.append(HTTPHeader(JoinHeader.name, "true")) }
+        request.headers.append(HTTPHeader(JoinHeader.name, batch.mayBeJoined ? "true" : "false"))
         do throws(HTTPFailure) {
             let response = try http.send(request, bodyMax: 1 << 20)
             if [401, 403].contains(response.status) { reloadCredential() }

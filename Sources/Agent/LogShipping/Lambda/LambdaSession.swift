@@ -67,8 +67,8 @@ final class LambdaSession: @unchecked Sendable {
         let isQueue = records.first?["eventSource"]?.string == "aws:sqs"
         // Objects have tallies of their own.
         let tally = fetcher.reader.lines.flow.beginTally()
-        // Only a subscription's event is retried exactly as it was.
-        fetcher.reader.lines.flow.batcher.mayBeJoined = event["awslogs"] != nil && !fetcher.reader.lines.flow.pipeline.joinsLines
+        // A subscription's event may begin within a stack trace.
+        fetcher.reader.lines.flow.batcher.mayBeJoined = event["awslogs"] != nil
         var messages: [Message] = []
         var failed: [String]?
         if let data = event["awslogs"]?["data"] {

@@ -12,7 +12,7 @@ public struct MemoryPools: Sendable {
     public let state: MemoryPool
     /// Decoding, and the pool below.
     let ingestion: MemoryPool
-    let pushes: MemoryPool
+    public let pushes: MemoryPool
     public let maintenance: MemoryPool
 
     init(_ config: Config, plan: MemoryPlan) {

@@ -1,3 +1,4 @@
+import LogCatalog
 import LogHead
 import LogModel
 import LogScan

@@ -36,8 +36,8 @@ package protocol SourceType: Sendable {
     var isRetained: Bool { get }
     /// Whether it reads text that programs have logged, so that detection applies.
     var hasLogText: Bool { get }
-    /// Whether lines that come again are batched as before.
-    var repeatsBatches: Bool { get }
+    /// Whether its lines arrive in batches that may end within an entry.
+    var dividesEntries: Bool { get }
     /// Whether it knows when each line was written, rather than when it was read.
     var hasOwnTimes: Bool { get }
     /// Whether its lines come from local files, and have the label `filename`.
@@ -53,7 +53,7 @@ extension SourceType {
     package var comesAgain: Bool { true }
     package var isRetained: Bool { false }
     package var hasLogText: Bool { true }
-    package var repeatsBatches: Bool { !comesAgain }
+    package var dividesEntries: Bool { false }
     package var hasOwnTimes: Bool { false }
     package var followsFiles: Bool { false }
     package func backfillLabeler(_ flow: SourceFlow) -> BackfillLabeler { { [labels = flow.baseLabels] _ in BackfillLabels(labels) } }

@@ -26,7 +26,7 @@ package struct FirehoseOptions: SourceType {
             },
         ] + FormatOptions.settings.map { $0.at(\.format) }
 
-    package var repeatsBatches: Bool { true }
+    package var dividesEntries: Bool { true }
     package var isRetained: Bool { true }
 
     package var summary: String { "Firehose requests on \(listen)" }

@@ -8,12 +8,10 @@ struct Pipeline: Sendable {
     /// Whether it has other stages than a source's detection.
     let hasConfiguredStages: Bool
     let detects: Bool
-    let joinsLines: Bool
 
     init(_ stages: [any Stage]) {
         self.stages = stages
         detects = stages.contains { $0 is DetectStage }
-        joinsLines = detects || stages.contains { $0 is MultilineStage }
         hasConfiguredStages = stages.contains { !($0 is DetectStage) }
     }
 

@@ -56,7 +56,7 @@ package struct SourceFlow {
         zones = options.stages.lazy.compactMap { $0 as? DetectStage }.first?.times.zones
         if zones == nil && pipeline.contains(TimestampStage.self) { zones = TimeZones() }
         batcher = Batcher(limits, delivery: delivery, lane: options.name, comesAgain: options.kind.comesAgain)
-        batcher.mayBeJoined = options.kind.repeatsBatches
+        batcher.mayBeJoined = options.kind.dividesEntries
         batcher.isRetained = options.kind.isRetained
         self.delivery = delivery
         self.lineBytesMax = lineBytesMax

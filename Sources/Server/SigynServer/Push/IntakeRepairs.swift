@@ -4,6 +4,7 @@ import LogQL
 import LogRetention
 import LokiAPI
 import ServerConfig
+import ServerSupport
 import TenantData
 
 /// Gives the repairs of pushes what they need from the server (decision 0112).

@@ -38,7 +38,9 @@ struct JoinedRows {
         }
         // The entry began in an earlier batch, so the stream's first rows may be its last lines.
         let leading = candidates.prefix(lines.count - 1).map { Self.lines(of: rows[$0]).first }
-        let count = (0...leading.count).last { leading.prefix($0).elementsEqual(lines.suffix($0), by: ==) } ?? 0
+        let count =
+            (0...leading.count).last { leading.prefix($0).elementsEqual(lines.suffix($0), by: ==) }
+            ?? 0
         note(Array(candidates.prefix(count)), savedEntries: count)
     }
 
@@ -48,7 +50,9 @@ struct JoinedRows {
     }
 
     /// Returns the rows that have the first lines, in order. Other writers' rows may lie between.
-    private func match(_ lines: ArraySlice<ArraySlice<UInt8>>, among candidates: ArraySlice<Int>) -> [Int] {
+    private func match(_ lines: ArraySlice<ArraySlice<UInt8>>, among candidates: ArraySlice<Int>)
+        -> [Int]
+    {
         var rest = lines
         var matched: [Int] = []
         for position in candidates where !found.contains(position) {

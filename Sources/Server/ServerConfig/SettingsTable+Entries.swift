@@ -10,10 +10,12 @@ extension SettingsTable {
             meaning: "Labels, metadata names and JSON or logfmt keys that state a line's level, in the order of precedence."),
         Setting(
             key: "limits.keep_duplicate_entries", kind: .flag(\.limits.push.keepDuplicateEntries),
-            meaning: "Stores equal entries of one push a nanosecond apart, and a retried push once. With `false` they count once, as in Loki."),
+            meaning:
+                "Stores equal entries of one push a nanosecond apart, and a retried push once. With `false` they count once, as in Loki."),
         Setting(
             key: "limits.join_lines", kind: .flag(\.limits.push.joinLines),
-            meaning: "Joins the lines of a stack trace, and the parts of a long line. With `false`, each pushed line is an entry, as in Loki."),
+            meaning:
+                "Joins the lines of a stack trace, and the parts of a long line. With `false`, each pushed line is an entry, as in Loki."),
         Setting(
             key: "limits.bulk_message_fields", kind: .list(\.limits.push.documentFields.message, of: fieldName),
             meaning: "Fields of a `_bulk` document, of which the first one present is the line. Without one, the document is the line."),

@@ -45,7 +45,8 @@ public struct TailBatch: Sendable {
                 var entries = EntryColumns()
                 if push.columns.withMetadata(of: stream.rows, JoinTag.mayReplace) {
                     // An empty entry that replaces another was never sent.
-                    for row in stream.rows where !push.columns.lineRange(row).isEmpty || push.columns.replacedReferences(ofRow: row).isEmpty {
+                    for row in stream.rows where !push.columns.lineRange(row).isEmpty || push.columns.replacedReferences(ofRow: row).isEmpty
+                    {
                         entries.append(push.columns, rows: row..<row + 1)
                     }
                 } else {

@@ -122,7 +122,9 @@ struct Contests {
         if ofPair[pair] == nil { ofPair[pair] = copies.streams(pair) }
         if let shared = ofPair[pair]![later.local], shared.time.intersection(time) == time {
             if !shared.rows.isEmpty { known[Place(source: later.source, stream: stream), default: []].append(shared.rows) }
-            if !shared.replacedRows.isEmpty { known[Place(source: earlier.source, stream: stream), default: []].append(shared.replacedRows) }
+            if !shared.replacedRows.isEmpty {
+                known[Place(source: earlier.source, stream: stream), default: []].append(shared.replacedRows)
+            }
             return true
         }
         pairs[stream, default: []].append(Pair(earlier: earlier.source, later: later.source, local: later.local))

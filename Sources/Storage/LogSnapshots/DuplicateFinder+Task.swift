@@ -152,7 +152,9 @@ extension DuplicateFinder {
                     }
                     if others.isEmpty { continue }
                     if rows.source < segments {
-                        for other in others { found.shared[place, default: [:]][other, default: []].append(UInt32(rows.first + rows.shared[row])) }
+                        for other in others {
+                            found.shared[place, default: [:]][other, default: []].append(UInt32(rows.first + rows.shared[row]))
+                        }
                         found.rows[place, default: []].append(UInt32(rows.first + rows.shared[row]))
                     } else {
                         found.copies[place, default: []].append(Copy(time: rows.times[rows.shared[row]], ofTime: number))

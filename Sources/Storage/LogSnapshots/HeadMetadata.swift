@@ -42,7 +42,8 @@ struct HeadMetadata {
 
     /// Binds the names of a request, and answers its tests of metadata.
     func source(for request: ScanRequest, _ hints: ScanHints) throws -> BlockMetadata {
-        let present = try names(among: request.unboundNames(hints).subtracting(EntryTag.hiddenNames))
+        let present = try names(
+            among: request.unboundNames(hints).subtracting(EntryTag.hiddenNames))
         var metadata = BlockMetadata(
             scope: NameScope(streamLabels: request.streamLabels, metadataNames: present))
         metadata.search = { factors, _ in try rows { try MetadataSearch.pairs($0, hold: factors) } }

@@ -41,7 +41,8 @@ extension StoreSnapshot {
         }
         let isFull = { !limit.isNewestFirst && found.streams.first?.rows ?? 0 >= limit.rows }
         for source in sources(in: time) where !isFull() {
-            try forEachRun(of: labels, in: time, of: source) { (columns, rows) throws(StorageError) in
+            try forEachRun(of: labels, in: time, of: source) {
+                (columns, rows) throws(StorageError) in
                 try add([(columns, rows)])
                 return !isFull()
             }

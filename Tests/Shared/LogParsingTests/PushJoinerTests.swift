@@ -140,12 +140,15 @@ import Testing
         #expect(try metadata(["level": "warn"]) == [Label("level", "warn")])
     }
 
-    @Test(arguments: traces, [
-        "method=GET route=/orders/{id} status=500 duration=12ms",
-        #"{"method":"POST","path":"/pay","status":200,"duration_ms":12}"#,
-        "job=nightly-export outcome=failed duration=12.5s",
-        "REPORT RequestId: 1\tDuration: 3.00 ms\tBilled Duration: 3 ms",
-    ]) func `an outcome after a trace stays an entry`(trace: [String], outcome: String) throws {
+    @Test(
+        arguments: traces,
+        [
+            "method=GET route=/orders/{id} status=500 duration=12ms",
+            #"{"method":"POST","path":"/pay","status":200,"duration_ms":12}"#,
+            "job=nightly-export outcome=failed duration=12.5s",
+            "REPORT RequestId: 1\tDuration: 3.00 ms\tBilled Duration: 3 ms",
+        ]) func `an outcome after a trace stays an entry`(trace: [String], outcome: String) throws
+    {
         let lines = trace + [outcome, outcome]
         #expect(try texts(lines) == [trace.joined(separator: "\n"), outcome, outcome])
     }

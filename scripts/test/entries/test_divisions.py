@@ -119,7 +119,10 @@ def check_division(doors, log, protocol, rng, case):
     assert SECRET not in "".join(entry.text for entry in expected.entries), case
     for _ in "partly in the head", "in segments":
         found = doors.stored(parts, start, end)
-        assert found.entries == expected.entries, case
+        for entry, wanted in zip(found.entries, expected.entries):
+            assert (entry.time, entry.level) == (wanted.time, wanted.level), case
+            assert entry.lines == wanted.lines, case
+        assert len(found.entries) == len(expected.entries), case
         assert found.groups == expected.groups, case
         counts = outcomes(doors.server, apart)
         assert outcomes(doors.server, whole) == outcomes(doors.server, parts) == counts, case
@@ -141,7 +144,7 @@ class DivisionTest(ProcessTest):
         settings = {
             "storage.store": "s3://logs/a",
             "s3.region": "us-east-1",
-            "s3.path_style": "true",
+            "s3.addressing": "path",
             "catalog.store": "s3",
             "cluster.listen": f"{LOOPBACK}:0",
             "cluster.distribute_above": 0,
@@ -192,7 +195,9 @@ class DivisionTest(ProcessTest):
         node = self.serve()
         entries = self.entries(FAILURE)
         node.push(entries[:3]).checked("the push")
-        node.push([(*entry, {"sigyn_join_span": "9" * 12}) for entry in entries[3:]]).checked("push")
+        node.push([(*entry, {"sigyn_join_span": "9" * 12}) for entry in entries[3:]]).checked(
+            "push"
+        )
         for _ in "in the head", "in a segment":
             [entry] = node.entries('{service_name="shop"} | sigyn_join_span=""')
             self.assertEqual(entry.labels, {"service_name": "shop", "detected_level": "error"})

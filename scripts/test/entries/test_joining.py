@@ -86,7 +86,8 @@ def test_the_lines_of_interleaved_tasks_never_mix(doors, service, protocol):
     assert sorted(service.texts()) == sorted("\n".join(lines) for lines in tasks.values())
 
 
-@each_protocol
+# logship reads the lines of Firehose as those of a file.
+@pytest.mark.parametrize("protocol", sorted(PROTOCOLS.keys() - {"firehose"}))
 def test_ordinary_lines_are_never_joined(doors, service, protocol):
     lines = [
         "ERROR cannot reach the bank",

@@ -26,7 +26,8 @@ struct IngestHook: Sendable {
     func redacts(_ limits: TenantLimits) -> Bool { limits.ingestRules.redacts }
 
     /// - Parameter earlier: what the rules did to lines before they were joined.
-    func apply(to entries: inout PushedEntries, after earlier: [IngestRuleSet.Effect], tenant: String, limits: TenantLimits) throws(APIError)
+    func apply(to entries: inout PushedEntries, after earlier: [IngestRuleSet.Effect], tenant: String, limits: TenantLimits)
+        throws(APIError)
         -> Receipt
     {
         var outcome = try limits.ingestRules.apply(to: &entries, validator: limits.validator)

@@ -61,7 +61,8 @@ public final class StoredNeighbours: Sendable {
         }
     }
 
-    private func read(_ requests: [Request], tenant: String) throws(StorageError) -> [EntryColumns] {
+    private func read(_ requests: [Request], tenant: String) throws(StorageError) -> [EntryColumns]
+    {
         var peers = PeerRows()
         if store.cluster.node > 0, let start = requests.map(\.time.start).min(),
             let end = requests.map(\.time.end).max()
@@ -69,7 +70,8 @@ public final class StoredNeighbours: Sendable {
             let selections = Set(requests.map(\.labels)).sorted().map { labels in
                 RowDemand.Selection(labels.pairs.map { Matcher($0.name, .equal, $0.value) })
             }
-            let demand = RowDemand(selections: selections, in: TimeRange(start: start, end: end), .lines)
+            let demand = RowDemand(
+                selections: selections, in: TimeRange(start: start, end: end), .lines)
             peers = store.cluster.catchUp(tenant: tenant, demand: demand)
             if let failure = peers.failure { throw failure }
         }

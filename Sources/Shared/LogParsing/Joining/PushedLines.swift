@@ -36,6 +36,9 @@ struct PushedLines {
 
     func body(ofRow row: Int) -> Range<Int>? { bodies.isEmpty ? nil : bodies[row] }
 
+    /// Whether the row ends with a line break, which some agents keep.
+    func endsWithBreak(_ row: Int) -> Bool { columns.lines[columns.lineRange(row)].last == 0x0A }
+
     /// The size of an entry that has only this row.
     func size(ofRow row: Int) -> Int { entries.columns.lineRange(row).count }
 

@@ -129,9 +129,10 @@ struct RowLinks {
         text.append(contentsOf: lines[whole.lowerBound..<body(first).upperBound].buffer)
         var last = first
         while let next = links[last].next {
-            let previous = pushed.columns.lineRange(last)
+            // Unless its sender keeps line breaks, a joined entry that has one ends with a blank line.
             let isTerminated =
-                !previous.isEmpty && pushed.columns.lines[previous.upperBound - 1] == 0x0A
+                pushed.endsWithBreak(last)
+                && (pushed.endsWithBreak(next) || pushed.columns.span(ofRow: last) == nil)
             if !joinsParts && !isTerminated {
                 if isWrapped { text += #"\n"#.utf8 } else { text.append(0x0A) }
             }

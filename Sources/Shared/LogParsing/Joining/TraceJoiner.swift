@@ -37,9 +37,14 @@ struct TraceJoiner {
     private var entry: [UInt8] = []
     /// The index of the writer's first line that is not blank.
     private var firstIndex = 0
+    /// Whether the writer's lines end with a line break.
+    private var keepsBreaks = false
 
     /// - Parameter lines: the bytes of `pushed.columns.lines`.
-    init(_ pushed: PushedLines, lines: UnsafeRawBufferPointer, for joiner: PushJoiner, unfinishedRows: Set<Int>) {
+    init(
+        _ pushed: PushedLines, lines: UnsafeRawBufferPointer, for joiner: PushJoiner,
+        unfinishedRows: Set<Int>
+    ) {
         self.pushed = pushed
         columns = pushed.columns
         self.lines = lines
@@ -56,13 +61,15 @@ struct TraceJoiner {
     /// - Returns: whether the first rows may continue a trace of an earlier push.
     mutating func join(_ rows: [Int], _ links: inout RowLinks) -> Bool {
         self.rows = rows
+        keepsBreaks = rows.last { !unfinishedRows.contains($0) }.map(pushed.endsWithBreak) ?? false
         firstIndex = rows.indices.first { !text($0).allSatisfy(Bytes.isSpace) } ?? 0
         var next = 0
         var mayContinue = false
         while let cue = (next..<rows.count).first(where: { isPlain || hasCue($0) }) {
             next = boundary(before: cue, notBefore: next)
             if next == 0 {
-                mayContinue = cue == 0 || !reader.read(firstLine(0)) { line, _, _ in line.header.hasTime }
+                mayContinue =
+                    cue == 0 || !reader.read(firstLine(0)) { line, _, _ in line.header.hasTime }
             }
             while next <= cue { next = joinEntry(at: next, &links) }
         }
@@ -129,7 +136,8 @@ struct TraceJoiner {
         links.join(rows[start..<indices.upperBound])
     }
 
-    private mutating func extend(_ extent: inout Extent, from start: Int, _ shape: inout EntryShape) {
+    private mutating func extend(_ extent: inout Extent, from start: Int, _ shape: inout EntryShape)
+    {
         while extent.end < rows.count, !shape.isComplete, mayFollow(extent.end, start: start) {
             let index = extent.end
             let isLate = gap(before: index) > Self.pauseNanoseconds
@@ -140,10 +148,13 @@ struct TraceJoiner {
     }
 
     /// The lines of one row stay together, whatever their shape.
-    private mutating func takeFurtherLines(of index: Int, _ extent: inout Extent, _ shape: inout EntryShape) {
+    private mutating func takeFurtherLines(
+        of index: Int, _ extent: inout Extent, _ shape: inout EntryShape
+    ) {
         guard unfinishedRows.contains(rows[index]) else { return }
         let wasForeign = extent.foreignStart != nil
-        for line in text(index).split(separator: 0x0A, omittingEmptySubsequences: false).dropFirst() {
+        for line in text(index).split(separator: 0x0A, omittingEmptySubsequences: false).dropFirst()
+        {
             let line = Self.withoutBreak(line)
             if !take(line, of: index, isLate: false, &extent, &shape) {
                 entry.append(0x0A)
@@ -248,7 +259,9 @@ struct TraceJoiner {
     private func text(_ index: Int) -> UnsafeRawBufferPointer { text(ofRow: rows[index]) }
 
     private func text(ofRow row: Int) -> UnsafeRawBufferPointer {
-        Self.withoutBreak(lines[columns.lineRange(row)])
+        let text = lines[columns.lineRange(row)]
+        let endsWithBlankLine = text.last == 0x0A && !keepsBreaks && columns.span(ofRow: row) != nil
+        return endsWithBlankLine ? text.buffer : Self.withoutBreak(text)
     }
 
     /// Some agents keep the line break.

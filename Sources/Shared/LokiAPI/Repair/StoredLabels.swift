@@ -27,7 +27,8 @@ public struct StoredLabels: Sendable {
                 for pair in moved { metadata[pair.name] = nil }
                 let kinds = (metadata[RepairMark.kindsName] ?? "").split(separator: ",")
                 let others = kinds.filter { $0 != RepairKind.labels.rawValue }
-                metadata[RepairMark.kindsName] = others.isEmpty ? nil : others.joined(separator: ",")
+                metadata[RepairMark.kindsName] =
+                    others.isEmpty ? nil : others.joined(separator: ",")
             }
             let line = rows.lines[rows.lineRange(row)]
             result.append(time: rows.timestamps[row], line: line, metadata: metadata)

@@ -26,20 +26,27 @@ struct LineJoining: Sendable {
 
     /// - Returns: what the tenant's masks did to the lines before they were joined.
     /// - Throws: if the push's budget is exhausted.
-    func apply(to push: inout DecodedPush, of origin: PushOrigin, by identity: Identity, limits: TenantLimits)
+    func apply(
+        to push: inout DecodedPush, of origin: PushOrigin, by identity: Identity,
+        limits: TenantLimits
+    )
         async throws(APIError) -> Effects
     {
         Self.removeTags(from: &push.entries)
         let wish = origin.request.header(JoinHeader.name)
-        guard limits.validator.limits.joinLines, wish != "false", !origin.isImport else { return [] }
+        guard limits.validator.limits.joinLines, wish != "false", !origin.isImport else {
+            return []
+        }
         let joiner = Self.joiner(for: limits)
         let (alone, effects) = try Self.join(push.entries, with: joiner, limits)
         var options = PushNeighbours.Options(bytesMax: joiner.bytesMax)
         options.movesCoarseTimes = push.movesCoarseTimes
         options.continuesEntries = wish == "true"
+        options.isMasked = limits.ingestRules.redacts
         // Without metadata, a stored entry does not say which lines it has.
         if joiner.addsMetadata,
-            let (mixed, stored) = try await addNeighbours(to: push.entries, alone, options, origin.tenant, identity, limits)
+            let (mixed, stored) = try await addNeighbours(
+                to: push.entries, alone, options, origin.tenant, identity, limits)
         {
             let (outcome, effects) = try Self.join(
                 mixed.entries, unfinishedRows: mixed.unfinishedRows, with: joiner, limits)
@@ -98,11 +105,17 @@ struct LineJoining: Sendable {
         let policy = identity.streams(of: tenant)
         // The response must tell nothing about a stream that the sender may not write.
         let streams = near.map {
-            (position: $0, stored: StoredLabels(of: masked.streams[$0].labels, validator: limits.validator, context: context))
+            (
+                position: $0,
+                stored: StoredLabels(
+                    of: masked.streams[$0].labels, validator: limits.validator, context: context)
+            )
         }
         .filter { policy.allowsWriting($0.stored.labels, beside: []) }
         let requests = streams.flatMap {
-            Self.requests(for: $0.stored.labels, at: masked.columns.timestamps[masked.streams[$0.position].rows])
+            Self.requests(
+                for: $0.stored.labels,
+                at: masked.columns.timestamps[masked.streams[$0.position].rows])
         }
         guard let found = await neighbours.rows(for: requests, tenant: tenant) else { return nil }
         var stored: [Int: EntryColumns] = [:]
@@ -119,12 +132,15 @@ struct LineJoining: Sendable {
     }
 
     /// Returns a request for the rows before those of a stream, and one for the rows among them.
-    private static func requests(for labels: Labels, at times: ArraySlice<Timestamp>) -> [StoredNeighbours.Request] {
+    private static func requests(for labels: Labels, at times: ArraySlice<Timestamp>)
+        -> [StoredNeighbours.Request]
+    {
         let first = times.min() ?? 0
         let end = (times.max() ?? 0).saturatingAdd(PushJoiner.gapNanosecondsMax)
         return [
             StoredNeighbours.Request(
-                labels: labels, time: TimeRange(start: first.saturatingSubtract(lookBack), end: first),
+                labels: labels,
+                time: TimeRange(start: first.saturatingSubtract(lookBack), end: first),
                 limit: RowDemand.Limit(rows: rowsBefore, isNewestFirst: true)),
             StoredNeighbours.Request(
                 labels: labels, time: TimeRange(start: first, end: end),

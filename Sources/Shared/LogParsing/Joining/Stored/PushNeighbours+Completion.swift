@@ -17,7 +17,9 @@ extension PushNeighbours {
     public func completion(of joined: PushJoiner.Joined?, reference: Reference) -> Completion {
         let source = joined?.entries ?? entries
         var members = [[Origin]](repeating: [], count: source.count)
-        for (row, origin) in origins.enumerated() { members[joined?.rows[row] ?? row].append(origin) }
+        for (row, origin) in origins.enumerated() {
+            members[joined?.rows[row] ?? row].append(origin)
+        }
         var rows = [Int?](repeating: nil, count: pushedCount)
         var columns = EntryColumns()
         var streams: [PushedEntries.Stream] = []

@@ -13,6 +13,8 @@ public struct PushNeighbours: Sendable {
         public var movesCoarseTimes = false
         /// The sender joins within its batches, so a row of several lines may be part of an entry.
         public var continuesEntries = false
+        /// The tenant has masks.
+        public var isMasked = false
 
         public init(bytesMax: Int) { self.bytesMax = bytesMax }
     }
@@ -66,9 +68,12 @@ public struct PushNeighbours: Sendable {
             let own = changes[index] ?? Changes()
             for row in streams[index].rows where !own.omitted.contains(row) {
                 let time = push.columns.timestamps[row]
-                let statesLevel = own.before[row] != nil && push.columns.metadata(ofRow: row).has("detected_level")
+                let statesLevel =
+                    own.before[row] != nil
+                    && push.columns.metadata(ofRow: row).has("detected_level")
                 for neighbour in own.before[row] ?? [] {
-                    append(neighbour, of: index, notAfter: time, keepsLevel: statesLevel, to: &columns)
+                    append(
+                        neighbour, of: index, notAfter: time, keepsLevel: statesLevel, to: &columns)
                 }
                 if options.continuesEntries && own.before[row] != nil {
                     unfinishedRows.insert(columns.count)
@@ -94,7 +99,9 @@ public struct PushNeighbours: Sendable {
         let last = min(source.lastTime(ofRow: row), limit)
         var metadata = source.metadata(ofRow: row)
         JoinTag.remove(from: &metadata)
-        if last > time { metadata[JoinTag.spanName] = "\(last.saturatingSubtract(time))" }
+        if source.span(ofRow: row) != nil {
+            metadata[JoinTag.spanName] = "\(last.saturatingSubtract(time))"
+        }
         // With the tag of a masked entry, the longer one would count as its duplicate.
         metadata["sigyn_redaction_id"] = nil
         let unfinished = TraceFragment.unfinishedLabel
@@ -123,7 +130,9 @@ public struct PushNeighbours: Sendable {
             let split = own.partition { $0 < stored.count }
             let rows = WriterRows(columns: columns, stored: own[..<split], pushed: own[split...])
             guard !rows.stored.isEmpty, let last = rows.pushed.last else { return }
-            let resent = ResentLines(rows) { entryRows?[$0 + shift] ?? $0 }
+            let resent = ResentLines(rows, isMasked: options.isMasked) {
+                entryRows?[$0 + shift] ?? $0
+            }
             changes.omitted.formUnion(resent.omitted.map { $0 + shift })
             var adjacent = AdjacentRows(rows, options: options)
             var followsStored = true

@@ -17,6 +17,7 @@ struct ResentLines {
     private(set) var known: Set<Int> = []
 
     private let rows: WriterRows
+    private let isMasked: Bool
     private var singles: [Key: [Int]] = [:]
     /// The stored entries of several pushed rows, each with the latest time of all up to it.
     private var joined: [(row: Int, reach: Timestamp)] = []
@@ -26,10 +27,14 @@ struct ResentLines {
 
     /// So many entries with one timestamp are compared with a line.
     private static let candidatesMax = 256
+    private static let partEndBytesMax = 1024
 
-    /// - Parameter entry: returns a number that the rows of one entry of the push share.
-    init(_ rows: WriterRows, entry: (Int) -> Int) {
+    /// - Parameters:
+    ///   - isMasked: the tenant has masks.
+    ///   - entry: returns a number that the rows of one entry of the push share.
+    init(_ rows: WriterRows, isMasked: Bool, entry: (Int) -> Int) {
         self.rows = rows
+        self.isMasked = isMasked
         guard let earliest = rows.pushed.lazy.map(rows.time).min() else { return }
         for row in rows.stored {
             let last = rows.columns.lastTime(ofRow: row)
@@ -80,18 +85,39 @@ struct ResentLines {
         for (stored, reach) in joined[..<end].suffix(Self.candidatesMax).reversed() {
             if reach < time { break }
             guard isPast || isResending else { continue }
-            for offset in offsets(of: first, in: stored, mayBeInside: isPast || stored == rows.stored.last) {
+            for offset in offsets(
+                of: first, in: stored, mayBeInside: isPast || stored == rows.stored.last)
+            {
                 guard let (count, isAtEnd) = overlap(of: pushed, with: stored, from: offset),
                     count > best?.count ?? 0
                 else { continue }
                 best = (stored, count, offset == 0 && isAtEnd)
             }
+            if best == nil && hasMaskedPart(first, in: stored) { best = (stored, 1, false) }
             if best?.count == pushed.count { break }
         }
         if let best { return best }
         guard isPast || isResending || pushed.count == 1 else { return nil }
         let single = singles[key(first)]?.first { rows.haveSameMetadata($0, first) }
         return single.map { ($0, 1, true) }
+    }
+
+    /// Whether a stored line has one end of a part. A mask that spans two parts changes the other.
+    private func hasMaskedPart(_ row: Int, in stored: Int) -> Bool {
+        let time = rows.time(row)
+        let last = rows.columns.lastTime(ofRow: stored)
+        guard isMasked, time <= last, rows.hasPartMarks(row), !rows.hasSeveralLines(stored) else {
+            return false
+        }
+        let (part, line) = (rows.text(row), rows.text(stored))
+        let count = min(part.count / 3, Self.partEndBytesMax)
+        guard count > 0 else { return false }
+        let ends = rows.isPart(row) ? [part.prefix(count), part.suffix(count)] : []
+        return time == last && !rows.isPart(stored) && line.suffix(count) == part.suffix(count)
+            || line.withUnsafeBytes { line in
+                ends.contains { Bytes.find(Array($0), in: line) != nil }
+            }
+                && (time < last || !rows.isPart(stored))
     }
 
     /// Returns the places in a stored entry at which a pushed row could begin.
@@ -106,7 +132,8 @@ struct ResentLines {
         let text = rows.text(stored)
         if rows.isPart(row) {
             let part = Array(rows.text(row))
-            return offsets + text.withUnsafeBytes { Bytes.find(part, in: $0, from: 1).map { [$0] } ?? [] }
+            return offsets
+                + text.withUnsafeBytes { Bytes.find(part, in: $0, from: 1).map { [$0] } ?? [] }
         }
         return offsets + text.indices.filter { text[$0] == 0x0A }.map { $0 - text.startIndex + 1 }
     }

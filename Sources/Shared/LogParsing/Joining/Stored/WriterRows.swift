@@ -18,6 +18,17 @@ struct WriterRows {
 
     func isPart(_ row: Int) -> Bool { columns.withMetadata(of: row..<row + 1, LineParts.isPart) }
 
+    /// Also true for a whole line, or the last part of one, from a sender that marks parts.
+    func hasPartMarks(_ row: Int) -> Bool {
+        var hasMarks = false
+        columns.withMetadata(of: row..<row + 1) { metadata in
+            MetadataPairs.forEach(in: metadata) { name, _ in
+                hasMarks = hasMarks || LineParts.isMark(name)
+            }
+        }
+        return hasMarks
+    }
+
     func isFragment(_ row: Int) -> Bool { columns.metadata(ofRow: row)["fragment"] == "true" }
 
     /// Returns the metadata that depends neither on the row's batch nor on the server.
@@ -36,7 +47,9 @@ struct WriterRows {
     func hasMarks(_ row: Int) -> Bool {
         var hasMarks = false
         columns.withMetadata(of: row..<row + 1) { metadata in
-            MetadataPairs.forEach(in: metadata) { hasMarks = hasMarks || Self.dependsOnBatch($0, $1) }
+            MetadataPairs.forEach(in: metadata) {
+                hasMarks = hasMarks || Self.dependsOnBatch($0, $1)
+            }
         }
         return hasMarks
     }

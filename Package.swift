@@ -205,7 +205,7 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "CShims", "LogCatalog", "LogColumns", "LogHead", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogWAL",
                 "ObjectStores",
             ]),
-        module("LogHead", .hot, uses: ["LogColumns", "LogModel", "LogScan", "LogSegments", "LogWAL"]),
+        module("LogHead", .hot, uses: ["LogModel", "LogScan", "LogSegments", "LogWAL"]),
         module("LogRetention", .warm, uses: ["LogCatalog", "LogModel"]),
         module("LogWAL", .hot, uses: ["CShims", "LogCatalog", "LogModel", "ObjectStores"]),
         module("LogSegments", .hot, uses: ["LogCatalog", "LogColumns", "LogModel", "LogScan", "ObjectStores"]),

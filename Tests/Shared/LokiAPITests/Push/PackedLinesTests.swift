@@ -5,7 +5,7 @@ import Testing
 /// The body of a push goes along to the log only as long as it holds just the rows that are stored, in their order.
 @Suite struct PackedLinesTests {
     @Test(arguments: [
-        ([#"{a="1"}"#, #"{a="2"}"#], "short", true), ([#"{a="1"}"#, #"{a="1"}"#], "", true),
+        ([#"{a="1"}"#, #"{a="2"}"#], "short", true), ([#"{a="1"}"#, #"{a="1"}"#], "", false),
         // Put in another order, refused, cut.
         ([#"{a="1"}"#, #"{a="2"}"#, #"{a="1"}"#], "short", false), ([#"{a="1"}"#, #"{a="2",a="3"}"#], "short", false),
         ([#"{a="1"}"#], "longer than the limit", false),

@@ -6,7 +6,7 @@ import Testing
 
 /// Entries that Loki would deduplicate or reject.
 @Suite struct PreservationTests {
-    @Test(arguments: SeededRandom.seeds(100)) func `equal entries of a push move apart, and all keep their order`(seed: UInt64) {
+    @Test(arguments: SeededRandom.seeds(100)) func `equal entries of a push move apart, and no other entry moves`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         var entries = EntryColumns()
         for _ in 0..<40 {
@@ -16,7 +16,6 @@ import Testing
         var expected = entries.timestamps
         var placed: [Int] = []
         for row in (0..<entries.count).sorted(by: { (entries.timestamps[$0], $0) < (entries.timestamps[$1], $1) }) {
-            if let previous = placed.last { expected[row] = max(expected[row], expected[previous]) }
             while placed.contains(where: { expected[$0] == expected[row] && entries.sameContent($0, row) }) { expected[row] += 1 }
             placed.append(row)
         }

@@ -208,7 +208,7 @@ import Testing
             """
             credentials:
               - {token: all, token_sha256: \(digest), rights: [push, read]}
-              - {token: part, token_sha256: \(digest.reversed().map(String.init).joined()), rights: [read], selectors: ['{zone!="x"}']}
+              - {token: part, token_sha256: \(String(digest.reversed())), rights: [read], selectors: ['{zone!="x"}']}
             """)
         let overrides = folder.write(
             "overrides.yaml",

@@ -15,7 +15,10 @@ import YAMLInput
             var config = Config()
             let text = setting.text(in: config)
             #expect(setting.set(text, in: &config) == nil, "\(setting.key)")
-            #expect(config == Config(), "\(setting.key) = \(text)")
+            // A push limit that is set differs from its default: it rejects.
+            let isSame =
+                setting.isUnset(in: Config()) ? setting.text(in: config) == text && !setting.isUnset(in: config) : config == Config()
+            #expect(isSame, "\(setting.key) = \(text)")
         }
     }
 
@@ -76,6 +79,10 @@ import YAMLInput
         var expected = try LoadedConfig(file: nil, resources: resources).config
         (expected.storage.blockCache, expected.storage.directoryCache) = (Config().storage.blockCache, Config().storage.directoryCache)
         expected.query.partsCache = Config().query.partsCache
+        // Push limits that are set reject.
+        for setting in SettingsTable.all where setting.isUnset(in: expected) {
+            #expect(setting.set(setting.text(in: expected), in: &expected) == nil)
+        }
         #expect(loaded.config == expected)
         #expect(Set(loaded.origins.keys) == Set(SettingsTable.all.map(\.key)))
     }

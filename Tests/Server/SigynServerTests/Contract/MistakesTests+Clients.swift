@@ -43,15 +43,18 @@ extension MistakesTests {
             let now = WallClock.system.now()
             let stream = #"{"stream":{"app":"x"},"values":[["\#(now)","x"]]}"#
             let long = String(repeating: "x", count: 300_000)
-            for body in [
-                "", "{", "[]", "nonsense", #"{"streams":5}"#, #"{"streams":[{"stream":{"a":"b"},"values":[[\#(now),"x"]]}]}"#,
+            let repairable = [
+                #"{"streams":[{"stream":{"a":"b"},"values":[[\#(now),"x"]]}]}"#,
                 #"{"streams":[{"stream":{"a-b":"c"},"values":[["\#(now)","x"]]}]}"#,
                 #"{"streams":[{"stream":{"a":"b"},"values":[["1","x"]]}]}"#,
                 #"{"streams":[{"stream":{"a":"b"},"values":[["\#(now)","\#(long)"]]}]}"#,
                 #"{"streams":[{"stream":{"a":"b"},"values":[["\#(now)","x",{"n":{"a":5}}]]}]}"#,
                 #"{"streams":[{"stream":{"a":"b"},"values":[["4000000000000000000","x"]]}]}"#,
-            ] {
-                let answer = await harness.post(body)
+            ]
+            for body in repairable { #expect(await harness.post(body).status == 204, "\(body.prefix(80))") }
+            let strict = try await ContractHarness("limits: {repair_entries: false}")
+            for body in ["", "{", "[]", "nonsense", #"{"streams":5}"#] + repairable {
+                let answer = await (repairable.contains(body) ? strict : harness).post(body)
                 #expect(
                     answer.status == 400 && answer.text.hasSuffix("\n"), "\(body.prefix(80)): \(answer.status) \(answer.text.prefix(200))")
             }

@@ -92,7 +92,7 @@ import Testing
         let card = Self.card
         let pushes = [
             ("/loki/api/v1/push", #"{"streams":[{"stream":{"a":"b"},"lines":["\#(card)"]}]}"#, "unknown keys instead of `values`"),
-            ("/loki/api/v1/push", #"{"streams":[{"labels":"{\#(card)}","entries":[]}]}"#, "couldn't parse labels"),
+            ("/loki/api/v1/push", #"{"streams":[{"labels":"{\#(card)}","entries":[{}]}]}"#, "couldn't parse labels"),
             ("/otlp/v1/logs", #"{"resourceLogs":"\#(card)"}"#, "invalid OTLP JSON"),
             ("/elasticsearch/_bulk", #"{"\#(card)":{}}"#, "invalid action on line 1"),
             ("/sigyn/api/v1/push?app=shop", "\n", "has no lines"), ("/sigyn/api/v1/push?_\(card)=x", "x", "invalid parameter"),

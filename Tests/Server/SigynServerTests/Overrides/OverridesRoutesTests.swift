@@ -72,7 +72,8 @@ import Testing
     }
 
     @Test func `retention by selector hides at once, and goes on when the file changes`() async throws {
-        let harness = try harness("overrides: {t: {retention_stream: [{selector: '{app=\"dev\"}', period: 1ns}]}}")
+        let harness = try harness(
+            "overrides: {t: {reject_old_samples: false, retention_stream: [{selector: '{app=\"dev\"}', period: 1ns}]}}")
         #expect(await harness.push([["app": "dev"], ["app": "prod"]], tenant: "t").status == 204)
         #expect(await harness.push([["app": "dev"]], tenant: "u").status == 204)
         #expect(await harness.get("/loki/api/v1/label/app/values", tenant: "t").text.contains("[\"prod\"]"))

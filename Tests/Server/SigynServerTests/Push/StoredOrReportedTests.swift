@@ -67,7 +67,7 @@ import Testing
 
     private func text(_ sample: Sample, for door: Door) -> String {
         let (line, pairs) = (sample.line, members(sample.pairs))
-        let stamp = sample.time.map { #""timestamp":"\#(RFC3339.text($0))","# } ?? ""
+        let stamp = sample.time.map { #""timestamp":"\#(RFC3339.shortestText($0))","# } ?? ""
         switch door {
         case .json:
             let time = sample.time.map { "\($0)" } ?? ""

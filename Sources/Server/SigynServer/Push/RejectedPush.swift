@@ -38,7 +38,7 @@ struct RejectedPush {
     /// The accepted streams of the same push.
     var others: [PushedEntries.Stream] = []
 
-    /// Entries without a stream belong to the service of the others, if that is one.
+    /// Invalid documents belong to the service of the others, if that is one. Other undecoded entries have none.
     var entriesByService: [String: Int] {
         guard part.streams.isEmpty else {
             return Dictionary(
@@ -47,6 +47,7 @@ struct RejectedPush {
         }
         // A push that was rejected as a whole may have had no entries left.
         if part.count == 0 && [.blocked, .quota].contains(part.reason) { return [:] }
+        guard !part.items.isEmpty else { return ["": part.count] }
         let services = Set(others.map { LostEntries.service(of: $0.labels) })
         return [services.count == 1 ? services.first ?? "" : "": part.count]
     }

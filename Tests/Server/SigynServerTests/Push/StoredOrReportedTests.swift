@@ -67,7 +67,7 @@ import Testing
 
     private func text(_ sample: Sample, for door: Door) -> String {
         let (line, pairs) = (sample.line, members(sample.pairs))
-        let stamp = sample.time.map { #""timestamp":"\#(RFC3339.text($0))","# } ?? ""
+        let stamp = sample.time.map { #""timestamp":"\#(RFC3339.shortestText($0))","# } ?? ""
         switch door {
         case .json:
             let time = sample.time.map { "\($0)" } ?? ""
@@ -208,7 +208,7 @@ import Testing
             """
             credentials:
               - {token: all, token_sha256: \(digest), rights: [push, read]}
-              - {token: part, token_sha256: \(digest.reversed().map(String.init).joined()), rights: [read], selectors: ['{zone!="x"}']}
+              - {token: part, token_sha256: \(String(digest.reversed())), rights: [read], selectors: ['{zone!="x"}']}
             """)
         let overrides = folder.write(
             "overrides.yaml",

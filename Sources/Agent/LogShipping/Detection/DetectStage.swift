@@ -230,6 +230,8 @@ struct DetectStage: Stage {
         if record.metadata.index(of: "trace_id") != nil { counts.traceIDs += 1 }
         guard let level = level ?? record.levelAboveDefaultPriority else { return }
         counts.levels += 1
+        // A level from the configuration takes precedence.
+        if isDefault && (record.labels.index(of: "level") ?? record.metadata.index(of: "level")) != nil { return }
         if record.metadata.index(of: "detected_level") == nil { record.metadata.append("detected_level", level.name) }
     }
 

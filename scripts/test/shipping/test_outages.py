@@ -138,13 +138,18 @@ class BufferTests(OutageTest):
 
 
 class GapTests(OutageTest):
-    def test_a_file_that_is_truncated_during_a_stop(self) -> None:
+    def test_a_truncation_during_a_stop_is_reported_after_an_outage(self) -> None:
         self.configure(self.files(), {"url": self.server.url})
         self.append("first\n")
         self.start_agent()
         self.expect_lines(["first"])
         self.stop_agent()
         self.log.write_text("another text\n")
+        self.configure(self.files(), {"url": f"http://{LOOPBACK}:{free_port()}"})
+        self.start_agent()
+        self.until(lambda: "truncated" in self.said())
+        self.stop_agent()
+        self.configure(self.files(), {"url": self.server.url})
         self.start_agent()
         self.expect_alert("Source shop .* truncated or replaced .* after byte 6")
 

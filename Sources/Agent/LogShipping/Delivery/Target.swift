@@ -160,6 +160,8 @@ final class Target: Sendable {
             return .retry(.receiver, afterSeconds: retryAfter)
         }
         tell(isUp: true)
+        // A buffer without room does no harm while batches are delivered.
+        if let directory = buffer.directory { buffer.gaps.health.record(.state, of: directory, nil) }
         return .done
     }
 

@@ -88,9 +88,8 @@ public final class AgentReporter: Sendable {
         return report
     }
 
-    private func prolongGaps() {
-        for source in config.sources { delivery.health(of: source.name).prolongGaps() }
-        for buffer in delivery.bufferGaps { buffer.health.prolongGaps() }
+    private var gapReporters: [GapReporter] {
+        config.sources.map { delivery.gaps(of: $0.name) } + delivery.bufferGaps
     }
 
     /// Sends each change, and repeats the report at its interval.
@@ -98,6 +97,12 @@ public final class AgentReporter: Sendable {
         let http = HTTPClient(connectionsMax: 1, tls: target.options.tls)
         let clock = delivery.world.clock
         let interval = identity.intervalSeconds * Self.second
+        // One thread keeps the file.
+        var unreported: UnreportedGaps?
+        if target === delivery.targets.first(where: { $0.options.reportURL != nil }) {
+            unreported = UnreportedGaps(
+                stateFolder: config.stateFolder, world: delivery.world, reporters: gapReporters)
+        }
         var accepted: AgentReport?
         var isAccepting = false
         var isUnsupported = false
@@ -110,14 +115,22 @@ public final class AgentReporter: Sendable {
                 isAccepting = status == 202
                 if isAccepting { accepted = current }
                 let isUnavailable = [nil, 502, 503, 504].contains(status)
-                if isUnavailable { prolongGaps() }
+                if isUnavailable {
+                    for reporter in gapReporters { reporter.health.prolongGaps() }
+                    unreported?.save()
+                } else {
+                    unreported?.remove()
+                }
                 isUnsupported = accepted == nil && !isUnavailable && ![401, 429].contains(status)
                 let pause = isUnavailable ? Self.retryPause : interval
                 due = clock.monotonic() + (isUnsupported ? Self.unsupportedPause : pause)
             }
             last = state.wait(nanoseconds: Self.second) { $0.lastReport }
         }
-        if let last, !isUnsupported { _ = target.put(last, to: url, with: http) }
+        guard let last, !isUnsupported else { return }
+        // Before the request, which may outlast the process.
+        if !isAccepting { unreported?.save() }
+        if target.put(last, to: url, with: http) == nil { unreported?.save() }
     }
 }
 

@@ -24,6 +24,9 @@ struct Gap {
     /// False for an estimate. An estimate of 0 is unknown.
     var isExact = true
 
+    /// Gaps with the same key add up.
+    var key: String { "\(cause.rawValue) \(subject)" }
+
     /// `journald has removed entries before they were read (12 lines)`
     var text: String {
         if !isExact && size == 0 { return "\(error) (unknown size)" }

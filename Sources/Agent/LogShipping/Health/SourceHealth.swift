@@ -92,7 +92,7 @@ package final class SourceHealth: Sendable {
     /// of its subject and cause.
     func record(_ gap: Gap) {
         let now = clock.monotonic()
-        let key = "\(gap.cause.rawValue) \(gap.subject)"
+        let key = gap.key
         losses.withLock { losses in
             guard losses[key] != nil || losses.count < Self.subjectsMax else { return }
             var sum = gap
@@ -103,6 +103,13 @@ package final class SourceHealth: Sendable {
             losses[key] = Loss(gap: sum, since: now, until: now + Self.lossTime)
         }
     }
+
+    /// Records a gap from before a restart or reload, unless it has outlived that.
+    func restore(_ gap: Gap) {
+        if losses.withLock({ $0[gap.key]?.gap.text }) != gap.text { record(gap) }
+    }
+
+    var gaps: [Gap] { losses.withLock { $0.values.map(\.gap) }.sorted { $0.key < $1.key } }
 
     /// Keeps the gaps for a server that is unavailable, and has not seen them.
     func prolongGaps() {

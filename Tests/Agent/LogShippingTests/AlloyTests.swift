@@ -97,8 +97,8 @@ import Testing
             """#)
         #expect(conversion.unresolved == [] && conversion.notes == [])
         let yaml = conversion.yaml.replacing("/var/lib/alloy/data/loki.source.file.apps/positions.yml", with: positions)
-        var config = try Configuration.read(yaml, variables: ["TENANT": "acme"], files: ["/token": "secret"])
-        config.stateFolder = "\(folder.path)/state"
+            .replacing("/var/lib/logship", with: "\(folder.path)/state")
+        let config = try Configuration.read("service_names: labels\n" + yaml, variables: ["TENANT": "acme"], files: ["/token": "secret"])
         let agent = try Agent(config, world: Listener().world)
         agent.start()
         try server.wait { !$0.isEmpty }
@@ -208,7 +208,7 @@ import Testing
     /// What the converted stages make of one line.
     private func shipped(_ line: String, through components: String) throws -> [Record] {
         let conversion = try convert(write + file(forwardTo: "loki.process.first.receiver") + components)
-        let config = try Configuration.read(conversion.yaml)
+        let config = try Configuration.read("service_names: labels\n" + conversion.yaml)
         var records: [Record] = []
         let delivery = try Delivery([], world: Listener().world, metrics: Metrics())
         let backfill = Backfill(config, source: config.sources[0], delivery: delivery, show: { records.append($0) })

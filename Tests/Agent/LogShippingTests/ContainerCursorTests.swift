@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct ContainerCursorTests {
     @Test func `every message is read once across restarts, although times go back`() throws {
-        let config = try Configuration.read("targets: [{url: http://h}]\nsources: [{type: stdin}]")
+        let config = try Configuration.read("targets: [{url: http://h}]\nsources: [{type: stdin, detect: false}]")
         let delivery = try Delivery([], world: Listener().world, metrics: Metrics())
         var random = SeededRandom(seed: 1)
         for _ in 0..<100 {

@@ -122,7 +122,8 @@ import Testing
     ])
     func `an application's log stays as it is`(first: String) throws {
         let all = [first, "#0 /srv/cart.php(12): pay()", "", "{ unbalanced"]
-        for records in [try read(Array(all.joined(separator: "\n").utf8)), try read(Self.delivery(all))] {
+        for bytes in [Array(all.joined(separator: "\n").utf8), Self.delivery(all)] {
+            let records = try read(bytes, source: "detect: false")
             #expect(lines(records) == all)
             #expect(records.allSatisfy { $0.metadata["parse_error"] == nil && $0.metadata["detected_level"] == nil })
         }
@@ -131,7 +132,8 @@ import Testing
     @Test(arguments: ["elb", "cloudfront", "cloudfront_realtime", "vpc_flow", "s3_access", "waf", "cloudtrail", "cri", "docker"])
     func `a line that does not fit its format is shipped whole`(format: String) throws {
         let all = [#"{"cut": "off"#, "#1 {main}", "2026-07-01T10:00:00Z stdout old runtimes write no tag", "}] the end"]
-        #expect(lines(try read(Array(all.joined(separator: "\n").utf8), source: "format: \(format), records: {line: json}")) == all)
+        let source = "format: \(format), detect: false, records: {line: json}"
+        #expect(lines(try read(Array(all.joined(separator: "\n").utf8), source: source)) == all)
     }
 
     @Test(arguments: SeededRandom.seeds(3)) func `flow columns equal a plain split`(seed: UInt64) throws {

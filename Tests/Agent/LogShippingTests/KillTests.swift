@@ -48,7 +48,7 @@ extension ObjectTests {
             let source: String
             if type == "file" {
                 let path = folder.write("a.log", "one\ntwo\nthree\n")
-                source = "  - {type: file, paths: ['\(path)'], poll: 10ms}"
+                source = "  - {type: file, paths: ['\(path)'], poll: 10ms, detect: false}"
             } else if type == "cloudwatch" {
                 let moto = try MotoServer.shared()
                 let stream = #""logGroupName":"/killed","logStreamName":"s""#

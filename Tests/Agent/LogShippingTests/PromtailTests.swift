@@ -113,7 +113,8 @@ import Testing
                 relabel_configs: [{source_labels: [__address__], regex: '(?P<name>.+)', replacement: '${name}-1', target_label: host}]
                 pipeline_stages: [{labelallow: [host]}]
             """)
-        let run = try RunningAgent(converter.yaml.replacing("/var/lib/logship", with: folder.path).replacing("${HOSTNAME}", with: "here"))
+        let yaml = converter.yaml.replacing("/var/lib/logship", with: folder.path).replacing("${HOSTNAME}", with: "here")
+        let run = try RunningAgent("service_names: labels\n" + yaml)
         for server in [first, second] { try server.wait { $0.count >= 2 } }
         run.stop()
         #expect(first.stored.map { $0.text + $0.labels }.sorted() == [#"a{host="web-1", site="one"}"#, #"b{host="db-1", site="one"}"#])

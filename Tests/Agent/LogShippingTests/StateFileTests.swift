@@ -11,6 +11,8 @@ import Testing
         #"{"version":1,"files":[{"path":"/var/log/apps/a.log","name":"/var/log/apps/a.log","device":"65024","inode":"16228488","#
         + #""head_bytes":1024,"head_crc32c":855953416,"offset":4090,"seen":1797570000,"marks":[[0,4090,1797572231441878627]],"cuts":[]}]}"#
 
+    private static let rewritten = positions.replacing(#""files""#, with: #""defaults":2,"files""#)
+
     private static let objects =
         #"{"version":1,"starts_at":1795690800000000000,"objects":["#
         + #"["a/1.gz","\"0f343b0931126a20f133d67c2b018a3b\"",1795692910000000000],["b.log","\"x-2\"",1795692911000000000]]}"#
@@ -21,7 +23,7 @@ import Testing
         #expect(read.entries.count == 1 && entry.path == "/var/log/apps/a.log" && entry.offset == 4090 && entry.seenAt == 1_797_570_000)
         #expect(entry.identity.inode == 16_228_488 && entry.identity.headCount == 1024 && entry.identity.headChecksum == 855_953_416)
         #expect(entry.marks.marks == [TimeMarks.Mark(start: 0, end: 4090, time: 1_797_572_231_441_878_627)])
-        #expect(String(decoding: read.bytes, as: UTF8.self) == Self.positions)
+        #expect(String(decoding: read.bytes, as: UTF8.self) == Self.rewritten)
     }
 
     @Test(arguments: [
@@ -40,7 +42,7 @@ import Testing
         positions.entries[0].place = LinePlaces.Place(start: 4000, time: 5)
         positions.entries[0].packedBytes = 9
         #expect(try Positions(positions.bytes, path: "p") == positions)
-        #expect(String(decoding: positions.bytes, as: UTF8.self).hasPrefix(Self.positions.dropLast(3)))
+        #expect(String(decoding: positions.bytes, as: UTF8.self).hasPrefix(Self.rewritten.dropLast(3)))
     }
 
     /// `{app="a"} one`, in the buffer of the first release.

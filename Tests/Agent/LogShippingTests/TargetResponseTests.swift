@@ -96,7 +96,8 @@ import Testing
         let path = folder.write("a.log", "team=a\nteam=b\nteam=b\n")
         let stages = "[{logfmt: {mapping: {team: }}}, {labels: {team: }}, {labelallow: [team]}]"
         let run = try RunningAgent(
-            Configuration.text(server, state: "\(folder.path)/state", sources: "  - {type: file, paths: [\(path)], stages: \(stages)}"))
+            Configuration.text(
+                server, state: "\(folder.path)/state", sources: "  - {type: file, paths: [\(path)], detect: false, stages: \(stages)}"))
         try server.wait { _ in !server.requests.isEmpty }
         run.stop()
         #expect(run.metrics.records(source: "file", target: "main") == RecordCounts(read: 3, delivered: 1, rejected: 2))

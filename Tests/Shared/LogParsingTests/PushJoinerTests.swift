@@ -121,6 +121,10 @@ import Testing
             "2026-08-20 10:00:06,000 ERROR disk is full",
             "2026-08-20 10:00:06,001 ERROR OSError: cannot write",
         ],
+        [
+            #"level=error msg=failed trace="cannot pay: no stock\n    at pay (/app/cart.js:1:2)""#,
+            #"level=error msg=failed trace="cannot pay: TypeError: x\n    at pay (/app/web.js:3:4)""#,
+        ],
     ]) func `lines without a trace stay as they are`(lines: [String]) {
         #expect(PushJoiner(bytesMax: 1 << 20).join(push(lines)) == nil)
     }

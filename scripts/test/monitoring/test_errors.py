@@ -47,7 +47,7 @@ class ErrorsTest(SharingTest):
     def identify(self, lines, stages=""):
         """Returns `fingerprint title` of each line that passes the stages."""
         name = str(time.time_ns())
-        self.push(entries(lines, MINUTE, {"service_name": name}))
+        self.client.push(entries(lines, MINUTE, {"service_name": name}), {"X-Sigyn-Join-Lines": "false"}).checked("the push")
         query = f'{{service_name="{name}"}} {stages} | fingerprint'
         return [f"{labels['error_fingerprint']} {labels['error_title']}" for _, labels, _ in self.client.entries(query)]
 

@@ -244,12 +244,15 @@ public struct EntryShape: Sendable {
             )
         }
         guard let (prefix, firstKind) = found else { return nil }
+        // Two messages may also begin alike within a quoted field.
+        guard text.prefix(prefix.end).count(where: { $0 == UInt8(ascii: "\"") }).isMultiple(of: 2)
+        else { return nil }
         let bodyText = text[...].dropFirst(prefix.end).buffer
         let body = EntryLine(bodyText)
         if known == nil {
             // Two logged messages may name exceptions, but only a trace has frames.
             let isTrace =
-                line.header.hasTime
+                line.header.hasTime || line.header.level != nil
                 ? TraceEvidence.isFrame(bodyText, kind: body.kind)
                 : TraceEvidence(body.kind, text: bodyText, in: .message) >= .heading
             guard isTrace else { return nil }

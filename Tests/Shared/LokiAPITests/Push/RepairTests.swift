@@ -18,7 +18,8 @@ import Testing
 
     private func repaired(
         _ rows: [PushSamples.Row], labels: [Label] = [Label("app", "shop")],
-        limits: PushLimits = PushLimits(), selected: Set<String> = [], at now: Timestamp = PushSamples.now
+        limits: PushLimits = PushLimits(), selected: Set<String> = [],
+        at now: Timestamp = PushSamples.now
     ) throws -> (push: DecodedPush, verdict: PushVerdict) {
         var stream = StreamBatch(labels: Labels(labels))
         for row in rows {

@@ -281,6 +281,8 @@ ruler:
   # batch_send_deadline: 5s
   # Maximum size of the remote write queue on disk; beyond it the oldest samples are dropped. [size, e.g. 256KiB]
   # queue_max: 1GiB
+  # Rule groups without `max_lateness` handle late lines. If disabled, their `expr` rules miss them, as in Loki. [true or false]
+  # wait_for_late_lines: true
   # Maximum time for which rules wait for missing lines and backfill evaluations; 0 waits 1h, and disables backfill. [duration, e.g. 1h]
   # catch_up_max: 1h
   # Has no effect: rules wait until the lines have arrived. [duration, e.g. 1h]
@@ -341,27 +343,29 @@ limits:
   # enforced_labels: []
   # Effect of a tenant's delete requests: `filter-only` hides lines without erasing them, and `disabled` returns 403. [filter-and-delete, filter-only, disabled]
   # deletion_mode: "filter-and-delete"
-  # Maximum line size; longer lines get 400. 0 disables the limit. [size, e.g. 256KiB]
+  # Repairs entries that Loki would reject, except for limits that are set. With false, every limit counts as set. [true or false]
+  # repair_entries: true
+  # Maximum line size. Longer lines are cut, or get 400 if this is set. 0 disables the limit. [size, e.g. 256KiB]
   # max_line_size: 256KiB
-  # Truncates lines above `limits.max_line_size` instead of rejecting them. [true or false]
+  # If set, decides whether lines above `limits.max_line_size` are cut or get 400. [true or false]
   # max_line_size_truncate: false
-  # Maximum length of a label name. [size, e.g. 256KiB]
+  # Maximum length of a label name. Longer labels move to metadata, or get 400 if this is set. [size, e.g. 256KiB]
   # max_label_name_length: 1KiB
-  # Maximum length of a label value. [size, e.g. 256KiB]
+  # Maximum length of a label value. Longer labels move to metadata, or get 400 if this is set. [size, e.g. 256KiB]
   # max_label_value_length: 2KiB
-  # Maximum labels per stream, excluding a discovered service_name. [integer]
+  # Maximum labels per stream, excluding service_name. Others move to metadata, or get 400 if this is set. [integer]
   # max_label_names_per_series: 15
-  # Rejects entries older than `limits.reject_old_samples_max_age`. [true or false]
+  # If set, true rejects entries older than `limits.reject_old_samples_max_age`, and false accepts any age. [true or false]
   # reject_old_samples: true
-  # Maximum age of a pushed entry. [duration, e.g. 1h]
+  # Maximum age of a pushed entry. Unless this or `limits.reject_old_samples` is set, the retention period applies instead. [duration, e.g. 1h]
   # reject_old_samples_max_age: 1w
-  # Maximum time that an entry's timestamp may be in the future. [duration, e.g. 1h]
+  # Maximum time that a timestamp may be in the future. Later entries are dated by arrival, or get 400 if this is set. [duration, e.g. 1h]
   # creation_grace_period: 10m
   # Allows structured metadata in pushes. [true or false]
   # allow_structured_metadata: true
-  # Maximum size of an entry's structured metadata; 0 disables the limit. [size, e.g. 256KiB]
+  # Maximum size of an entry's structured metadata. More is truncated, or gets 400 if this is set. 0 disables the limit. [size, e.g. 256KiB]
   # max_structured_metadata_size: 64KiB
-  # Maximum number of structured metadata pairs per entry; 0 disables the limit. [integer]
+  # Maximum metadata pairs per entry. Others are folded into one, or get 400 if this is set. 0 disables the limit. [integer]
   # max_structured_metadata_entries_count: 128
   # Labels from which service_name is derived; the first one present is used. An empty list disables discovery. [list of names]
   # discover_service_name: [service, app, application, app_name, name, app_kubernetes_io_name, container, container_name, k8s_container_name, component, workload, job, k8s_job_name]
@@ -409,10 +413,10 @@ limits:
   # ruler_max_rule_groups_per_tenant: 1000
   # Labels, metadata names and JSON or logfmt keys that state a line's level, in the order of precedence. [list of fields]
   # log_level_fields: ["level", "LEVEL", "Level", "log.level", "severity", "SEVERITY", "Severity", "SeverityText", "lvl", "LVL", "Lvl", "severity_text", "Severity_Text", "SEVERITY_TEXT", "levelname", "level_name", "log_level", "loglevel", "LogLevel", "@l", "levelno", "PRIORITY"]
-  # Stores equal entries of one push a nanosecond apart, instead of once. A retried push is still deduplicated. [true or false]
-  # keep_duplicate_entries: false
-  # Joins the lines of a stack trace, and the parts of a long line, within each push. New installations set it. [true or false]
-  # join_lines: false
+  # Stores equal entries of one push a nanosecond apart, and a retried push once. With `false` they count once, as in Loki. [true or false]
+  # keep_duplicate_entries: true
+  # Joins the lines of a stack trace, and the parts of a long line. With `false`, each pushed line is an entry, as in Loki. [true or false]
+  # join_lines: true
   # Fields of a `_bulk` document, of which the first one present is the line. Without one, the document is the line. [list of fields]
   # bulk_message_fields: ["message", "log"]
   # Fields of a `_bulk` document, of which the first valid one is the timestamp. Without one, the arrival time is used. [list of fields]

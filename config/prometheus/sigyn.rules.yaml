@@ -34,9 +34,9 @@ groups:
       # Self-alert: SigynEntriesRejected.
       - alert: SigynEntriesRejected
         expr: |-
-          increase(sigyn_push_refused_entries_total{reason!="invalid"}[10m]) > 0
-            or ((sigyn_push_refused_entries_total{reason!="invalid"} > 0
-                unless sigyn_push_refused_entries_total{reason!="invalid"} offset 10m)
+          increase(sigyn_push_refused_entries_total[10m]) > 0
+            or ((sigyn_push_refused_entries_total > 0
+                unless sigyn_push_refused_entries_total offset 10m)
               and on (job, instance) up offset 10m == 1)
         labels: {severity: warning}
         annotations: {summary: "Pushed entries are rejected; the label reason says why."}

@@ -29,7 +29,9 @@ import Testing
     @Test func `check says what a configuration means, or what is wrong with it`() throws {
         let fine = try run(ProcessTests.logship, ["check", "--config", config(PushReceiver())])
         #expect(fine.poll() == .status(0))
-        #expect(fine.output.contains("source app: stdin as raw with detection; labels {job=\"app\"}; 2 stages") && fine.output.contains("is valid"))
+        #expect(
+            fine.output.contains("source app: stdin as raw with detection; labels {job=\"app\"}; 2 stages")
+                && fine.output.contains("is valid"))
         let wrong = try run(
             ProcessTests.logship, ["check", "--config", folder.write("wrong.yaml", "targets: [{url: http://h}]\ntypo: 1\n")])
         #expect(wrong.poll() != .status(0))

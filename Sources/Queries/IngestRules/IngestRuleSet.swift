@@ -78,6 +78,13 @@ public struct IngestRuleSet: Sendable {
         return outcome.effects
     }
 
+    public func endsWithMask(_ text: ArraySlice<UInt8>) -> Bool {
+        redacting.contains { rule in
+            guard case .redact(let redactor) = rule.action else { return false }
+            return text.withUnsafeBytes(redactor.mask.isAtEnd)
+        }
+    }
+
     private func checkValidity() throws(APIError) {
         guard isInvalid else { return }
         throw APIError(503, "cannot accept pushes while the tenant's redaction rules are invalid; the server's log names the cause")

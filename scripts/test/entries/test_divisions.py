@@ -71,9 +71,9 @@ def divided(records, rng):
             position = max(0, position - rng.randrange(1, 30))
 
 
-def outcomes(server, service, headers=None):
+def outcomes(server, service):
     query = f'sum by (outcome) (count_over_time({{service_name="{service}"}} | outcomes [1d]))'
-    result = server.get(LOKI + "query", headers, query=query)["data"]["result"]
+    result = server.get(LOKI + "query", query=query)["data"]["result"]
     return {sample["metric"]["outcome"]: int(sample["value"][1]) for sample in result}
 
 
@@ -190,6 +190,52 @@ class DivisionTest(ProcessTest):
             node.push([(*second, {"logtag": "F"})]).checked("the push")
             lines = node.lines('{service_name="shop"}')
             self.assertEqual(lines, ["INFO card [REDACTED] was declined"])
+
+    def test_a_token_is_masked_in_any_division_of_its_parts(self):
+        rule = {"name": "secrets", "action": "redact", "presets": "all"}
+        overrides = self.write("overrides.yaml", {"defaults": {"ingest_rules": [rule]}})
+        node = self.serve(settings={"limits.per_tenant_override_config": overrides})
+        token = "ghp_" + "a1B2c3D4e5" * 3 + "a1B2c3"
+        parts = ["same ", "same ", "same ", "Bearer " + token[:30], token[30:] + " ok"]
+        for ordinal, entry in enumerate(self.entries(parts, step=0), start=1):
+            marks = {"partial_id": "5e", "partial_ordinal": str(ordinal)}
+            marks["partial_last"] = json.dumps(ordinal == len(parts))
+            node.push([(*entry, marks)]).checked("the push")
+        node.push([(*entry, marks)]).checked("the retry")
+        lines = node.lines('{service_name="shop"}')
+        self.assertEqual(lines, ["same same same Bearer [REDACTED] ok"])
+
+    def test_retries_double_nothing_if_all_lines_have_one_timestamp(self):
+        node = self.serve()
+        second = [*FAILURE[:-1], "KeyError: 'price'"]
+        entries = self.entries([*FAILURE, REQUESTS[0], *second, REQUESTS[1]], step=0)
+        for batch in entries[:3], entries[:3], entries[3:], entries[3:]:
+            node.push(batch).checked("the push")
+        expected = ["\n".join(FAILURE), "\n".join(second), *REQUESTS[:2]]
+        self.assertCountEqual(node.lines('{service_name="shop"}'), expected)
+
+    def test_lines_from_the_future_are_joined_and_count_once(self):
+        node = self.serve()
+        entries = [(at + 3600 * SECOND, *rest) for at, *rest in self.entries(FAILURE)]
+        for batch in entries, entries[:4], entries[4:]:
+            node.push(batch).checked("the push")
+        self.assertEqual(node.lines('{service_name="shop"}'), ["\n".join(FAILURE)])
+
+    def test_a_request_within_a_traceback_leaves_it_whole(self):
+        node = self.serve()
+        lines = [*FAILURE[:4], REQUESTS[0], *FAILURE[4:]]
+        node.push(self.entries(lines)).checked("the push")
+        expected = ["\n".join(FAILURE), REQUESTS[0]]
+        self.assertEqual(node.lines('{service_name="shop"}'), expected)
+        path = self.write("shop.log", "\n".join(lines) + "\n")
+        rows = self.run_program("logq", "--output", "jsonl", "", path, status=0).stdout.splitlines()
+        self.assertCountEqual([json.loads(row)["line"] for row in rows], expected)
+
+    def test_an_overlong_request_keeps_its_outcome(self):
+        node = self.serve()
+        request = {"method": "POST", "path": "/pay", "items": [1] * 200_000, "status": 500}
+        node.push(self.entries([json.dumps(request)])).checked("the push")
+        self.assertEqual(outcomes(node, "shop"), {"failed": 1})
 
     def test_no_query_sees_a_tag_and_no_sender_sets_one(self):
         node = self.serve()

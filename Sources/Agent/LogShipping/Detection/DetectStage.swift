@@ -30,6 +30,10 @@ struct DetectStage: Stage {
             return shape.accept(line, text, marks, after: record.line)
         }
 
+        mutating func isInterrupted(by line: EntryLine, _ text: UnsafeRawBufferPointer) -> Bool {
+            shape.isInterrupted(by: line, text, after: record.line)
+        }
+
         /// Begins the writer's next entry. The records trade places, with their buffers.
         mutating func trade(for next: inout Record, shape: EntryShape, sourceTime: Timestamp) {
             swap(&record, &next)
@@ -111,11 +115,13 @@ struct DetectStage: Stage {
         for index in entries.indices { entries[index].record.end = record.end }
         let index = entries.indices.first { entries[$0].writer == writer }
         var metadata = exchange(&record.metadata, with: Fields())
+        var isInterruption = false
         // Nil if the line continues its writer's entry.
         let beginning = record.line.withUnsafeBytes { bytes in
             reader.read(bytes) { [linesMax] line, text, marks -> (header: LineHeader, shape: EntryShape)? in
                 Self.addFields(of: text, marks, traceID: line.header.traceID, to: &metadata)
-                if let index, entries[index].lines < linesMax,
+                if let index { isInterruption = entries[index].isInterrupted(by: line, text) }
+                if let index, !isInterruption, entries[index].lines < linesMax,
                     entries[index].accept(line, text, marks, of: record, bytesMax: context.entryBytesMax)
                 {
                     return nil
@@ -132,6 +138,10 @@ struct DetectStage: Stage {
         }
         let sourceTime = record.time
         begin(&record, header, context)
+        if isInterruption {
+            finish(&record, level: shape.level)
+            return .keep
+        }
         let oldest = entries.count < Self.writersMax ? nil : entries.indices.min { entries[$0].record.start < entries[$1].record.start }
         if let index = index ?? oldest {
             finish(&entries[index])

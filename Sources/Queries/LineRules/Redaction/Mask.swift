@@ -31,6 +31,11 @@ public struct Mask: Sendable {
         ]
     }
 
+    /// Whether a text ends with what a rule has put there.
+    public func isAtEnd(of text: UnsafeRawBufferPointer) -> Bool {
+        !text.isEmpty && replacement(around: text.count - 1, in: text) != nil
+    }
+
     /// Returns a match without its parts in what an agent or an earlier rule has put there; nil if nothing is left.
     func unmaskedPart(_ match: Range<Int>, of text: UnsafeRawBufferPointer) -> Range<Int>? {
         if match.isEmpty { return match }

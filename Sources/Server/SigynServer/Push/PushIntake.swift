@@ -129,6 +129,8 @@ final class PushIntake: Sendable {
         let receipt: IngestHook.Receipt
         do throws(APIError) {
             push = try decode(body, format, attempt)
+            let context = repairs.context(tenant: tenant, identity: identity, limits: attempt.tenantLimits)
+            try attempt.tenantLimits.validator.repairTimes(of: &push, now: clock.now(), context: context)
             let lineMasks = try await joining.apply(to: &push, of: origin, by: identity, limits: attempt.tenantLimits)
             arrivalOffsets.apply(to: &push, now: clock.now())
             // The hashes of `received` need the timestamps that the entries are stored with.

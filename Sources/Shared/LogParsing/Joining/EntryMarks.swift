@@ -15,6 +15,8 @@ struct EntryMarks: Equatable {
     var request: [UInt8]?
     /// The nanoseconds from the first of several rows to the last.
     var span: Int64?
+    /// The number of the last of several parts.
+    var lastOrdinal: Int?
 
     /// Drops what the tenant does not allow, and a level that the sender has stated otherwise.
     func allowed(by joiner: PushJoiner, row: Int, of pushed: PushedLines, in labels: Labels)
@@ -48,6 +50,9 @@ struct EntryMarks: Equatable {
             isFragment
             ? TraceFragment.labels : level.map { [Label("detected_level", $0.name)] } ?? []
         if isCut && !isFragment { added.append(TraceFragment.unfinishedLabel) }
+        if let lastOrdinal, !isWholeLine {
+            added.append(Label(LineParts.lastOrdinalName, "\(lastOrdinal)"))
+        }
         if let request {
             added.append(Label("request_id", String(decoding: request, as: UTF8.self)))
         }

@@ -20,6 +20,8 @@ public struct EntryShape: Sendable {
     private static let plainLinesMax = 10
     /// Lines that all begin with this many spaces are aligned, rather than indented.
     private static let paddingMax = 2
+    /// After more outcomes, a traceback is taken to have broken off.
+    private static let interruptionsMax = 16
 
     public private(set) var level: LogLevel?
     /// Set by the line that states the time of a slow query, if the first line does not.
@@ -35,6 +37,7 @@ public struct EntryShape: Sendable {
     private var repeated: RepeatedPrefix?
     private var fragment = TraceFragment.ruledOut
     private var lineCount = 1
+    private var interruptions = 0
     private(set) var hasFrames = false
     /// The last line was a frame of Python without indentation, so the next one is its source code.
     private var expectsSource = false
@@ -96,6 +99,17 @@ public struct EntryShape: Sendable {
         guard OutcomeReader.hasOwnOutcome(text, after: entry) else { return true }
         (level, state, fragment, hasFrames) = before
         return false
+    }
+
+    /// Whether another thread has written this outcome into a traceback, which then goes on. Call
+    /// it before ``accept(_:_:_:after:)``.
+    public mutating func isInterrupted(by line: EntryLine, _ text: UnsafeRawBufferPointer, after entry: [UInt8]) -> Bool {
+        guard state == .traceback, !line.header.hasTime, interruptions < Self.interruptionsMax,
+            line.role != .frame, !line.header.isIndented, isUnfinished(entry),
+            OutcomeReader.hasOwnOutcome(text, after: entry)
+        else { return false }
+        interruptions += 1
+        return true
     }
 
     private mutating func acceptByShape(

@@ -9,6 +9,8 @@ struct LineParts {
         var identifier = UnsafeRawBufferPointer(start: nil, count: 0)
         /// From 1.
         var ordinal: Int?
+        /// That of the last part, in a row that has several.
+        var lastOrdinal: Int?
         var isLast: Bool?
         /// Only `part` numbers it, a name that applications use too.
         var isDoubtful = false
@@ -17,8 +19,9 @@ struct LineParts {
     let bytesMax: Int
 
     /// Docker cuts at 16 KiB, and Fluent Bit drops the bytes of a character that this divides.
-    private static let partBytes = 16 << 10
-    private static let partBytesMin = partBytes - 4
+    private static let partBytesMin = (16 << 10) - 4
+    /// The server's mark of a line that still lacks parts.
+    static let lastOrdinalName = "partial_through"
     private static let ordinalDigitsMax = 6
     /// The encoded metadata of any part has one of these.
     private static let cues = ["part", "logtag", "\u{2}_p"].map { Array($0.utf8) }
@@ -27,13 +30,18 @@ struct LineParts {
         name.equals("part") || name.equals("logtag") || name.equals("_p")
             || name.begins("partial_")
                 && (name.equals("partial_id") || name.equals("partial_ordinal")
-                    || name.equals("partial_last") || name.equals("partial_message"))
+                    || name.equals("partial_last") || name.equals("partial_message") || name.equals("partial_through"))
     }
 
     /// Whether a row is a part of a line, rather than a whole one.
     static func isPart(_ metadata: UnsafeRawBufferPointer) -> Bool {
         guard let part = part(metadata) else { return false }
         return part.isLast != true || part.ordinal ?? 1 > 1
+    }
+
+    /// Returns the number of the last part that a row has.
+    static func lastOrdinal(_ metadata: UnsafeRawBufferPointer) -> Int? {
+        part(metadata).flatMap { $0.lastOrdinal ?? $0.ordinal }
     }
 
     /// - Parameter open: gets the streams that have a part.
@@ -88,6 +96,9 @@ struct LineParts {
                 end += 1
             }
             links.join(rows[start..<end])
+            if end - start > 1, let ordinal = last.lastOrdinal ?? last.ordinal {
+                links.setLastOrdinal(ordinal, of: rows[start])
+            }
             let isLater = first.ordinal ?? 1 > 1
             let isDockers = end - start > 1 || size(start) >= Self.partBytesMin
             if isFragment || isLater && isDockers {
@@ -101,15 +112,24 @@ struct LineParts {
         }
     }
 
+    /// The same for the metadata of two rows.
+    static func continues(_ first: UnsafeRawBufferPointer, ofSize size: Int, with next: UnsafeRawBufferPointer) -> Bool {
+        guard let first = part(first), let next = part(next) else { return false }
+        return continues(first, ofSize: size, with: next)
+    }
+
     private static func continues(_ part: Part, ofSize size: Int, with next: Part) -> Bool {
         guard part.isLast != true, Bytes.equal(part.identifier, next.identifier) else {
             return false
         }
         if part.isDoubtful && size < partBytesMin { return false }
-        guard let ordinal = part.ordinal else { return part.isLast == false && next.ordinal == nil }
-        // A stored entry has the number of its first part.
-        let count = (size + partBytes / 2) / partBytes
-        return next.ordinal == ordinal + 1 || count > 1 && next.ordinal == ordinal + count
+        guard let ordinal = part.lastOrdinal ?? part.ordinal else { return part.isLast == false && next.ordinal == nil }
+        return next.ordinal == ordinal + 1
+    }
+
+    private static func number(_ text: LineText) -> Int? {
+        guard text.count <= ordinalDigitsMax, text.allSatisfy(Bytes.isDigit) else { return nil }
+        return text.reduce(0) { $0 * 10 + Int($1 - 0x30) }
     }
 
     private static func part(_ metadata: UnsafeRawBufferPointer) -> Part? {
@@ -118,11 +138,11 @@ struct LineParts {
             if name.equals("partial_id") {
                 part.identifier = value.buffer
             } else if name.equals("part") || name.equals("partial_ordinal") {
-                guard value.count <= ordinalDigitsMax, value.allSatisfy(Bytes.isDigit) else {
-                    return
-                }
-                part.ordinal = value.reduce(0) { $0 * 10 + Int($1 - 0x30) }
+                guard let ordinal = number(value) else { return }
+                part.ordinal = ordinal
                 part.isDoubtful = name.equals("part")
+            } else if name.equals("partial_through") {
+                part.lastOrdinal = number(value)
             } else if name.equals("partial_last") {
                 part.isLast = value.equals("true")
             } else if name.equals("logtag") || name.equals("_p") {

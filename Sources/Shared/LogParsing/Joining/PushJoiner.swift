@@ -24,6 +24,8 @@ public struct PushJoiner: Sendable {
 
     /// Beyond this size, a new entry begins.
     public let bytesMax: Int
+    /// The same for the parts of one line.
+    public var lineBytesMax: Int
     /// Reads every line, for comparison with the result of skipping those without a cue.
     public var isPlain = false
     /// False for a tenant whose entries may have no metadata.
@@ -36,7 +38,10 @@ public struct PushJoiner: Sendable {
     /// Line breaks and unwrapped members must still fit into columns, which address 4 GiB.
     private static let pushBytesMax = 1 << 30
 
-    public init(bytesMax: Int) { self.bytesMax = bytesMax }
+    public init(bytesMax: Int) {
+        self.bytesMax = bytesMax
+        lineBytesMax = bytesMax
+    }
 
     /// Returns nil if the push stays as it is.
     public func join(_ entries: PushedEntries) -> Joined? {
@@ -52,7 +57,7 @@ public struct PushJoiner: Sendable {
         guard entries.memoryBytes < Self.pushBytesMax else { return outcome }
         let unwrapsAll = !unfinishedRows.isEmpty
         var pushed = PushedLines(entries, unwrapsAll: unwrapsAll)
-        let parts = LineParts(bytesMax: bytesMax).links(in: pushed, open: &outcome.openStreams)
+        let parts = LineParts(bytesMax: lineBytesMax).links(in: pushed, open: &outcome.openStreams)
         let lines = parts.apply(to: pushed, by: self)
         if let lines { pushed = PushedLines(lines.entries, unwrapsAll: unwrapsAll) }
         let unfinished = Set(unfinishedRows.map { lines?.rows[$0] ?? $0 })

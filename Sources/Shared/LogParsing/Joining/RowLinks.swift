@@ -52,6 +52,8 @@ struct RowLinks {
         self[row].marks.request = identifier
     }
 
+    mutating func setLastOrdinal(_ ordinal: Int, of row: Int) { self[row].marks.lastOrdinal = ordinal }
+
     mutating func setLevel(_ level: LogLevel?, of row: Int) { self[row].marks.level = level }
 
     private subscript(row: Int) -> Link {

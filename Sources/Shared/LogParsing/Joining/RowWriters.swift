@@ -9,7 +9,8 @@ struct RowWriters {
         "eventid recordid logrecorduid offset logoffset logfilerecordnumber "
             + "logfilerecordoffset observedtimestamp eventingested eventcreated timestamp time "
             + "date ts @timestamp eventoriginal logrecordoriginal detectedlevel fragment "
-            + "ingestsamplerate sigynredactionid sigynjoinspan sigynjoinreplaces")
+            + "ingestsamplerate sigynredactionid sigynjoinspan sigynjoinreplaces "
+            + "sigynoriginaltimestamp")
     /// Agents copy these out of a header, so the further lines of an entry lack them.
     private static let headerNames = Vocabulary(
         "level loglevel severity severitytext severitynumber traceid spanid flags requestid")

@@ -16,6 +16,8 @@ struct TraceJoiner {
         /// The evidence that makes the entry a trace.
         let needs: TraceEvidence
         var followsEvidence = true
+        /// The outcomes within a traceback, which stay entries of their own.
+        var interruptions: [Int] = []
     }
 
     /// Agents stamp the lines of one write within this time, even with whole seconds.
@@ -111,7 +113,7 @@ struct TraceJoiner {
         guard (extent.hasTrace || shape.isFragment) && extent.hasCue else { return extent.end }
 
         let end = extent.foreignStart ?? extent.end
-        link(start..<end, &links)
+        link((start..<end).filter { !extent.interruptions.contains($0) }.map { rows[$0] }, &links)
         if shape.isFragment {
             links.markFragment(rows[start])
         } else {
@@ -122,10 +124,10 @@ struct TraceJoiner {
     }
 
     /// Joins the lines. Beyond the maximum size, a fragment begins.
-    private func link(_ indices: Range<Int>, _ links: inout RowLinks) {
-        var start = indices.lowerBound
+    private func link(_ rows: [Int], _ links: inout RowLinks) {
+        var start = 0
         var bytes = pushed.size(ofRow: rows[start])
-        for index in indices.dropFirst() {
+        for index in rows.indices.dropFirst() {
             bytes += pushed.addedSize(ofRow: rows[index])
             guard bytes > bytesMax else { continue }
             links.join(rows[start..<index])
@@ -133,13 +135,21 @@ struct TraceJoiner {
             start = index
             bytes = pushed.size(ofRow: rows[index])
         }
-        links.join(rows[start..<indices.upperBound])
+        links.join(rows[start...])
     }
 
     private mutating func extend(_ extent: inout Extent, from start: Int, _ shape: inout EntryShape)
     {
         while extent.end < rows.count, !shape.isComplete, mayFollow(extent.end, start: start) {
             let index = extent.end
+            let isInterrupted = reader.read(text(index)) { [entry] line, text, _ in
+                shape.isInterrupted(by: line, text, after: entry)
+            }
+            if isInterrupted {
+                extent.interruptions.append(index)
+                extent.end += 1
+                continue
+            }
             let isLate = gap(before: index) > Self.pauseNanoseconds
             guard take(firstLine(index), of: index, isLate: isLate, &extent, &shape) else { return }
             extent.end += 1

@@ -155,6 +155,8 @@ struct OTLPJSON {
 
     private mutating func hexadecimal() throws(FormatError) -> [UInt8] {
         let text = try reader.stringBytes()
+        // Protobuf's own JSON mapping writes Base64, which pads both kinds of ID.
+        if text.last == UInt8(ascii: "="), let decoded = Base64.decoded(text) { return decoded }
         var out: [UInt8] = []
         guard text.count.isMultiple(of: 2) else { throw reader.failure("invalid ID: expected an even number of hexadecimal digits") }
         for at in stride(from: 0, to: text.count, by: 2) {

@@ -40,7 +40,8 @@ public struct PushValidator: Sendable {
     public func repairAndValidate(_ push: inout DecodedPush, now: Timestamp, context: RepairContext) throws(APIError) -> PushVerdict {
         var findings = inspect(push, now: now)
         if limits.repairEntries && (!findings.isWhole || findings.check.hasUnusableTime) {
-            try PushRepair.apply(to: &push, entries: withDerivedFields(push.entries), limits: limits, context: context, now: now)
+            try repairTimes(of: &push, now: now, context: context)
+            try PushRepair.apply(to: &push, entries: withDerivedFields(push.entries), limits: limits, context: context)
             findings = inspect(push, now: now)
         }
         return apply(findings, to: &push)

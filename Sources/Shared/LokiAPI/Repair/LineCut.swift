@@ -16,6 +16,11 @@ enum LineCut {
         if bytesMax < partBytesMin { return Array(line.characters(within: bytesMax)) }
         let isOneRecord = line.first == UInt8(ascii: "{") || !line.contains(0x0A)
         if isOneRecord, let shorter = withShorterStrings(line, bytesMax) { return shorter }
+        if line.first == UInt8(ascii: "{"),
+            let shorter = withShorterStrings(withLongArraysAsStrings(line), bytesMax)
+        {
+            return shorter
+        }
         if let trace = TruncatedEntry.keepingException(of: line, bytesMax: bytesMax),
             trace.count <= bytesMax
         {
@@ -44,6 +49,31 @@ enum LineCut {
             return out + line[copied...]
         }
         return nil
+    }
+
+    /// Quotes the long arrays of a JSON object, so that they can be cut like strings.
+    private static func withLongArraysAsStrings(_ line: [UInt8]) -> [UInt8] {
+        var out: [UInt8] = []
+        var (copied, start, depth, at) = (0, 0, 0, 0)
+        var isInString = false
+        while at < line.count {
+            let byte = line[at]
+            at += byte == backslash ? 2 : 1
+            if byte == quote { isInString.toggle() }
+            guard !isInString, byte.isOne(of: "[]") else { continue }
+            if byte == UInt8(ascii: "[") {
+                if depth == 0 { start = at - 1 }
+                depth += 1
+                continue
+            }
+            guard depth > 0 else { continue }
+            depth -= 1
+            guard depth == 0, at - start > partBytesMin else { continue }
+            out += line[copied..<start]
+            out += JSONValue.text(String(decoding: line[start..<at], as: UTF8.self)).text.utf8
+            copied = at
+        }
+        return out + line[copied...]
     }
 
     private static func longStrings(in line: [UInt8]) -> [Range<Int>] {

@@ -1,6 +1,6 @@
 import LogModel
 
-/// Repairs what validation would reject, for every protocol (decision 0112). Rows keep their
+/// Repairs the lines, labels and metadata that validation would reject, for every protocol (decision 0112). Rows keep their
 /// numbers, and what cannot be repaired is left for validation.
 struct PushRepair {
     /// The metadata of the previous row, which the next one often shares.
@@ -12,7 +12,6 @@ struct PushRepair {
 
     private let limits: PushLimits
     private let context: RepairContext
-    private let timeRepair: TimeRepair
     private let metadataRepair: MetadataRepair
     private let source: EntryColumns
     private var out = EntryColumns()
@@ -25,10 +24,10 @@ struct PushRepair {
     /// - Throws: 413 or 429 if the repaired push needs too much memory.
     static func apply(
         to push: inout DecodedPush, entries: PushedEntries, limits: PushLimits,
-        context: RepairContext, now: Timestamp
+        context: RepairContext
     ) throws(APIError) {
         var repair = PushRepair(
-            limits: limits, context: context, timeRepair: TimeRepair(limits, now: now),
+            limits: limits, context: context,
             metadataRepair: MetadataRepair(limits: limits), source: entries.columns)
         try repair.memory.reserve(push: entries.columns.memoryBytes)
         var labelRepair: LabelRepair?
@@ -50,12 +49,11 @@ struct PushRepair {
     }
 
     private init(
-        limits: PushLimits, context: RepairContext, timeRepair: TimeRepair,
+        limits: PushLimits, context: RepairContext,
         metadataRepair: MetadataRepair, source: EntryColumns
     ) {
         self.limits = limits
         self.context = context
-        self.timeRepair = timeRepair
         self.metadataRepair = metadataRepair
         self.source = source
     }
@@ -64,7 +62,6 @@ struct PushRepair {
     private mutating func append(_ stream: PushedEntries.Stream, movedLabels: [Label]?)
         throws(APIError)
     {
-        let times = timeRepair.times(of: stream, in: source, context)
         // Once for the stream, so that the work for a row is bounded by the metadata limits.
         let moved = movedLabels.map { metadataRepair.repaired($0) ?? $0 }
         previous = nil
@@ -77,18 +74,14 @@ struct PushRepair {
                 kinds.append(.line)
             }
             let time = source.timestamps[row]
-            if times[row] != nil { kinds.append(.time) }
             if !kinds.isEmpty && limits.allowStructuredMetadata {
                 RepairMark.add(kinds, to: &metadata)
-                if times[row] != nil && !TimeRepair.isMissing(time) {
-                    metadata[RepairMark.originalTimeName] = "\(time)"
-                }
                 try reserve(metadata.encoded.count, replacing: source.metadataRange(row).count)
             }
             for kind in kinds { counts[kind, default: 0] += 1 }
             line.withUnsafeBytes { line in
                 metadata.encoded.withUnsafeBytes {
-                    out.append(time: times[row] ?? time, line: line, metadata: $0)
+                    out.append(time: time, line: line, metadata: $0)
                 }
             }
         }

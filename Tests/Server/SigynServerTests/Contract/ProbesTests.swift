@@ -46,7 +46,8 @@ import Testing
 
     @Test func `three rows of one time: equal ones once, the others in the order they came, or backwards`() async throws {
         let harness = try await ContractHarness()
-        #expect(await harness.push(["app": "x"], [(5, "a", [:]), (5, "b", [:]), (5, "b", [:])]).status == 204)
+        #expect(await harness.push(["app": "x"], [(5, "a", [:]), (5, "b", [:])]).status == 204)
+        #expect(await harness.push(["app": "x"], [(5, "b", [:])]).status == 204)
         for _ in 0..<2 {
             #expect(await harness.lines(#"{app="x"}"#) == ["a", "b"])
             #expect(await harness.lines(#"{app="x"}"#, "backward") == ["b", "a"])

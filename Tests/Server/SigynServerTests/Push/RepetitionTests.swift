@@ -100,14 +100,14 @@ import Testing
     }
 
     @Test(arguments: [Input.bulk, .wholeBulk, .jsonLines, .otlp])
-    func `the lines after a repetition stay after it, also in a retry`(input: Input) async throws {
+    func `only a repetition moves, also in a retry`(input: Input) async throws {
         let harness = try RouteHarness()
         let time = second + 1_000_000
         let entries = ["frame", "cause", "frame", "next"].map { Entry(time: time, text: $0) }
         for _ in 0..<2 { await send(entries, as: input, to: harness) }
         let found = try await stored(harness)
-        #expect(found.map { $0.time - time } == [0, 0, 1, 1])
-        #expect(found.first { $0.line.contains("next") }?.time == time + 1)
+        #expect(found.map { $0.time - time } == [0, 0, 0, 1])
+        #expect(found.first { $0.line.contains("next") }?.time == time)
     }
 
     @Test func `equal OTLP records without a time are all stored`() async throws {

@@ -42,7 +42,8 @@ struct LineJoining: Sendable {
         var options = PushNeighbours.Options(bytesMax: joiner.bytesMax)
         options.movesCoarseTimes = push.movesCoarseTimes
         options.continuesEntries = wish == "true"
-        options.isMasked = limits.ingestRules.redacts
+        let rules = limits.ingestRules
+        if rules.redacts { options.endsWithMask = { rules.endsWithMask($0) } }
         // Without metadata, a stored entry does not say which lines it has.
         if joiner.addsMetadata,
             let (mixed, stored) = try await addNeighbours(
@@ -69,6 +70,7 @@ struct LineJoining: Sendable {
         // A mask can be longer than its text, and must not get a joined entry cut or rejected.
         if limits.ingestRules.redacts { bytesMax /= 2 }
         var joiner = PushJoiner(bytesMax: bytesMax)
+        if lineBytesMax > 0 && limits.validator.limits.cutsLines { joiner.lineBytesMax = lineBytesMax }
         joiner.addsMetadata = limits.validator.limits.allowStructuredMetadata
         joiner.levelFields = limits.validator.levelFields
         return joiner

@@ -6,6 +6,8 @@ import LogModel
 /// Joining these rows gives the entries that one push of all lines would have given
 /// (decision 0101). ``completion(of:reference:)`` then tells what has to be written.
 public struct PushNeighbours: Sendable {
+    public typealias MaskTest = @Sendable (ArraySlice<UInt8>) -> Bool
+
     public struct Options: Sendable {
         /// As for the ``PushJoiner``.
         public var bytesMax: Int
@@ -13,8 +15,8 @@ public struct PushNeighbours: Sendable {
         public var movesCoarseTimes = false
         /// The sender joins within its batches, so a row of several lines may be part of an entry.
         public var continuesEntries = false
-        /// The tenant has masks.
-        public var isMasked = false
+        /// Nil if the tenant has no masks.
+        public var endsWithMask: MaskTest?
 
         public init(bytesMax: Int) { self.bytesMax = bytesMax }
     }
@@ -29,6 +31,8 @@ public struct PushNeighbours: Sendable {
         var omitted: Set<Int> = []
         var before: [Int: [Int]] = [:]
         var after: [Int: [Int]] = [:]
+        /// Parts that begin with the rest of a secret whose beginning is masked.
+        var continuesMask: Set<Int> = []
 
         var isEmpty: Bool { omitted.isEmpty && before.isEmpty && after.isEmpty }
     }
@@ -78,7 +82,11 @@ public struct PushNeighbours: Sendable {
                 if options.continuesEntries && own.before[row] != nil {
                     unfinishedRows.insert(columns.count)
                 }
-                columns.append(push.columns, rows: row..<row + 1)
+                if own.continuesMask.contains(row) {
+                    Self.append(withoutToken: row, of: push.columns, to: &columns)
+                } else {
+                    columns.append(push.columns, rows: row..<row + 1)
+                }
                 origins.append(.pushed(row: row))
                 for neighbour in own.after[row] ?? [] {
                     append(neighbour, of: index, notAfter: .max, keepsLevel: true, to: &columns)
@@ -114,6 +122,15 @@ public struct PushNeighbours: Sendable {
         origins.append(.stored(stream: stream, row: row))
     }
 
+    private static func append(withoutToken row: Int, of source: EntryColumns, to columns: inout EntryColumns) {
+        var single = EntryColumns()
+        single.append(source, rows: row..<row + 1)
+        let batch = StreamBatch(labels: Labels(), entries: single)
+        let start = PushedLines(PushedEntries([batch]), unwrapsAll: true).body(ofRow: 0)?.lowerBound ?? 0
+        let line = single.lines[..<start] + single.lines[start...].drop(while: WriterRows.isOfToken)
+        columns.append(time: single.timestamps[0], line: line, metadata: single.metadata(ofRow: 0))
+    }
+
     private static func changes(
         of pushed: Range<Int>, in masked: EntryColumns, _ entryRows: [Int]?, stored: EntryColumns,
         _ options: Options
@@ -130,7 +147,7 @@ public struct PushNeighbours: Sendable {
             let split = own.partition { $0 < stored.count }
             let rows = WriterRows(columns: columns, stored: own[..<split], pushed: own[split...])
             guard !rows.stored.isEmpty, let last = rows.pushed.last else { return }
-            let resent = ResentLines(rows, isMasked: options.isMasked) {
+            let resent = ResentLines(rows, endsWithMask: options.endsWithMask) {
                 entryRows?[$0 + shift] ?? $0
             }
             changes.omitted.formUnion(resent.omitted.map { $0 + shift })
@@ -139,7 +156,12 @@ public struct PushNeighbours: Sendable {
             for row in rows.pushed {
                 let isNew = !resent.known.contains(row)
                 let before = isNew && followsStored ? adjacent.before(row) : []
-                if !before.isEmpty { changes.before[row + shift] = before }
+                if let previous = before.last {
+                    changes.before[row + shift] = before
+                    if rows.isContinued(previous, by: row), options.endsWithMask?(rows.text(previous)) == true {
+                        changes.continuesMask.insert(row + shift)
+                    }
+                }
                 followsStored = !isNew
             }
             let after = followsStored ? [] : adjacent.after(last)

@@ -17,24 +17,26 @@ struct ResentLines {
     private(set) var known: Set<Int> = []
 
     private let rows: WriterRows
-    private let isMasked: Bool
+    private let endsWithMask: PushNeighbours.MaskTest?
     private var singles: [Key: [Int]] = [:]
     /// The stored entries of several pushed rows, each with the latest time of all up to it.
     private var joined: [(row: Int, reach: Timestamp)] = []
     private var latest = Timestamp.min
     /// Whether all lines so far were known, as they are when an agent starts again.
     private var isResending = true
+    /// Whether all lines are taken for stored ones wherever their text allows it.
+    private var assumesRetry = false
 
     /// So many entries with one timestamp are compared with a line.
     private static let candidatesMax = 256
     private static let partEndBytesMax = 1024
 
     /// - Parameters:
-    ///   - isMasked: the tenant has masks.
+    ///   - endsWithMask: nil if the tenant has no masks.
     ///   - entry: returns a number that the rows of one entry of the push share.
-    init(_ rows: WriterRows, isMasked: Bool, entry: (Int) -> Int) {
+    init(_ rows: WriterRows, endsWithMask: PushNeighbours.MaskTest?, entry: (Int) -> Int) {
         self.rows = rows
-        self.isMasked = isMasked
+        self.endsWithMask = endsWithMask
         guard let earliest = rows.pushed.lazy.map(rows.time).min() else { return }
         for row in rows.stored {
             let last = rows.columns.lastTime(ofRow: row)
@@ -55,7 +57,17 @@ struct ResentLines {
         }
         var counts: [[Key]: Int] = [:]
         for entry in entries { counts[entry.map(key), default: 0] += 1 }
-        for entry in entries { examine(entry, isRepeated: counts[entry.map(key)] != 1) }
+        let repeated = entries.map { counts[$0.map(key)] != 1 }
+        var retry = self
+        retry.assumesRetry = true
+        for (entry, isRepeated) in zip(entries, repeated) where retry.isResending {
+            retry.examine(entry, isRepeated: isRepeated)
+        }
+        if retry.isResending {
+            self = retry
+            return
+        }
+        for (entry, isRepeated) in zip(entries, repeated) { examine(entry, isRepeated: isRepeated) }
     }
 
     private func key(_ row: Int) -> Key { Key(time: rows.time(row), text: rows.text(row)) }
@@ -79,12 +91,12 @@ struct ResentLines {
         let first = pushed[pushed.startIndex]
         let time = rows.time(first)
         // At the writer's latest timestamp, a new line may equal a stored one.
-        let isPast = time < latest
+        let isPast = time < latest || assumesRetry
         var best: (stored: Int, count: Int, isWhole: Bool)?
         let end = joined.partition { rows.time($0.row) <= time }
         for (stored, reach) in joined[..<end].suffix(Self.candidatesMax).reversed() {
             if reach < time { break }
-            guard isPast || isResending else { continue }
+            guard isPast || isResending, !rows.isLaterPart(first, than: stored) else { continue }
             for offset in offsets(
                 of: first, in: stored, mayBeInside: isPast || stored == rows.stored.last)
             {
@@ -98,7 +110,7 @@ struct ResentLines {
         }
         if let best { return best }
         guard isPast || isResending || pushed.count == 1 else { return nil }
-        let single = singles[key(first)]?.first { rows.haveSameMetadata($0, first) }
+        let single = singles[key(first)]?.first { rows.haveSameMetadata($0, first) && !rows.isLaterPart(first, than: $0) }
         return single.map { ($0, 1, true) }
     }
 
@@ -106,18 +118,19 @@ struct ResentLines {
     private func hasMaskedPart(_ row: Int, in stored: Int) -> Bool {
         let time = rows.time(row)
         let last = rows.columns.lastTime(ofRow: stored)
-        guard isMasked, time <= last, rows.hasPartMarks(row), !rows.hasSeveralLines(stored) else {
-            return false
-        }
+        guard let endsWithMask, time <= last, rows.hasPartMarks(row), !rows.hasSeveralLines(stored)
+        else { return false }
         let (part, line) = (rows.text(row), rows.text(stored))
         let count = min(part.count / 3, Self.partEndBytesMax)
-        guard count > 0 else { return false }
-        let ends = rows.isPart(row) ? [part.prefix(count), part.suffix(count)] : []
-        return time == last && !rows.isPart(stored) && line.suffix(count) == part.suffix(count)
-            || line.withUnsafeBytes { line in
-                ends.contains { Bytes.find(Array($0), in: line) != nil }
-            }
-                && (time < last || !rows.isPart(stored))
+        let isWhole = !rows.isPart(stored)
+        if time == last && isWhole {
+            let end = part.suffix(min(count, part.count - rows.tokenBytes(row)))
+            if end.isEmpty ? endsWithMask(line) : line.suffix(end.count) == end { return true }
+        }
+        guard count > 0, rows.isPart(row), time < last || isWhole else { return false }
+        return line.withUnsafeBytes { line in
+            [part.prefix(count), part.suffix(count)].contains { Bytes.find(Array($0), in: line) != nil }
+        }
     }
 
     /// Returns the places in a stored entry at which a pushed row could begin.
@@ -147,7 +160,7 @@ struct ResentLines {
         var count = 0
         for row in pushed {
             let line = rows.text(row)
-            guard let text = rest, rows.time(row) <= last, text.starts(with: line) else { break }
+            guard let text = rest, rows.time(row) <= last, text.starts(with: line), !rows.isLaterPart(row, than: stored) else { break }
             let after = text.dropFirst(line.count)
             if after.isEmpty {
                 rest = nil

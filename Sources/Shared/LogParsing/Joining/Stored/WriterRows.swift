@@ -29,6 +29,28 @@ struct WriterRows {
         return hasMarks
     }
 
+    /// Whether a row is a later part than all that an unfinished stored line has.
+    func isLaterPart(_ row: Int, than stored: Int) -> Bool {
+        let ordinals = [row, stored].compactMap { columns.withMetadata(of: $0..<$0 + 1, LineParts.lastOrdinal) }
+        return ordinals.count == 2 && ordinals[0] > ordinals[1]
+    }
+
+    /// The bytes at the start of a row that may be the rest of a token.
+    func tokenBytes(_ row: Int) -> Int {
+        text(row).prefix(while: Self.isOfToken).count
+    }
+
+    static func isOfToken(_ byte: UInt8) -> Bool { Bytes.isNameByte(byte) || byte.isOne(of: "_-.+/=@%~") }
+
+    /// Whether a row is the next part of a stored line.
+    func isContinued(_ stored: Int, by row: Int) -> Bool {
+        columns.withMetadata(of: stored..<stored + 1) { first in
+            columns.withMetadata(of: row..<row + 1) {
+                LineParts.continues(first, ofSize: text(stored).count, with: $0)
+            }
+        }
+    }
+
     func isFragment(_ row: Int) -> Bool { columns.metadata(ofRow: row)["fragment"] == "true" }
 
     /// Returns the metadata that depends neither on the row's batch nor on the server.

@@ -24,7 +24,7 @@ class Logs(ProcessTest):
     __test__ = False
 
     def fill(self) -> None:
-        self.server = self.serve(settings={"limits.reject_old_samples": "false"})
+        self.server = self.serve(settings={"limits.join_lines": "false"})
         start = time.time_ns() - 600 * SECOND
         entries = [
             (start + number * SECOND, {"service_name": line.service}, line.text, line.metadata)

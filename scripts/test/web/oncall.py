@@ -54,7 +54,7 @@ def server(web):
     service("probe", ["connection refused"] * 9000)
     service("burst", [(now, f"line {index * 7 % 6000}") for index in range(6000)])
     service("pino", [(now - (6000 - index) * 200 * MS, pino_line(index)) for index in range(6000)])
-    service("java-split", [(now - 300_000 * MS, line) for line in STACK.split("\n")])
+    service("java-split", [(now - 300_000 * MS, line) for line in STACK.split("\n")], headers={"X-Sigyn-Join-Lines": "false"})
     service("java-json", [json.dumps({"level": "ERROR", "traceId": TRACE, "stack_trace": STACK, "message": "Unhandled exception"})])
     service("otel-pay", ["charge failed"], metadata={"trace_id": TRACE, "exception_stacktrace": STACK})
     service(

@@ -103,7 +103,9 @@ public struct EntryShape: Sendable {
 
     /// Whether another thread has written this outcome into a traceback, which then goes on. Call
     /// it before ``accept(_:_:_:after:)``.
-    public mutating func isInterrupted(by line: EntryLine, _ text: UnsafeRawBufferPointer, after entry: [UInt8]) -> Bool {
+    public mutating func isInterrupted(
+        by line: EntryLine, _ text: UnsafeRawBufferPointer, after entry: [UInt8]
+    ) -> Bool {
         guard state == .traceback, !line.header.hasTime, interruptions < Self.interruptionsMax,
             line.role != .frame, !line.header.isIndented, isUnfinished(entry),
             OutcomeReader.hasOwnOutcome(text, after: entry)

@@ -30,7 +30,8 @@ struct LineParts {
         name.equals("part") || name.equals("logtag") || name.equals("_p")
             || name.begins("partial_")
                 && (name.equals("partial_id") || name.equals("partial_ordinal")
-                    || name.equals("partial_last") || name.equals("partial_message") || name.equals("partial_through"))
+                    || name.equals("partial_last") || name.equals("partial_message")
+                    || name.equals("partial_through"))
     }
 
     /// Whether a row is a part of a line, rather than a whole one.
@@ -113,7 +114,9 @@ struct LineParts {
     }
 
     /// The same for the metadata of two rows.
-    static func continues(_ first: UnsafeRawBufferPointer, ofSize size: Int, with next: UnsafeRawBufferPointer) -> Bool {
+    static func continues(
+        _ first: UnsafeRawBufferPointer, ofSize size: Int, with next: UnsafeRawBufferPointer
+    ) -> Bool {
         guard let first = part(first), let next = part(next) else { return false }
         return continues(first, ofSize: size, with: next)
     }
@@ -123,7 +126,9 @@ struct LineParts {
             return false
         }
         if part.isDoubtful && size < partBytesMin { return false }
-        guard let ordinal = part.lastOrdinal ?? part.ordinal else { return part.isLast == false && next.ordinal == nil }
+        guard let ordinal = part.lastOrdinal ?? part.ordinal else {
+            return part.isLast == false && next.ordinal == nil
+        }
         return next.ordinal == ordinal + 1
     }
 

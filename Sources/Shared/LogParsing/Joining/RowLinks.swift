@@ -52,7 +52,9 @@ struct RowLinks {
         self[row].marks.request = identifier
     }
 
-    mutating func setLastOrdinal(_ ordinal: Int, of row: Int) { self[row].marks.lastOrdinal = ordinal }
+    mutating func setLastOrdinal(_ ordinal: Int, of row: Int) {
+        self[row].marks.lastOrdinal = ordinal
+    }
 
     mutating func setLevel(_ level: LogLevel?, of row: Int) { self[row].marks.level = level }
 

@@ -184,7 +184,10 @@ struct TraceJoiner {
             return false
         }
         // After other output or a pause, an exception is another error.
-        if shape.evidence == .heading && hadFrames && (isLate || extent.foreignStart != nil) {
+        let isAfterOutput = extent.foreignStart != nil
+        if shape.evidence == .heading
+            && (hadFrames ? isLate || isAfterOutput : isLate && isAfterOutput)
+        {
             return false
         }
         extent.hasCue = extent.hasCue || TraceCue.isIn(line)

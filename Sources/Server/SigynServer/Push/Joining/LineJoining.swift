@@ -70,7 +70,9 @@ struct LineJoining: Sendable {
         // A mask can be longer than its text, and must not get a joined entry cut or rejected.
         if limits.ingestRules.redacts { bytesMax /= 2 }
         var joiner = PushJoiner(bytesMax: bytesMax)
-        if lineBytesMax > 0 && limits.validator.limits.cutsLines { joiner.lineBytesMax = lineBytesMax }
+        if lineBytesMax > 0 && limits.validator.limits.cutsLines {
+            joiner.lineBytesMax = lineBytesMax
+        }
         joiner.addsMetadata = limits.validator.limits.allowStructuredMetadata
         joiner.levelFields = limits.validator.levelFields
         return joiner

@@ -122,11 +122,14 @@ public struct PushNeighbours: Sendable {
         origins.append(.stored(stream: stream, row: row))
     }
 
-    private static func append(withoutToken row: Int, of source: EntryColumns, to columns: inout EntryColumns) {
+    private static func append(
+        withoutToken row: Int, of source: EntryColumns, to columns: inout EntryColumns
+    ) {
         var single = EntryColumns()
         single.append(source, rows: row..<row + 1)
         let batch = StreamBatch(labels: Labels(), entries: single)
-        let start = PushedLines(PushedEntries([batch]), unwrapsAll: true).body(ofRow: 0)?.lowerBound ?? 0
+        let start =
+            PushedLines(PushedEntries([batch]), unwrapsAll: true).body(ofRow: 0)?.lowerBound ?? 0
         let line = single.lines[..<start] + single.lines[start...].drop(while: WriterRows.isOfToken)
         columns.append(time: single.timestamps[0], line: line, metadata: single.metadata(ofRow: 0))
     }
@@ -158,7 +161,9 @@ public struct PushNeighbours: Sendable {
                 let before = isNew && followsStored ? adjacent.before(row) : []
                 if let previous = before.last {
                     changes.before[row + shift] = before
-                    if rows.isContinued(previous, by: row), options.endsWithMask?(rows.text(previous)) == true {
+                    if rows.isContinued(previous, by: row),
+                        options.endsWithMask?(rows.text(previous)) == true
+                    {
                         changes.continuesMask.insert(row + shift)
                     }
                 }

@@ -64,7 +64,7 @@ struct ResentLines {
             retry.examine(entry, isRepeated: isRepeated)
         }
         if retry.isResending {
-            self = retry
+            (omitted, known) = (retry.omitted, retry.known)
             return
         }
         for (entry, isRepeated) in zip(entries, repeated) { examine(entry, isRepeated: isRepeated) }
@@ -110,7 +110,9 @@ struct ResentLines {
         }
         if let best { return best }
         guard isPast || isResending || pushed.count == 1 else { return nil }
-        let single = singles[key(first)]?.first { rows.haveSameMetadata($0, first) && !rows.isLaterPart(first, than: $0) }
+        let single = singles[key(first)]?.first {
+            rows.haveSameMetadata($0, first) && !rows.isLaterPart(first, than: $0)
+        }
         return single.map { ($0, 1, true) }
     }
 
@@ -129,7 +131,9 @@ struct ResentLines {
         }
         guard count > 0, rows.isPart(row), time < last || isWhole else { return false }
         return line.withUnsafeBytes { line in
-            [part.prefix(count), part.suffix(count)].contains { Bytes.find(Array($0), in: line) != nil }
+            [part.prefix(count), part.suffix(count)].contains {
+                Bytes.find(Array($0), in: line) != nil
+            }
         }
     }
 
@@ -160,7 +164,9 @@ struct ResentLines {
         var count = 0
         for row in pushed {
             let line = rows.text(row)
-            guard let text = rest, rows.time(row) <= last, text.starts(with: line), !rows.isLaterPart(row, than: stored) else { break }
+            guard let text = rest, rows.time(row) <= last, text.starts(with: line),
+                !rows.isLaterPart(row, than: stored)
+            else { break }
             let after = text.dropFirst(line.count)
             if after.isEmpty {
                 rest = nil

@@ -31,7 +31,9 @@ struct WriterRows {
 
     /// Whether a row is a later part than all that an unfinished stored line has.
     func isLaterPart(_ row: Int, than stored: Int) -> Bool {
-        let ordinals = [row, stored].compactMap { columns.withMetadata(of: $0..<$0 + 1, LineParts.lastOrdinal) }
+        let ordinals = [row, stored].compactMap {
+            columns.withMetadata(of: $0..<$0 + 1, LineParts.lastOrdinal)
+        }
         return ordinals.count == 2 && ordinals[0] > ordinals[1]
     }
 
@@ -40,7 +42,9 @@ struct WriterRows {
         text(row).prefix(while: Self.isOfToken).count
     }
 
-    static func isOfToken(_ byte: UInt8) -> Bool { Bytes.isNameByte(byte) || byte.isOne(of: "_-.+/=@%~") }
+    static func isOfToken(_ byte: UInt8) -> Bool {
+        Bytes.isNameByte(byte) || byte.isOne(of: "_-.+/=@%~")
+    }
 
     /// Whether a row is the next part of a stored line.
     func isContinued(_ stored: Int, by row: Int) -> Bool {

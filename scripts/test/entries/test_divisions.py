@@ -14,6 +14,7 @@ import pytest
 from client import LOKI, PLAIN, SECOND
 from entries import clock, own_logs
 from entries.doors import Doors
+from entries.layouts import parts_of
 from entries.protocols import PROTOCOLS, Record
 from harness import ProcessTest
 from parameters import seed
@@ -235,7 +236,11 @@ class DivisionTest(ProcessTest):
         node = self.serve()
         request = {"method": "POST", "path": "/pay", "items": [1] * 200_000, "status": 500}
         node.push(self.entries([json.dumps(request)])).checked("the push")
-        self.assertEqual(outcomes(node, "shop"), {"failed": 1})
+        [(at, labels, _)] = self.entries([""], service="parts")
+        *parts, last = parts_of(json.dumps(request))
+        entries = [(at, labels, part, {"logtag": "P"}) for part in parts]
+        node.push([*entries, (at, labels, last, {"logtag": "F"})]).checked("the push")
+        self.assertEqual([outcomes(node, name) for name in ("shop", "parts")], [{"failed": 1}] * 2)
 
     def test_no_query_sees_a_tag_and_no_sender_sets_one(self):
         node = self.serve()

@@ -28,7 +28,8 @@ def day(web):
         at -= at % (900 * SECOND) * generator.randrange(2)
         level = generator.choice(["INFO", "INFO", "WARN", "ERROR"])
         lines.append((at, f"{level} {'common' if index % 10 else 'rare'} order n={index}"))
-    push(server, lines + lines[:100])
+    push(server, lines)
+    push(server, lines[:100])
     return server, end
 
 

@@ -14,6 +14,7 @@ struct LineJoining: Sendable {
 
     /// Applies if lines may have any size.
     private static let entryBytesMax = 1 << 20
+    private static let uncutBytesMax = 16 << 20
     /// An entry that a push continues began at most this long before, and is among so many rows.
     private static let lookBack = 10 * Timestamp.nanosecondsPerSecond
     private static let rowsBefore = 256
@@ -70,8 +71,9 @@ struct LineJoining: Sendable {
         // A mask can be longer than its text, and must not get a joined entry cut or rejected.
         if limits.ingestRules.redacts { bytesMax /= 2 }
         var joiner = PushJoiner(bytesMax: bytesMax)
-        if lineBytesMax > 0 && limits.validator.limits.cutsLines {
-            joiner.lineBytesMax = lineBytesMax
+        // The repair then cuts it like any other line, which keeps its fields.
+        if limits.validator.limits.cutsLines {
+            joiner.lineBytesMax = max(lineBytesMax, uncutBytesMax)
         }
         joiner.addsMetadata = limits.validator.limits.allowStructuredMetadata
         joiner.levelFields = limits.validator.levelFields

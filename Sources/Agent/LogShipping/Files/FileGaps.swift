@@ -11,6 +11,8 @@ struct FileGaps {
         var wasCurrent: Bool
         /// An unknown text has its path now.
         var isReplaced: Bool
+        /// The file at its path begins with all that was read of it.
+        var isRewritten: Bool
     }
 
     private let reporter: GapReporter
@@ -23,9 +25,14 @@ struct FileGaps {
 
     var hasVanishedFiles: Bool { !vanished.isEmpty }
 
-    mutating func noteVanished(_ entry: Positions.Entry, wasCurrent: Bool, isReplaced: Bool) {
+    mutating func noteVanished(
+        _ entry: Positions.Entry, wasCurrent: Bool, isReplaced: Bool, isRewritten: Bool
+    ) {
         guard !entry.isGapReported, wasCurrent || entry.unstoredBytes > 0 else { return }
-        vanished.append(Vanished(entry: entry, wasCurrent: wasCurrent, isReplaced: isReplaced))
+        vanished.append(
+            Vanished(
+                entry: entry, wasCurrent: wasCurrent, isReplaced: isReplaced,
+                isRewritten: isRewritten))
     }
 
     /// Call it for the oldest rotated file that was never read. If the file that was current at the
@@ -60,6 +67,11 @@ struct FileGaps {
         for file in exchange(&vanished, with: []) where known.contains(file.entry) {
             let entry = file.entry
             let name = entry.name
+            if file.isRewritten {
+                // Nothing is missing, and a later start must not report it either.
+                reported.append(entry)
+                continue
+            }
             if file.isReplaced {
                 let error = "\(name) was truncated or replaced while logship was stopped"
                 report(
@@ -86,20 +98,37 @@ struct FileGaps {
         report(.truncated, file.name, error, unread)
     }
 
-    private func report(_ cause: Gap.Cause, _ name: String, _ error: String, _ bytes: Int64) {
+    /// Call it for a compressed file that is incomplete, and that nobody writes any more.
+    func noteEarlyEnd(of path: String) {
+        let error = "\(path) ends in the middle of its compressed data"
+        report(.corrupt, path, error, 0, remedy: "Check the file, and the free disk space")
+    }
+
+    /// Call it for a deleted file that a program writes, but that cannot be followed any more.
+    func noteUnreachableWriter(of name: String) {
+        let error = "a program writes to a deleted file of \(name) that logship has closed"
+        report(.rotated, name, error, 0, remedy: "Make the program reopen its log")
+    }
+
+    private func report(
+        _ cause: Gap.Cause, _ name: String, _ error: String, _ bytes: Int64,
+        remedy: String = FileGaps.remedy
+    ) {
         reporter.report(
             Gap(
-                cause: cause, subject: name, error: error, remedy: Self.remedy, size: bytes,
+                cause: cause, subject: name, error: error, remedy: remedy, size: bytes,
                 unit: .bytes, isExact: false))
     }
 
     /// Estimates the bytes that were written from `start` until a file's creation, at that file's
     /// rate. Nil if the file system does not tell that rate.
+    ///
+    /// The estimate is at most that file's size: a burst's rate says nothing about other times.
     private static func bytes(from start: Timestamp, before next: some ObservedFile) -> Int64? {
         guard let born = next.born, !next.isPacked, next.modified >= born else { return nil }
         // The times of files advance in ticks of up to this length.
         let duration = max(next.modified - born, 10_000_000)
         let share = Double(max(0, born.saturatingSubtract(start))) / Double(duration)
-        return Int64(min(share * Double(next.size), 1e15))
+        return share < 1 ? Int64(share * Double(next.size)) : next.size
     }
 }

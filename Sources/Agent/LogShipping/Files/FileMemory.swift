@@ -80,6 +80,13 @@ struct FileMemory {
         for index in known.indices where entries.contains(known[index]) { known[index].isGapReported = true }
     }
 
+    /// Records that an entry's file no longer exists, and returns the changed entry.
+    mutating func noteDeleted(_ entry: Positions.Entry) -> Positions.Entry {
+        guard let index = known.firstIndex(of: entry) else { return entry }
+        known[index].identity.inode = 0
+        return known[index]
+    }
+
     /// Records a file that is not shipped, such as one rotated before the first start, so that it is not taken for new later.
     mutating func skip(_ view: FileView, path: String, name: String, now: Timestamp) {
         let size = Int64(view.info.st_size)

@@ -57,7 +57,7 @@ package struct FileOptions: SourceType {
             Setting("rescan", .seconds, \.rescanSeconds, "Interval for discovering new files."),
             Setting(
                 "rotate_wait", .seconds, \.rotateWaitSeconds,
-                "Idle time after which a rotated or deleted file is closed. A rotated file is opened again when it grows."),
+                "Idle time after which a rotated or deleted file is only checked for growth."),
             Setting("partial_line_wait", .seconds, \.partialLineSeconds, "Timeout after which a last line without a newline is sent."),
             Setting(
                 "ignore_older", .seconds, \.ignoreOlderSeconds,

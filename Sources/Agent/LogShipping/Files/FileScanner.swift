@@ -165,7 +165,7 @@ final class FileScanner {
         }
         access.forgetFailure(of: path)
         if view.isPacked || Rotation.hasRotatedEnding(Rotation.name(path)) {
-            guard tracker.canDecide(view, rotatedFrom: path, &closed) else { return }
+            guard tracker.canDecide(view, at: path, rotatedFrom: path, &closed) else { return }
         }
         if followed.isOpen(view.node) { return }
         if closed == nil { closed = followed.memory.closed }

@@ -51,6 +51,7 @@ package final class FileSource: Source {
                 OwnThread.sleep(seconds: min(options.pollSeconds, 0.02))
             }
         }
+        tracker.reportWritersOfDeletedFiles()
         // What stages and files hold is read again: only whole lines are handed in.
         reader.flow.suspend(endedSlots: followed.files.filter { $0.sizeSeen <= $0.readOffset }.map(\.slot))
     }
@@ -74,6 +75,7 @@ package final class FileSource: Source {
         scanIfDue(isSweep: isSweep)
         if Double(time.saturatingSubtract(restingCheckedAt)) >= options.rescanSeconds * 1e9 {
             restingCheckedAt = time
+            tracker.wakeHeldFiles(scanner.targets)
             tracker.wakeRestingFiles(scanner.targets)
         }
         if followed.isIdle && !isSweep && changes.files.isEmpty { return false }
@@ -88,8 +90,8 @@ package final class FileSource: Source {
             if isSweep || !file.isWatched || changes.files.contains(file.slot) { file.isReady = true }
             if file.isReady, behind.isEmpty || !behind.contains(file.name), read(file) { hasRead = true }
             if file.isReady && !file.isClosed && file.rotatedAt != nil { behind.insert(file.name) }
-            if !file.isReady && (file.rotatedAt != nil || file.holdsText) { rest(file) }
-            if file.isReady || file.isClosed || !file.isWatched || file.rotatedAt != nil || file.holdsText { followed.isIdle = false }
+            if !file.isReady && file.needsTimer { rest(file) }
+            if file.isReady || file.isClosed || !file.isWatched || file.needsTimer { followed.isIdle = false }
         }
         return hasRead
     }
@@ -99,6 +101,7 @@ package final class FileSource: Source {
         scanner.targets.all = targets
         tracker.hasNewNames = true
         scannedAt = .min
+        tracker.releaseHeldFiles(outside: scanner.targets)
         tracker.resume(scanner.targets)
     }
 
@@ -109,6 +112,7 @@ package final class FileSource: Source {
         tracker.hasNewNames = false
         scannedAt = now
         for folder in discovery.folders { _ = followed.watch.watch(folder: folder) }
+        tracker.wakeHeldFiles(scanner.targets)
         scanner.scan()
         if discovery.isSettled { tracker.policy.isFirstScan = false }
         reader.flow.metrics.set("logship_open_files", [("source", reader.flow.name)], Double(followed.files.count))
@@ -132,10 +136,13 @@ package final class FileSource: Source {
     /// At the end of a file: ends a last line that has waited too long, and closes a file that was rotated long ago.
     private func rest(_ file: TailedFile) {
         let idle = Double(now - file.lastByteAt) / 1e9
+        // A compressed file is closed as soon as it is complete.
+        if file.isPacked && !file.isClosed && idle >= options.rotateWaitSeconds { tracker.closeIfAbandoned(file) }
+        if file.isClosed { return }
         let isOver =
             file.rotatedAt.map { Double(now - $0) / 1e9 >= options.rotateWaitSeconds && idle >= options.rotateWaitSeconds } ?? false
         let hasCarriageReturns = file.last.last == 0x0D && Double(now - file.lineBegunAt) / 1e9 >= options.partialLineSeconds
         if file.holdsText && (idle >= options.partialLineSeconds || isOver || hasCarriageReturns) { reader.cut(file) }
-        if isOver { tracker.rest(file) }
+        if isOver && !file.isPacked { tracker.rest(file) }
     }
 }

@@ -35,6 +35,22 @@ final class FileView: ObservedFile {
     var modified: Timestamp { info.modified }
     var changed: Timestamp { info.changed }
 
+    /// Its status now, whereas ``info`` is that of the time when it was opened.
+    var currentInfo: stat? {
+        var info = stat()
+        return fstat(descriptor, &info) == 0 ? info : nil
+    }
+
+    /// Whether it is compressed, and truncated or corrupt before its first byte of text.
+    var endsBeforeText: Bool {
+        guard let packing, head.isEmpty else { return false }
+        let unpacker = Unpacker(packing)
+        do {
+            _ = try Self.read(descriptor, 64 << 10, at: 0).withUnsafeBytes { try unpacker.take($0) { _ in true } }
+            return !unpacker.isBetweenMembers
+        } catch { return true }
+    }
+
     /// The descriptor, which the caller closes from now on.
     func take() -> Int32 {
         ownsDescriptor = false

@@ -7,12 +7,14 @@ final class FileWatch {
     private enum Watched {
         case folder
         case file(slot: Int)
+        case deleted(name: String)
     }
 
     private let descriptor: Int32
     private var watched: [Int32: Watched] = [:]
     private var numbers: [Int: Int32] = [:]
     private var mounts = Mounts()
+    private var writtenDeleted: [String] = []
     /// Since they were last asked for.
     private(set) var changed: Set<Int> = []
     private(set) var hasNewNames = false
@@ -46,6 +48,17 @@ final class FileWatch {
         numbers[slot] = number
         return true
     }
+
+    /// Notices the next write to a deleted file after its descriptor is closed. The watch keeps no disk space in use.
+    func watch(deleted file: Int32, name: String) {
+        let number = inotify_add_watch(descriptor, "/proc/self/fd/\(file)", UInt32(IN_MODIFY))
+        if number >= 0 { watched[number] = .deleted(name: name) }
+    }
+
+    /// Takes the names of the deleted files that have been written since the last call.
+    func takeWrittenDeleted() -> [String] { exchange(&writtenDeleted, with: []) }
+
+    func isLocal(_ node: FileNode) -> Bool { !mounts.isRemote(node.device) }
 
     func forget(slot: Int) {
         guard let number = numbers.removeValue(forKey: slot), case .file(slot)? = watched[number] else { return }
@@ -95,6 +108,11 @@ final class FileWatch {
         case .file(let slot):
             changed.insert(slot)
             if event.mask & UInt32(IN_ATTRIB | IN_MOVE_SELF | IN_DELETE_SELF) != 0 { hasNewNames = true }
+        case .deleted(let name):
+            guard event.mask & UInt32(IN_MODIFY | IN_IGNORED) != 0 else { return }
+            if event.mask & UInt32(IN_MODIFY) != 0 { writtenDeleted.append(name) }
+            watched[event.wd] = nil
+            inotify_rm_watch(descriptor, event.wd)
         case nil: break
         }
     }

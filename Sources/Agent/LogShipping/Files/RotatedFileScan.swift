@@ -78,7 +78,7 @@ struct RotatedFileScan {
             followed.memory.skip(view, path: path, name: name, now: now)
             return true
         }
-        guard tracker.canDecide(view, rotatedFrom: name, &closed) else { return false }
+        guard tracker.canDecide(view, at: path, rotatedFrom: name, &closed) else { return false }
         if followed.isOpen(view.node) { return true }
         let known = closed ?? followed.memory.closed
         closed = known

@@ -15,6 +15,7 @@ final class RotationTracker {
     private var unresumed: Set<String>
     private var gaps: FileGaps
     private(set) var resting = RestingFiles()
+    private var held: HeldFiles
 
     /// - Throws: if the file of `positions_from` is needed and cannot be read.
     init(_ options: FileOptions, followed: FollowedFiles, access: FileAccess) throws {
@@ -25,6 +26,7 @@ final class RotationTracker {
         lineage = FileLineage(files: access)
         unresumed = Set(followed.memory.known.map(\.name))
         gaps = FileGaps(followed.reader.flow.gaps)
+        held = HeldFiles(watch: followed.watch)
         self.followed = followed
         self.access = access
     }
@@ -40,14 +42,43 @@ final class RotationTracker {
     /// Returns false while rotation may still be at work on a file. Otherwise the entries of its predecessors are up to date afterwards.
     ///
     /// - Parameter closed: reset if those have changed.
-    func canDecide(_ view: FileView, rotatedFrom name: String, _ closed: inout KnownFiles?) -> Bool {
-        guard let related = policy.predecessors(of: view, rotatedFrom: name, open: followed.files, now: now) else { return false }
+    func canDecide(_ view: FileView, at path: String, rotatedFrom name: String, _ closed: inout KnownFiles?) -> Bool {
+        guard let related = policy.predecessors(of: view, rotatedFrom: name, open: followed.files, now: now) else {
+            reportIfUnreadable(view, at: path, name: name)
+            return false
+        }
         // Only now, so that a truncation cannot fall between this and the comparison above.
         for file in related where file.wasTruncated {
             continueAfterTruncation(file)
             closed = nil
         }
         return true
+    }
+
+    /// Reports a compressed file that will never yield any text, once.
+    private func reportIfUnreadable(_ view: FileView, at path: String, name: String) {
+        let age = now.saturatingSubtract(view.changed)
+        guard view.endsBeforeText, age >= Timestamp.nanosecondsPerSecond,
+            view.modified / Timestamp.nanosecondsPerSecond >= followed.memory.horizon - 1,
+            !followed.memory.known.contains(where: { $0.identity.isSame(as: view) && $0.packedBytes == view.size }),
+            writers(of: view.descriptor, view.node).haveAbandoned(path, unchangedFor: age)
+        else { return }
+        gaps.noteEarlyEnd(of: path)
+        followed.memory.skip(view, path: path, name: name, now: now)
+    }
+
+    /// Call it for an idle compressed file that is read to its last byte, but is incomplete.
+    func closeIfAbandoned(_ file: TailedFile) {
+        let writers = writers(of: file.descriptor, file.identity.node)
+        guard let info = file.info(), Int64(info.st_size) <= file.readOffset,
+            writers.haveAbandoned(file.path, unchangedFor: now.saturatingSubtract(info.changed))
+        else { return }
+        gaps.noteEarlyEnd(of: file.path)
+        followed.close(file)
+    }
+
+    private func writers(of descriptor: Int32, _ node: FileNode) -> FileWriters {
+        FileWriters(of: descriptor, isLocal: followed.watch.isLocal(node))
     }
 
     /// Continues where the entries end, under their name; without any, from the beginning.
@@ -101,7 +132,9 @@ final class RotationTracker {
         unresumed.subtract(labels.keys)
         var closed = followed.memory.closed
         var nodes: [String: [FileNode: String]] = [:]
-        for entry in followed.memory.known where !closed.isUsed(entry) && !entry.wasSkipped {
+        // Following a file removes its entries.
+        let entries = followed.memory.known
+        for entry in entries where !closed.isUsed(entry) && !entry.wasSkipped {
             guard let labels = labels[entry.name] else { continue }
             let inPlace = access.file(at: entry.path).flatMap {
                 entry.identity.isSame(as: $0) && $0.holds(entry.identity, entry.tail) ? (entry.path, $0) : nil
@@ -109,8 +142,7 @@ final class RotationTracker {
             // The scan continues with it.
             if inPlace != nil && entry.path == entry.name { continue }
             guard let (path, view) = inPlace ?? access.moved(entry, &nodes) ?? lineage.copy(of: entry) else {
-                let wasCurrent = wasCurrent(entry)
-                gaps.noteVanished(entry, wasCurrent: wasCurrent, isReplaced: wasCurrent && hasUnknownFile(at: entry.path))
+                noteVanished(entry, wasCurrent: Self.wasCurrent(entry, among: entries))
                 continue
             }
             if followed.files.contains(where: { $0.identity.node == view.node }) { continue }
@@ -122,14 +154,38 @@ final class RotationTracker {
                 follow(view, at: path, name: entry.name, labels: labels, after: found.past).rotatedAt = now
             } else if !found.past.isEmpty && !view.isPacked {
                 resting.add(RestingFiles.File(node: view.node, path: path, name: entry.name, size: view.size))
+                hold(view, at: found.past.max { $0.offset < $1.offset } ?? entry)
             }
         }
     }
 
     /// Whether it is of the file that was being written under its name when the agent stopped.
-    private func wasCurrent(_ entry: Positions.Entry) -> Bool {
+    private static func wasCurrent(_ entry: Positions.Entry, among entries: [Positions.Entry]) -> Bool {
         guard entry.path == entry.name, entry.offset > 0, entry.identity.inode != 0 else { return false }
-        return !followed.memory.known.contains { $0.path == entry.name && $0.seenAt >= entry.seenAt && $0 != entry }
+        return !entries.contains { $0.path == entry.name && $0 != entry && isSuccessor($0, of: entry) }
+    }
+
+    /// A rotated file is closed, and may be written, after its successor was last read. So the creation times decide first.
+    private static func isSuccessor(_ other: Positions.Entry, of entry: Positions.Entry) -> Bool {
+        if let born = entry.identity.born, let otherBorn = other.identity.born, born != otherBorn { return otherBorn > born }
+        guard let read = entry.marks.marks.last?.time else { return other.seenAt >= entry.seenAt }
+        guard let otherRead = other.marks.marks.last?.time else { return other.seenAt >= read / Timestamp.nanosecondsPerSecond }
+        return otherRead >= read
+    }
+
+    private func noteVanished(_ entry: Positions.Entry, wasCurrent: Bool) {
+        let isReplaced = wasCurrent && hasUnknownFile(at: entry.path)
+        let isRewritten = isReplaced && wasRewritten(entry)
+        // Lines that the new file repeats then get the same places, and are deduplicated.
+        let entry = isRewritten ? followed.memory.noteDeleted(entry) : entry
+        gaps.noteVanished(entry, wasCurrent: wasCurrent, isReplaced: isReplaced, isRewritten: isRewritten)
+    }
+
+    /// Whether the file at an entry's path begins with all that was read. One equal line may be a header, and proves nothing.
+    private func wasRewritten(_ entry: Positions.Entry) -> Bool {
+        guard let tail = entry.tail, tail.end > entry.identity.firstLine?.end ?? 0, let view = access.file(at: entry.path)
+        else { return false }
+        return view.holds(entry.identity, tail) && view.size - entry.offset >= entry.unstoredBytes
     }
 
     private func hasUnknownFile(at path: String) -> Bool {
@@ -153,12 +209,66 @@ final class RotationTracker {
         followed.memory.noteGapReported(gaps.settle(known: followed.memory.known))
     }
 
-    /// Closes a rotated file that is idle, and keeps checking it while it exists.
+    /// Closes a rotated or deleted file that is idle, and keeps checking it while it can be written.
     func rest(_ file: TailedFile) {
-        if !file.isClosed, !file.isPacked, let info = file.info(), info.st_nlink > 0 {
-            resting.add(RestingFiles.File(node: FileNode(info), path: file.currentPath, name: file.name, size: file.readOffset))
-        }
+        guard !file.isClosed, let info = file.info() else { return followed.close(file) }
+        let path = file.currentPath
+        if info.st_nlink > 0 { resting.add(RestingFiles.File(node: FileNode(info), path: path, name: file.name, size: file.readOffset)) }
         followed.close(file)
+        var end = file.entry(seenAt: now / Timestamp.nanosecondsPerSecond)
+        (end.path, end.offset) = (path, file.readOffset)
+        if let view = access.duplicate(file.descriptor, path: path) { hold(view, at: end) }
+    }
+
+    /// On a network file system, a descriptor would keep a deleted file under another name.
+    private func hold(_ view: FileView, at end: Positions.Entry) {
+        if followed.watch.isLocal(view.node) { held.add(HeldFiles.File(view: view, entry: end)) }
+    }
+
+    /// Follows the held files that have grown. Call it before a scan, which may find a copy with the same new lines.
+    func wakeHeldFiles(_ targets: FileTargets) {
+        for name in followed.watch.takeWrittenDeleted() { gaps.noteUnreachableWriter(of: name) }
+        if held.files.isEmpty { return }
+        let open = Set(followed.files.filter { !$0.isClosed }.map(\.identity.node))
+        held.remove { open.contains($0.view.node) }
+        for file in held.takeChanged(now: now) {
+            let end = file.entry
+            guard let labels = targets.labels(of: end.name) else { continue }
+            guard let view = access.duplicate(file.view.descriptor, path: end.path) else {
+                held.add(file)
+                continue
+            }
+            if view.holds(end.identity, end.tail) {
+                follow(view, at: end.path, name: end.name, labels: labels, after: entries(continuing: end)).rotatedAt = now
+            } else if view.info.st_nlink == 0 {
+                // It was truncated. If it still has a name, a scan finds out whether it is a copy.
+                follow(view, at: end.path, name: end.name, labels: labels, after: []).rotatedAt = now
+            }
+            followed.readLast(end.name)
+        }
+    }
+
+    /// The entries of a held file, or its own position if a copy of it has taken them over.
+    private func entries(continuing end: Positions.Entry) -> [Positions.Entry] {
+        let entries = followed.memory.closedEntries.filter { entry in
+            var identity = entry.identity
+            if identity.inode == 0 { identity.inode = end.identity.inode }
+            return identity == end.identity && entry.name == end.name && entry.tail == end.tail
+        }
+        return entries.isEmpty ? [end] : entries
+    }
+
+    /// Releases the held files of targets that are gone, so that their volumes can be unmounted.
+    func releaseHeldFiles(outside targets: FileTargets) { held.remove { targets.labels(of: $0.entry.name) == nil } }
+
+    /// Call it when the source stops: no later start can open a deleted file.
+    func reportWritersOfDeletedFiles() {
+        var files = held.files.map { ($0.entry.name, $0.view.descriptor, $0.view.currentInfo) }
+        for file in followed.files where !file.isClosed { files.append((file.name, file.descriptor, file.info())) }
+        for (name, descriptor, info) in files {
+            guard let info, info.isWrittenAfterDeletion, writers(of: descriptor, FileNode(info)) == .present else { continue }
+            gaps.noteUnreachableWriter(of: name)
+        }
     }
 
     /// Opens the resting files that have grown.

@@ -114,6 +114,9 @@ final class TailedFile: FollowedFile {
     /// Whether lines or parts of lines wait for their end.
     var holdsText: Bool { text.pendingBytes > 0 || parser.heldStart != nil }
 
+    /// Whether the passing of time alone may end a line of it, or close it.
+    var needsTimer: Bool { rotatedAt != nil || holdsText || isPacked }
+
     func info() -> stat? {
         var info = stat()
         return fstat(descriptor, &info) == 0 ? info : nil

@@ -10,6 +10,7 @@ public final class AgentReporter: Sendable {
     private struct State {
         var lastReport: AgentReport?
         var threads = 0
+        var gapFile: GapFile?
     }
 
     private static let second = Timestamp.nanosecondsPerSecond
@@ -40,6 +41,11 @@ public final class AgentReporter: Sendable {
     }
 
     public func start() {
+        guard delivery.targets.contains(where: { $0.options.reportURL != nil }) else { return }
+        // Before the first report, which would resolve the alerts of the saved gaps.
+        let gapFile = GapFile(
+            stateFolder: config.stateFolder, world: delivery.world, reporters: gapReporters)
+        state.withLock { $0.gapFile = gapFile }
         for target in delivery.targets {
             guard let url = target.options.reportURL else { continue }
             state.withLock { $0.threads += 1 }
@@ -52,6 +58,7 @@ public final class AgentReporter: Sendable {
 
     /// Reports an intended stop, after which the server expects no more reports.
     public func stop() {
+        state.withLock { $0.gapFile }?.save()
         end(with: report(.stopped))
         waitForThreads()
     }
@@ -97,18 +104,15 @@ public final class AgentReporter: Sendable {
         let http = HTTPClient(connectionsMax: 1, tls: target.options.tls)
         let clock = delivery.world.clock
         let interval = identity.intervalSeconds * Self.second
-        // One thread keeps the file.
-        var unreported: UnreportedGaps?
-        if target === delivery.targets.first(where: { $0.options.reportURL != nil }) {
-            unreported = UnreportedGaps(
-                stateFolder: config.stateFolder, world: delivery.world, reporters: gapReporters)
-        }
+        let isFirst = target === delivery.targets.first { $0.options.reportURL != nil }
         var accepted: AgentReport?
         var isAccepting = false
         var isUnsupported = false
         var due = Int64.min
         var last = state.withLock { $0.lastReport }
         while last == nil {
+            if isFirst { state.withLock { $0.gapFile }?.save() }
+            let reportedAt = clock.monotonic()
             let current = report(.running)
             if clock.monotonic() >= due || isAccepting && current != accepted {
                 let status = target.put(current, to: url, with: http)
@@ -117,9 +121,10 @@ public final class AgentReporter: Sendable {
                 let isUnavailable = [nil, 502, 503, 504].contains(status)
                 if isUnavailable {
                     for reporter in gapReporters { reporter.health.prolongGaps() }
-                    unreported?.save()
-                } else {
-                    unreported?.remove()
+                } else if isFirst {
+                    for reporter in gapReporters {
+                        reporter.health.noteGapsSeen(before: reportedAt)
+                    }
                 }
                 isUnsupported = accepted == nil && !isUnavailable && ![401, 429].contains(status)
                 let pause = isUnavailable ? Self.retryPause : interval
@@ -128,9 +133,7 @@ public final class AgentReporter: Sendable {
             last = state.wait(nanoseconds: Self.second) { $0.lastReport }
         }
         guard let last, !isUnsupported else { return }
-        // Before the request, which may outlast the process.
-        if !isAccepting { unreported?.save() }
-        if target.put(last, to: url, with: http) == nil { unreported?.save() }
+        _ = target.put(last, to: url, with: http)
     }
 }
 

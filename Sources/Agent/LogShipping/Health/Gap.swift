@@ -31,7 +31,9 @@ struct Gap {
     var text: String {
         if !isExact && size == 0 { return "\(error) (unknown size)" }
         let name = size == 1 ? unit.rawValue.dropLast() : unit.rawValue[...]
-        return "\(error) (\(isExact ? "" : "about ")\(size) \(name))"
+        if isExact { return "\(error) (\(size) \(name))" }
+        // Deleted files leave no trace of their number.
+        return "\(error) (about \(size) \(name)\(cause == .rotated ? " or more" : ""))"
     }
 }
 

@@ -25,10 +25,25 @@ package final class SourceHealth: Sendable {
         var cleanSince: Int64?
     }
 
+    /// A gap, and the end of its report in seconds since 1970. That is nil until a server has
+    /// seen the gap.
+    struct DatedGap {
+        var gap: Gap
+        var until: Int64?
+    }
+
+    private struct Saving {
+        var isRestored = false
+        var save: (@Sendable () -> Void)?
+        var due = Int64.min
+    }
+
     private struct Loss {
         var gap: Gap
         var since: Int64
         var until: Int64
+        /// See ``DatedGap/until``.
+        var savedUntil: Int64?
 
         var failure: AgentReport.Failure {
             AgentReport.Failure(
@@ -52,6 +67,7 @@ package final class SourceHealth: Sendable {
     private let clock: WallClock
     /// By cause and subject.
     private let losses = Mutex<[String: Loss]>([:])
+    private let saving = Mutex(Saving())
     private let checks = Mutex<[Check: Results]>([:])
     private let notes = Mutex<[String]>([])
 
@@ -92,24 +108,66 @@ package final class SourceHealth: Sendable {
     /// of its subject and cause.
     func record(_ gap: Gap) {
         let now = clock.monotonic()
-        let key = gap.key
-        losses.withLock { losses in
-            guard losses[key] != nil || losses.count < Self.subjectsMax else { return }
-            var sum = gap
-            if let earlier = losses[key]?.gap {
-                sum.size = sum.size.saturatingAdd(earlier.size)
-                sum.isExact = sum.isExact && earlier.isExact
+        let isNews = add(Loss(gap: gap, since: now, until: now + Self.lossTime))
+        // A gap that keeps growing must not cost a disk write each time.
+        let save = saving.withLock { saving -> (@Sendable () -> Void)? in
+            guard isNews || now >= saving.due else { return nil }
+            saving.due = now + Timestamp.nanosecondsPerSecond
+            return saving.save
+        }
+        save?()
+    }
+
+    /// Returns whether it is the first loss of its subject and cause.
+    private func add(_ loss: Loss) -> Bool {
+        let key = loss.gap.key
+        return losses.withLock { losses in
+            guard let earlier = losses[key] else {
+                guard losses.count < Self.subjectsMax else { return false }
+                losses[key] = loss
+                return true
             }
-            losses[key] = Loss(gap: sum, since: now, until: now + Self.lossTime)
+            var sum = loss.until >= earlier.until ? loss : earlier
+            sum.gap.size = loss.gap.size.saturatingAdd(earlier.gap.size)
+            sum.gap.isExact = loss.gap.isExact && earlier.gap.isExact
+            losses[key] = sum
+            return false
         }
     }
 
-    /// Records a gap from before a restart or reload, unless it has outlived that.
-    func restore(_ gap: Gap) {
-        if losses.withLock({ $0[gap.key]?.gap.text }) != gap.text { record(gap) }
+    /// Sets the function that saves the gaps. The thread that records a gap calls it.
+    func onGap(_ save: @escaping @Sendable () -> Void) { saving.withLock { $0.save = save } }
+
+    /// Adds the gaps from before a restart or reload. Only the first call counts, because a source
+    /// outlives a failed reload.
+    func restore(_ gaps: [DatedGap]) {
+        if saving.withLock({ exchange(&$0.isRestored, with: true) }) { return }
+        let now = clock.monotonic()
+        for saved in gaps {
+            let end = saved.until?.saturatingMultiply(by: .nanosecondsPerSecond) ?? .max
+            let left = min(end.saturatingSubtract(clock.now()), Self.lossTime)
+            guard left > 0 else { continue }
+            _ = add(Loss(gap: saved.gap, since: now, until: now + left, savedUntil: saved.until))
+        }
     }
 
-    var gaps: [Gap] { losses.withLock { $0.values.map(\.gap) }.sorted { $0.key < $1.key } }
+    var gaps: [DatedGap] {
+        let gaps = losses.withLock { losses in
+            losses.values.map { DatedGap(gap: $0.gap, until: $0.savedUntil) }
+        }
+        return gaps.sorted { $0.gap.key < $1.gap.key }
+    }
+
+    /// Records that a server has responded to a report that was made at a monotonic time.
+    func noteGapsSeen(before time: Int64) {
+        let offset = clock.now().saturatingSubtract(clock.monotonic())
+        losses.withLock { losses in
+            for (key, loss) in losses where loss.savedUntil == nil && loss.since <= time {
+                let end = loss.until.saturatingAdd(offset)
+                losses[key]?.savedUntil = end / Timestamp.nanosecondsPerSecond
+            }
+        }
+    }
 
     /// Keeps the gaps for a server that is unavailable, and has not seen them.
     func prolongGaps() {

@@ -79,6 +79,9 @@ public final class DeliveryQueue<Message: QueuedMessage>: Sendable {
     /// The disk space that the files take.
     public var fileBytes: Int { state.withLock { $0.backlog.fileBytes } }
 
+    /// The messages that are in no file, in no order.
+    public var messagesInMemory: [Message] { state.withLock { $0.backlog.entries.values.flatMap { $0.messages ?? [] } } }
+
     /// Removes the messages in memory, oldest first, without calling their completions.
     public func takeUnsent() -> [Message] {
         state.change { state in

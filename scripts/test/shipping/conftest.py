@@ -5,6 +5,7 @@ CORE_MODULES = {
     "test_entries",
     "test_failing_sources",
     "test_files",
+    "test_intake",
     "test_origins",
     "test_outages",
     "test_reload",

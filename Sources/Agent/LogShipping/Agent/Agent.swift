@@ -29,6 +29,7 @@ public final class Agent: Sendable {
     private let resources: SharedResources
     private let control = Control()
     private let sources: [OpenSource]
+    private let unbuffered: UnbufferedLines
 
     /// Locks the state directory and opens all sources and targets. Nothing is read before ``start()``.
     ///
@@ -43,6 +44,9 @@ public final class Agent: Sendable {
             if show == nil { try resources.lock(directory: config.stateFolder, "state_dir", on: world.disk) }
             let delivery = try Delivery(config.targets, world: world, metrics: metrics, resources: resources)
             self.delivery = delivery
+            unbuffered = try resources.claim("the unbuffered lines of \(Nearby.realpath(config.stateFolder))") {
+                UnbufferedLines(stateFolder: config.stateFolder, world: world)
+            }
             sources = try config.sources.map { [control] source in
                 if show != nil && !source.kind.isReadOnly {
                     throw ConfigError(
@@ -70,6 +74,7 @@ public final class Agent: Sendable {
 
     public func start() {
         reportUnusedBuffers()
+        watchUnbufferedLines()
         delivery.start()
         control.threads.change { $0 = (sources.count, sources.count) }
         for open in sources {
@@ -79,6 +84,23 @@ public final class Agent: Sendable {
                 _ = open.ledger.settle(unless: { control.isDelivered.load(ordering: .acquiring) })
                 open.source.finish()
                 control.threads.change { $0.running -= 1 }
+            }
+        }
+    }
+
+    /// Reports the lines that the last process has lost, and notes those that this one would lose.
+    private func watchUnbufferedLines() {
+        guard show == nil else { return }
+        for (name, gap) in unbuffered.takeGaps() {
+            let isConfigured = config.sources.contains { $0.name == name }
+            (isConfigured ? delivery.gaps(of: name) : delivery.bufferGaps.first)?.report(gap)
+        }
+        guard unbuffered.hasNotes || config.sources.contains(where: { !$0.kind.comesAgain }) else { return }
+        OwnThread.start { [control, delivery, unbuffered] in
+            func isOver() -> Bool { control.isDelivered.load(ordering: .acquiring) }
+            while !isOver() {
+                unbuffered.update(from: delivery, unless: isOver)
+                OwnThread.sleep(seconds: 0.25)
             }
         }
     }
@@ -114,6 +136,7 @@ public final class Agent: Sendable {
     public func stop(leavesBuffers: Bool = false) -> Int {
         halt(within: config.shutdownSeconds, leavesBuffers: leavesBuffers)
         _ = control.threads.wait(nanoseconds: 5 * Timestamp.nanosecondsPerSecond) { $0.running == 0 ? true : nil }
+        if show == nil { unbuffered.finish(delivery) }
         resources.release()
         return delivery.unsentCount
     }

@@ -67,6 +67,7 @@ public struct SourceOptions: Sendable {
             stage.joinsLines = !configured.contains(MultilineStage.self)
             stage.times.keepsChangedTimes = configured.contains(TimestampStage.self)
             source.stages.append(stage)
+            if let redaction = RepeatedRedaction(of: configured) { source.stages.append(redaction) }
         },
     ]
 
@@ -80,7 +81,7 @@ public struct SourceOptions: Sendable {
 
     /// Reads lines as that format instead. `raw` also disables detection.
     public mutating func setFormat(_ format: LineFormat) {
-        if format == .raw { stages.removeAll { $0 is DetectStage } }
+        if format == .raw { stages.removeAll { $0 is DetectStage || $0 is RepeatedRedaction } }
         backfillFormat = format
     }
 
@@ -108,7 +109,7 @@ public struct SourceOptions: Sendable {
 
     /// One line for people.
     public var summary: String {
-        let count = stages.count { !($0 is DetectStage) }
+        let count = stages.count { !($0 is DetectStage || $0 is RepeatedRedaction) }
         return "\(kind.summary)\(count < stages.count ? " with detection" : ""); labels \(Labels(labels).description); \(count) stages"
     }
 }

@@ -1,5 +1,6 @@
 import Delivery
 import LogModel
+import Synchronization
 
 /// Moves a target's batches from memory to its disk buffer while the target is behind.
 ///
@@ -8,8 +9,8 @@ import LogModel
 struct BufferWriter: Sendable {
     /// The longest time for which a batch is only in memory, if no push fails.
     static let patience = 2 * Timestamp.nanosecondsPerSecond
-    /// The buffer leaves at least so much of its file system free.
-    static let reserveBytes = 64 << 20
+    /// The least space that the buffer leaves for state files. It also leaves as much as it takes.
+    static let reserveBytes = 256 << 10
 
     let options: TargetOptions
     let queue: TargetQueue
@@ -25,6 +26,7 @@ struct BufferWriter: Sendable {
                 try queue.batches.spill(number)
             }
             queue.gaps.health.record(.state, of: directory, problem)
+            queue.isRefusing.store(problem != nil, ordering: .relaxed)
             guard let problem else {
                 // A full buffer takes a batch for each one that is sent.
                 if queue.batches.fileBytes < 2 * max(bytes, 4096) { hasLogged = false }

@@ -68,6 +68,9 @@ public final class Delivery: Sendable {
     /// The disk space that undelivered batches take.
     public var bufferedBytes: Int { targets.reduce(0) { $0 + $1.bufferedBytes } }
 
+    /// By source, the lines that an exit would lose for some target.
+    var unbufferedLines: [String: Int] { targets.reduce([:]) { $0.merging($1.unbufferedLines, uniquingKeysWith: max) } }
+
     /// Whether every target answered last time.
     public var isUp: Bool { targets.allSatisfy(\.isUp) }
 

@@ -44,6 +44,13 @@ final class Target: Sendable {
     /// Whether batches are on disk, or are about to be.
     var needsBuffer: Bool { queue.fileBytes > 0 || !isUp && queue.bytes > 0 }
 
+    /// By source, the lines that no source reads again, and that neither the target nor the buffer has taken.
+    var unbufferedLines: [String: Int] {
+        let isStuck = buffer.directory == nil ? !isUp : buffer.isRefusing.load(ordering: .relaxed)
+        let batches = unsent + (isStuck ? queue.messagesInMemory : [])
+        return Dictionary(batches.filter { !$0.comesAgain }.map { ($0.source, $0.entries) }, uniquingKeysWith: +)
+    }
+
     /// Takes a batch; waits while the target holds as much as it may. `stored` is called once it is safe: on the server, or on our disk.
     ///
     /// - Returns: false when the target stops before there was room; the batch is ``unsent`` then.
@@ -162,6 +169,7 @@ final class Target: Sendable {
         tell(isUp: true)
         // A buffer without room does no harm while batches are delivered.
         if let directory = buffer.directory { buffer.gaps.health.record(.state, of: directory, nil) }
+        buffer.isRefusing.store(false, ordering: .relaxed)
         return .done
     }
 

@@ -192,6 +192,7 @@ struct DetectStage: Stage {
         if entry.record.metadata.index(of: "trace_id") == nil, let identifier = record.metadata.valueBytes(of: "trace_id") {
             entry.record.metadata.append("trace_id", identifier)
         }
+        if record.metadata.index(of: "truncated") != nil { entry.record.metadata.set("truncated", "true") }
         entry.lines += 1
         entry.idleSince = nil
         joinedCount += 1

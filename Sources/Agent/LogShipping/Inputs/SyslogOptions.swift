@@ -36,7 +36,7 @@ package struct SyslogOptions: SourceType {
                 if options.tcp == nil { throw section.error("tls", "needs tcp: UDP is never encrypted") }
                 options.tls = try SyslogTLS.read(tls)
             },
-            Setting("message_bytes_max", .size, \.messageBytesMax, "Maximum message size; longer messages are truncated."),
+            Setting("message_bytes_max", .size, \.messageBytesMax, "Maximum message size; longer messages are truncated and marked."),
             Setting("idle_timeout", .seconds, \.idleSeconds, "Timeout for idle TCP connections."),
             Setting("connections_max", .count, \.connectionsMax, "Maximum number of TCP connections; further ones are closed."),
             Setting("use_message_time", .flag, \.usesMessageTime, "Uses the message's timestamp instead of the time of receipt."),

@@ -95,7 +95,7 @@ final class SyslogSource: Source {
                 }
             }
             if count <= 0 { return }
-            let message = Array(buffer[..<min(count, options.messageBytesMax)])
+            let message = Array(buffer[..<count])
             message.withUnsafeBytes { give($0, slot: 0, Sockets.host(address)) }
         }
     }
@@ -119,10 +119,11 @@ final class SyslogSource: Source {
             return
         }
         recordAccept(failure: nil)
+        // One more byte shows that a message is too long.
+        let framer = SyslogFramer(messageBytesMax: min(options.messageBytesMax, 1 << 30) + 1)
         tcp.connections.append(
             SyslogListener.Connection(
-                descriptor: descriptor, sender: Sockets.host(address),
-                framer: SyslogFramer(messageBytesMax: options.messageBytesMax), touchedAt: world.clock.now(), tls: session))
+                descriptor: descriptor, sender: Sockets.host(address), framer: framer, touchedAt: world.clock.now(), tls: session))
     }
 
     private func recordAccept(failure: String?) {
@@ -185,7 +186,10 @@ final class SyslogSource: Source {
         record.slot = slot
         record.start = count
         record.end = count
-        let outcome = messages.parse(message, from: sender, into: &record)
+        var end = min(message.count, options.messageBytesMax)
+        while end < message.count && end > max(1, options.messageBytesMax - 3) && UTF8.isContinuation(message[end]) { end -= 1 }
+        let outcome = messages.parse(UnsafeRawBufferPointer(rebasing: message[..<end]), from: sender, into: &record)
+        if end < message.count { flow.markTruncated(&record) }
         flow.take(outcome, &record, as: .syslog)
     }
 }

@@ -46,7 +46,7 @@ extension Metrics {
         "logship_syslog_tls_failures_total": "Syslog connections that were closed after a TLS error.",
         "logship_target_up": "0 while the target is unavailable, and otherwise 1.",
         "logship_timestamp_failures_total": "Lines whose timestamp is missing or invalid in a timestamp stage, or detected in the future.",
-        "logship_truncated_entries_total": "Entries truncated at line_bytes_max.",
+        "logship_truncated_entries_total": "Entries truncated at line_bytes_max or message_bytes_max.",
         "logship_unparsed_entries_total": "Records sent unparsed; the metadata parse_error has the reason.",
         "logship_waiting_targets": "Containers whose pod the Kubernetes API has not described yet.",
     ]

@@ -30,6 +30,20 @@ struct Pipeline: Sendable {
         stages.contains { $0 is Wanted || ($0 as? MatchStage)?.stages.contains(type) == true }
     }
 
+    /// Its `redact` stages for a second pass, each within its `match`.
+    var repeatedRedactions: Pipeline {
+        Pipeline(
+            stages.compactMap { stage -> (any Stage)? in
+                if var redact = stage as? RedactStage {
+                    redact.isRepeated = true
+                    return redact
+                }
+                guard var match = stage as? MatchStage else { return nil }
+                match.stages = match.stages.repeatedRedactions
+                return match.stages.isEmpty ? nil : match
+            })
+    }
+
     var isEmpty: Bool { stages.isEmpty }
 
     /// Whether labels can decide if a line is dropped, masked or sent for another tenant.

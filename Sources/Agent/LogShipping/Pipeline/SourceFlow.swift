@@ -1,6 +1,7 @@
 import LineReading
 import LogModel
 import LogParsing
+import LokiAPI
 
 /// What every source does with a record: stages, limits, counts, batches. Used by the source's thread alone.
 package struct SourceFlow {
@@ -104,8 +105,8 @@ package struct SourceFlow {
     package var hasConditionalStages: Bool { pipeline.isConditional }
 
     /// The longest line that is read whole. Stages must see more than is sent: a mask does not match a line that was cut.
-    /// Truncation needs the end of a stack trace too.
-    var readBytesMax: Int { max(lineBytesMax, hasStages ? 16 << 20 : 1 << 20) }
+    /// Truncation needs the last fields, and the end of a stack trace, too.
+    var readBytesMax: Int { max(lineBytesMax, 16 << 20) }
 
     /// Begins with a file or an object, or goes on behind what is stored of it.
     ///
@@ -264,15 +265,7 @@ package struct SourceFlow {
 
     private mutating func send(_ record: inout Record, heldStart: Int64?) {
         if record.hasLineFeed && record.line.last == 0x0A { record.line.removeLast() }
-        if record.line.count > sentBytesMax {
-            record.metadata.set("truncated", "true")
-            truncatedCount += 1
-            var cut = sentBytesMax
-            // Not within a character.
-            while cut > 0 && record.line[cut] & 0xC0 == 0x80 { cut -= 1 }
-            record.line = TruncatedEntry.keepingException(of: record.line, bytesMax: cut) ?? Array(record.line[..<cut])
-            metrics.add("logship_truncated_entries_total", [("source", name)])
-        }
+        if record.line.count > sentBytesMax { truncate(&record) }
         record.metadata.repairText()
         logGroupService?.addName(to: &record.labels)
         if !(namesServicesByDefault && context.predatesDefaults(record)) { serviceNames?.addName(to: &record) }
@@ -297,6 +290,28 @@ package struct SourceFlow {
         guard batcher.isFull else { return }
         tellCounts()
         batcher.seal()
+    }
+
+    /// Marks and counts a record that has lost a part of its line.
+    mutating func markTruncated(_ record: inout Record) {
+        if record.metadata["truncated"] == "true" { return }
+        record.metadata.set("truncated", "true")
+        truncatedCount += 1
+        metrics.add("logship_truncated_entries_total", [("source", name)])
+    }
+
+    private mutating func truncate(_ record: inout Record) {
+        markTruncated(&record)
+        // A line that was not read whole may end within a secret, which no mask matches. Masks may have shortened it since.
+        let hasItsEnd = record.line.count <= readBytesMax - readBytesMax / 4
+        if hasItsEnd && !context.predatesDefaults(record) {
+            record.line = LineCut.cut(record.line, to: sentBytesMax)
+            return
+        }
+        var cut = sentBytesMax
+        // Not within a character.
+        while cut > 0 && record.line[cut] & 0xC0 == 0x80 { cut -= 1 }
+        record.line = TruncatedEntry.keepingException(of: record.line, bytesMax: cut) ?? Array(record.line[..<cut])
     }
 
     private mutating func placedTime(_ time: Timestamp, slot: Int, start: Int64) -> Timestamp {

@@ -7,6 +7,8 @@ import LogParsing
 ///     - redact: {presets: [card_number, email]}
 struct RedactStage: Stage {
     var options = RedactOptions()
+    /// Whether it has seen the entry's lines before. Later stages may have added labels since.
+    var isRepeated = false
     private var redactor: Redactor?
 
     static let type = StageType(
@@ -20,6 +22,7 @@ struct RedactStage: Stage {
         guard let redactor else { return .keep }
         var found: [Redactor.Found] = []
         let line = MaskedText(text: record.line, edits: record.line.withUnsafeBytes { redactor.edits(in: $0, found: &found) })
+        if isRepeated && line.edits.isEmpty { return .keep }
         if !redactor.isLineOnly {
             Self.redact(&record.metadata, with: redactor, copies: found)
             Self.redact(&record.extracted, with: redactor, copies: found)

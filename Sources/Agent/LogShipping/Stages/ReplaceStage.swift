@@ -23,6 +23,8 @@ struct ReplaceStage: Stage {
     private var appliesToValues = true
     /// Matches an expression that begins with `^` or `\A`, after flags and opening parentheses.
     private static let anchoredPattern = try? Regex2(#"^(?:\(\?\w+\)|\((?:\?P?<\w+>|\?:)?)*(?:\^|\\A)"#)
+    /// False for an extracted value, and for an expression that is written for several lines.
+    private var searchesEachLine = true
     private static let fallbackMask = Array("***".utf8)
 
     static let type = StageType(
@@ -44,6 +46,7 @@ struct ReplaceStage: Stage {
     ) { (stage, section) throws(ConfigError) in
         guard let regex = stage.regex else { throw section.error("expression", "is missing") }
         stage.appliesToValues = anchoredPattern?.matches(regex.pattern) != true && !regex.matches("a") && !regex.matches(" ")
+        stage.searchesEachLine = stage.source == nil && !regex.pattern.hasPrefix("(?s)")
     }
 
     private static func replacement(_ text: String) throws(TemplateSyntaxError) -> Replacement {
@@ -82,26 +85,41 @@ struct ReplaceStage: Stage {
         if case .text(let text) = replacement { text } else { Self.fallbackMask }
     }
 
+    /// A text of several lines is searched as a whole and line by line, so that joining lines hides no match.
+    ///
     /// - Parameter onNamedGroup: gets the group's name and replacement.
     private func edits(
         in text: [UInt8], _ record: Record, _ stepsLeft: inout Int, onNamedGroup: (String, [UInt8]) -> Void
     ) -> [MaskedText.Edit] {
         guard let regex else { return [] }
-        var edits: [MaskedText.Edit] = []
-        text.withUnsafeBytes { bytes in
-            var from = 0
-            while from <= bytes.count, let groups = regex.captures(bytes, from: from), let whole = groups[0] {
-                for group in regex.groupCount == 0 ? 0..<1 : 1..<groups.count {
-                    guard let part = groups[group], part.lowerBound >= edits.last?.range.upperBound ?? 0 else { continue }
-                    var out: [UInt8] = []
-                    append(bytes, part, groups, record, &stepsLeft, &out)
-                    if let name = regex.groupName(group) { onNamedGroup(name, out) }
-                    edits.append(MaskedText.Edit(range: part, replacement: out))
+        var replaced: Set<Range<Int>> = []
+        func search(_ range: Range<Int>) -> [MaskedText.Edit] {
+            var edits: [MaskedText.Edit] = []
+            text[range].withUnsafeBytes { bytes in
+                var (from, editedEnd) = (0, 0)
+                while from <= bytes.count, let groups = regex.captures(bytes, from: from), let whole = groups[0] {
+                    for group in regex.groupCount == 0 ? 0..<1 : 1..<groups.count {
+                        guard let part = groups[group], part.lowerBound >= editedEnd else { continue }
+                        editedEnd = part.upperBound
+                        let place = range.lowerBound + part.lowerBound..<range.lowerBound + part.upperBound
+                        if replaced.contains(place) { continue }
+                        var out: [UInt8] = []
+                        append(bytes, part, groups, record, &stepsLeft, &out)
+                        if let name = regex.groupName(group) { onNamedGroup(name, out) }
+                        edits.append(MaskedText.Edit(range: place, replacement: out))
+                    }
+                    from = whole.isEmpty ? whole.upperBound + 1 : whole.upperBound
                 }
-                from = whole.isEmpty ? whole.upperBound + 1 : whole.upperBound
             }
+            return edits
         }
-        return edits
+        var result = MaskedText(text: [], edits: search(text.indices))
+        guard searchesEachLine, text.dropLast().contains(0x0A) else { return result.edits }
+        replaced = Set(result.edits.map(\.range))
+        var ofLines: [MaskedText.Edit] = []
+        for line in text.split(separator: 0x0A) { ofLines += search(line.indices) }
+        result.merge(ofLines)
+        return result.edits
     }
 
     private func append(

@@ -33,7 +33,8 @@ extension ShipConfig {
         Setting("state_dir", .text, \.stateFolder, "Directory for read positions and disk buffers."),
         Setting(
             "line_bytes_max", .size, \.lineBytesMax,
-            "Maximum line size. Longer lines are truncated and get the metadata `truncated=\"true\"`. Stages see the first 16 MiB."),
+            "Maximum line size. Longer lines are truncated and get the metadata `truncated=\"true\"`. JSON and logfmt lines keep their fields. Stages see the first 16 MiB."
+        ),
         Setting("shutdown_timeout", .seconds, \.shutdownSeconds, "Timeout for delivering pending batches after SIGTERM."),
         Setting(
             "ephemeral", .flag, \.isEphemeral,

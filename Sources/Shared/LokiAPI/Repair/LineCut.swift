@@ -2,7 +2,7 @@ import LineReading
 import LogModel
 
 /// Shortens an overlong line, and keeps what queries need most: its fields and its exception.
-enum LineCut {
+public enum LineCut {
     static let gap = Array("…[truncated]".utf8)
 
     /// Shorter text has no room for an end and a gap.
@@ -12,7 +12,7 @@ enum LineCut {
     private static let quote = UInt8(ascii: "\"")
     private static let backslash = UInt8(ascii: "\\")
 
-    static func cut(_ line: [UInt8], to bytesMax: Int) -> [UInt8] {
+    public static func cut(_ line: [UInt8], to bytesMax: Int) -> [UInt8] {
         if bytesMax < partBytesMin { return Array(line.characters(within: bytesMax)) }
         let isOneRecord = line.first == UInt8(ascii: "{") || !line.contains(0x0A)
         if isOneRecord, let shorter = withShorterStrings(line, bytesMax) { return shorter }

@@ -206,6 +206,16 @@ class DivisionTest(ProcessTest):
         lines = node.lines('{service_name="shop"}')
         self.assertEqual(lines, ["same same same Bearer [REDACTED] ok"])
 
+    def test_a_private_key_in_a_trace_is_masked_to_its_last_line(self):
+        rule = {"name": "keys", "action": "redact", "presets": ["private_key"]}
+        overrides = self.write("overrides.yaml", {"defaults": {"ingest_rules": [rule]}})
+        node = self.serve(settings={"limits.per_tenant_override_config": overrides})
+        label = "PRIVATE KEY-----"
+        key = [f"{JAVA[1]} -----BEGIN {label}", "Zq7Xw1Kd" * 8, "Pl9m4A==", f"-----END {label}"]
+        node.push(self.entries([JAVA[0], *key, *JAVA[2:]])).checked("the push")
+        [entry] = node.lines('{service_name="shop"}')
+        self.assertIn(f"-----BEGIN {label}[REDACTED]-----END {label}", entry)
+
     def test_retries_double_nothing_if_all_lines_have_one_timestamp(self):
         node = self.serve()
         second = [*FAILURE[:-1], "KeyError: 'price'"]

@@ -19,7 +19,15 @@ enum PrivateKey {
         var end = Bytes.find(dashes, in: text, from: start) ?? text.count
         if !text.has(word: "-----end", at: end) { end = text[start..<end].firstIndex(where: ValueSyntax.quotes.contains) ?? end }
         // An error message may quote the marker alone.
-        return Evidence.hasRun(of: encodedRunMin, in: text.part(start..<end)) ? start..<end : nil
+        let body = text.part(start..<end)
+        return Evidence.hasRun(of: encodedRunMin, in: body) || endsWithShortLine(body) ? start..<end : nil
+    }
+
+    /// The full lines before it may have been masked one by one.
+    private static func endsWithShortLine(_ body: UnsafeRawBufferPointer) -> Bool {
+        let lines = body.split { $0 == 0x0A || $0 == 0x0D }
+        guard lines.count > 1, body.last == 0x0A, let last = lines.last, last.count.isMultiple(of: 4) else { return false }
+        return body.end(of: Credentials.base64, from: last.startIndex) >= last.endIndex - "==".utf8.count
     }
 
     /// Whether the text is a full line of armor, as when each line of a key is an entry. A certificate's lines look the same.

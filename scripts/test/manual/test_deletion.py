@@ -56,7 +56,8 @@ class DeletionTests(test_tasks.ManualTest):
         self.write("overrides.yaml", block(reference, "yaml", "overrides:"))
         self.start(block(reference, "yaml", "per_tenant_override_config"))
         old = time.time_ns() - 2 * DAY
-        self.client.push([(old, {"app": "shop", "env": env}, env, {}) for env in ("dev", "prod")]).checked("the push")
+        response = self.client.push([(old, {"app": "shop", "env": env}, env, {}) for env in ("dev", "prod")])
+        self.assert_response(response, 400, "too old")
         self.client.flush()
         lines = self.shell(ALL_LINES).splitlines()
         self.assertIn("prod", lines)

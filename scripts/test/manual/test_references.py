@@ -59,9 +59,10 @@ class ReferenceTests(ProcessTest):
         # The chart's values and the keys of its Secret share their sections' names with settings.
         chart = "".join(path.read_text() for path in ROOT.glob("config/helm/sigyn/templates/*"))
         known |= set(re.findall(r"(?:\.Values\.|\$|/)((?:auth|server|tls)\.\w+)", chart))
-        # The labels and annotations of rules, and the tag of a masked line, share the prefix of metrics.
-        rules = "".join(path.read_text() for path in ROOT.glob("Sources/Queries/**/*.swift"))
-        known |= set(re.findall(r'"(sigyn_\w+)"', rules)) | {"sigyn_join_span", "sigyn_join_replaces", "sigyn_redaction_id"}
+        # The labels and annotations of rules, and the marks of entries, share the prefix of metrics.
+        paths = [*ROOT.glob("Sources/Queries/**/*.swift"), *ROOT.glob("Sources/Shared/LogModel/Lines/*"), *ROOT.glob("Sources/Shared/LokiAPI/Repair/*")]
+        rules = "".join(path.read_text() for path in paths)
+        known |= set(re.findall(r'"(sigyn_\w+)"', rules)) | {"sigyn_redaction_id"}
         sections = "|".join(re.findall(r"(?m)^## ([a-z3]+)$", reference("configuration.md")))
         # The migration page names Loki's settings.
         named = {name for page in PAGES if page.name != "from-loki.md"

@@ -28,11 +28,11 @@ class HeadlinesTest(SharingTest):
         self.client = User(self.node())
         self.now = time.time_ns()
 
-    def push(self, entries):
+    def push(self, entries, headers=None):
         """Each entry is its age in seconds, its line and optionally its metadata."""
         labels = {"service_name": "shop"}
         rows = [(self.now - age * SECOND, labels, *rest) for age, *rest in entries]
-        self.client.push(rows).checked("the push")
+        self.client.push(rows, headers).checked("the push")
 
     def logq(self, *arguments, status=0):
         server = ["--addr", self.client.url, "--bearer-token", TOKEN_PREFIX + "admin"]
@@ -72,7 +72,8 @@ class HeadlinesTest(SharingTest):
             f"INFO [12345678] deleted the order [{UUID}]": [],
             f"msg=paid request_id=undefined trace_id={'0' * 32} user_id={UUID}": [],
         }
-        self.push(enumerate(cases, 1))
+        # Joining would give the lines before `END` its request ID.
+        self.push(enumerate(cases, 1), {"X-Sigyn-Join-Lines": "false"})
         found = {
             entry["line"]: [one["value"] for one in entry["reading"].get("ids", [])]
             for entry in self.exported()

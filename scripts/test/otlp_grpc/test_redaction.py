@@ -180,6 +180,7 @@ class RedactionTests(GRPCTest):
         self.start(
             {
                 "limits.per_tenant_override_config": overrides,
+                "limits.reject_old_samples": "true",
                 "server.log_level": "debug",
                 "audit.enabled": "true",
                 "storage.store": "s3://logs/sigyn",

@@ -8,7 +8,7 @@ struct CrashPush {
     var fresh: [CrashEntry]
 }
 
-/// Makes the pushes of one client: unique lines, out of order, exact duplicates, equal lines with other metadata,
+/// Makes the pushes of one client: unique lines, out of order, repeated lines, equal lines with other metadata,
 /// entries of an earlier push once more; now and then a very long line.
 struct CrashPushMaker {
     let round: Int
@@ -34,7 +34,11 @@ struct CrashPushMaker {
             let entry = freshEntry()
             fresh.append(entry)
             sent.append(entry)
-            if random.oneIn(12) { sent.append(entry) }
+            // The server stores a repetition a nanosecond later. In a whole second, it could also continue those of another push.
+            if random.oneIn(12), !entry.time.isMultiple(of: 1_000_000_000) {
+                sent.append(entry)
+                fresh.append(CrashEntry(client: entry.client, time: entry.time + 1, line: entry.line, trace: entry.trace))
+            }
             if random.oneIn(12) {
                 var other = entry
                 other.trace = entry.trace + "-other"
@@ -43,7 +47,7 @@ struct CrashPushMaker {
             }
         }
         if random.oneIn(4), !acknowledged.isEmpty {
-            for _ in 0..<5 { sent.append(acknowledged.randomElement(using: &random)!) }
+            sent += acknowledged.shuffled(using: &random).prefix(5)
         }
         if random.oneIn(2) { sent.shuffle(using: &random) }
         return random.oneIn(2)

@@ -5,6 +5,7 @@ import json
 import random
 import signal
 import socket
+import time
 from typing import Any
 
 from client import SIGYN
@@ -46,7 +47,8 @@ class MaskTests(IntakeTest):
         body = base64.b64encode(random.Random(1).randbytes(138)).decode()
         rows = [body[:64], body[64:128], body[128:]]
         key = "\n".join(["-----BEGIN PRIVATE KEY-----", *rows, "-----END PRIVATE KEY-----"])
-        escaped = "Jan  9 22:30:00 h app[1]: dump#012card#0114111111111111111 z"
+        stamp = time.strftime("%Y-%m-%dT%H:%M:%S+00:00", time.gmtime(time.time() - 60))
+        escaped = f"{stamp} h app[1]: dump#012card#0114111111111111111 z"
         stages = [{"match": {"selector": '{app="shop"}', "stages": [REDACT]}}]
         text = f"INFO key\n{key}\n{escaped}\nINFO finished\n"
         self.ship_file(text, labels={"app": "shop"}, stages=stages)

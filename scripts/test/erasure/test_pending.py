@@ -34,7 +34,6 @@ class PendingTest(RewriteTest):
         self.settings = self.overrides("rules") | {
             "retention.grace_period": "1h",
             "deletes.cancel_period": "2h",
-            "limits.reject_old_samples": "false",
             "ruler.receivers_file": self.write("receivers.json", receivers),
         }
 

@@ -203,7 +203,10 @@ final class PushIntake: Sendable {
     private func validate(_ push: inout DecodedPush, _ attempt: Attempt) throws(APIError) -> PushVerdict {
         let limits = attempt.origin.isInternal ? tenants.limits(of: InternalTenant.series.name(of: attempt.tenant)) : attempt.tenantLimits
         let context = repairs.context(tenant: attempt.tenant, identity: attempt.identity, limits: limits)
-        var verdict = try limits.validator.repairAndValidate(&push, now: clock.now(), context: context)
+        // A shorter retention may be a mistake, so it rejects nothing during its grace period.
+        let keepsAnyAge = limits.validator.limits.ageFollowsRetention && store.retention.isHoldingLines(of: attempt.tenant)
+        let validator = keepsAnyAge ? PushValidator(limits.validator.limits) : limits.validator
+        var verdict = try validator.repairAndValidate(&push, now: clock.now(), context: context)
         var filter = StreamFilter(identity: attempt.identity, tenant: attempt.tenant, enforcedLabels: limits.limits.enforcedLabels)
         if attempt.origin.isInternal && !attempt.identity.streams(of: attempt.tenant).allowsAll {
             filter.rules = ruler.inputs(of: attempt.tenant)

@@ -52,6 +52,11 @@ public struct RetentionEnforcer: Sendable {
         state.withLock { $0.retention.deletable($0.cluster, clock: clock) }.ageRules(of: tenant)
     }
 
+    /// Whether a recent change of a tenant's retention, or a jump of the clock, hides lines that may still come back.
+    public func isHoldingLines(of tenant: String) -> Bool {
+        state.withLock { $0.retention.heldBefore(tenant: tenant, $0.cluster, clock: clock) } != nil
+    }
+
     /// The current time, not counting a recent forward jump of the clock.
     public var trustedTime: Timestamp {
         let (wall, trusted) = state.withLock { $0.retention.times(clock) }

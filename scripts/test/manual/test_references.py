@@ -60,7 +60,8 @@ class ReferenceTests(ProcessTest):
         chart = "".join(path.read_text() for path in ROOT.glob("config/helm/sigyn/templates/*"))
         known |= set(re.findall(r"(?:\.Values\.|\$|/)((?:auth|server|tls)\.\w+)", chart))
         # The labels and annotations of rules, and the marks of entries, share the prefix of metrics.
-        paths = [*ROOT.glob("Sources/Queries/**/*.swift"), *ROOT.glob("Sources/Shared/LogModel/Lines/*"), *ROOT.glob("Sources/Shared/LokiAPI/Repair/*")]
+        patterns = ["Sources/Queries/**/*.swift", "Sources/Shared/LogModel/Lines/*", "Sources/Shared/LokiAPI/Repair/*"]
+        paths = [path for pattern in patterns for path in ROOT.glob(pattern)]
         rules = "".join(path.read_text() for path in paths)
         known |= set(re.findall(r'"(sigyn_\w+)"', rules)) | {"sigyn_redaction_id"}
         sections = "|".join(re.findall(r"(?m)^## ([a-z3]+)$", reference("configuration.md")))

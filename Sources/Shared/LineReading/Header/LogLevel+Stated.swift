@@ -107,6 +107,11 @@ extension LogLevel {
         }
     }
 
+    /// As ``status(_:)``, and also for `200.0`, which is how some encoders write every number.
+    public static func status(ofField text: UnsafeRawBufferPointer) -> LogLevel? {
+        status(text.count == 5 && text[...].ends(".0") ? text.prefix(3).buffer : text)
+    }
+
     private static func number(_ text: UnsafeRawBufferPointer) -> Int? {
         text.count <= 3 ? Bytes.decimal(text, at: 0, digits: text.count) : nil
     }

@@ -37,7 +37,7 @@ struct FieldLevels {
             }
             stated = level
             place = candidate
-        case .status: if depth == 1 { status = status ?? LogLevel.status(value) }
+        case .status: if depth == 1 { status = status ?? LogLevel.status(ofField: value) }
         case .wrappedLine: if depth == 1 { wrappedLine = value }
         }
         return place == 0

@@ -107,7 +107,7 @@ struct OutcomeFacts {
     /// Returns a status of HTTP, or 0 for `0` and `000`.
     static func status(_ text: LineText) -> Int? {
         if text.equals("0") { return 0 }
-        guard LogLevel.status(text.buffer) != nil else { return nil }
-        return Bytes.decimal(text.buffer, at: 0, digits: text.count)
+        guard LogLevel.status(ofField: text.buffer) != nil else { return nil }
+        return Bytes.decimal(text.buffer, at: 0, digits: 3)
     }
 }

@@ -67,8 +67,10 @@ extension Request {
             switch Self.role(ofKey: line[field.key]) {
             case .method?: method.consider(field, isValid: Self.isMethod(value))
             case .target?: target.consider(field, isValid: Self.isTarget(value))
-            case .status?: status.consider(field, isValid: LogLevel.status(value.buffer) != nil)
-            case .code?: code.consider(field, isValid: LogLevel.status(value.buffer) != nil)
+            case .status?:
+                status.consider(field, isValid: LogLevel.status(ofField: value.buffer) != nil)
+            case .code?:
+                code.consider(field, isValid: LogLevel.status(ofField: value.buffer) != nil)
             case .forwarded?: forwarded.consider(field, isValid: true)
             case .requestLine?:
                 let parts = Self.split(requestLine: value)

@@ -86,7 +86,7 @@ public struct Request {
     public func level(in line: UnsafeRawBufferPointer) -> LogLevel? {
         // Other records have a path and a code too.
         if format == .fields && target.map({ Self.isTarget(line[$0]) }) != true { return nil }
-        return LogLevel.status(line[status].buffer)
+        return LogLevel.status(ofField: line[status].buffer)
     }
 
     /// Whether a server gives every request this message, or its path.

@@ -125,7 +125,7 @@ struct LevelMetadata {
             if let rank = detector.fields.rank(name) {
                 switch detector.fields.all[rank].role {
                 case .level: consider(value, rank: rank, &named)
-                case .status: status = status ?? LogLevel.status(value)
+                case .status: status = status ?? LogLevel.status(ofField: value)
                 case .wrappedLine: break
                 }
             } else if name.count == Self.severityNumber.count && name.elementsEqual(Self.severityNumber) {

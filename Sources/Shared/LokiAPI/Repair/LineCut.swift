@@ -9,6 +9,7 @@ public enum LineCut {
     private static let partBytesMin = 256
     /// A cut moves this far to avoid dividing a word, which a later mask would not recognize.
     private static let wordBytesMax = 64
+    private static let space = UInt8(ascii: " ")
     private static let quote = UInt8(ascii: "\"")
     private static let backslash = UInt8(ascii: "\\")
 
@@ -29,7 +30,7 @@ public enum LineCut {
         return ends(of: line[...], bytesMax)
     }
 
-    /// Cuts the longest quoted strings, so that JSON and logfmt stay valid; nil if that is not enough.
+    /// Cuts the longest values, so that JSON and logfmt stay valid; nil if that is not enough.
     private static func withShorterStrings(_ line: [UInt8], _ bytesMax: Int) -> [UInt8]? {
         let strings = longStrings(in: line)
         let lengths = strings.map(\.count).sorted(by: >)
@@ -76,16 +77,22 @@ public enum LineCut {
         return out + line[copied...]
     }
 
+    /// Returns the long texts within quotes, and outside JSON also the long words.
     private static func longStrings(in line: [UInt8]) -> [Range<Int>] {
+        let hasWords = line.first != UInt8(ascii: "{")
         var strings: [Range<Int>] = []
-        var start: Int?
-        var at = 0
-        while at < line.count {
-            if line[at] == quote {
-                if let start, at - start > partBytesMin { strings.append(start..<at) }
-                start = start == nil ? at + 1 : nil
+        var (start, at) = (0, 0)
+        var isQuoted = false
+        while at <= line.count {
+            let isQuote = at < line.count && line[at] == quote
+            if isQuote || !isQuoted && (at == line.count || line[at] == space) {
+                if at - start > partBytesMin && (isQuoted || hasWords) {
+                    strings.append(start..<at)
+                }
+                start = at + 1
+                if isQuote { isQuoted.toggle() }
             }
-            at += line[at] == backslash ? 2 : 1
+            at += at + 1 < line.count && line[at] == backslash ? 2 : 1
         }
         return strings
     }
@@ -102,7 +109,6 @@ public enum LineCut {
             if at <= headLimit { headEnd = at }
             at = endOfCharacter(at, in: text)
         }
-        let space = UInt8(ascii: " ")
         headEnd =
             text[..<headEnd].suffix(wordBytesMax).lastIndex(of: space).map { $0 + 1 } ?? headEnd
         let tailStart = text[at...].prefix(wordBytesMax).firstIndex(of: space) ?? at

@@ -232,6 +232,32 @@ class DivisionTest(ProcessTest):
             node.push(batch).checked("the push")
         self.assertEqual(node.lines('{service_name="shop"}'), ["\n".join(FAILURE)])
 
+    def test_lines_from_the_future_count_once_after_a_restart(self):
+        lines = [REQUESTS[0], *FAILURE, REQUESTS[0], REQUESTS[0], *JAVA, REQUESTS[1]]
+        expected = [REQUESTS[0]] * 3 + ["\n".join(FAILURE), "\n".join(JAVA), REQUESTS[1]]
+        ahead = (clock.recent_time() // SECOND + 3600) * SECOND
+        pushes = {
+            service: [(ahead + n * step, {"job": service}, line) for n, line in enumerate(lines)]
+            for service, step in {"fine": 1001, "coarse": 0}.items()
+        }
+        for number in range(3):
+            node = self.serve()
+            for service, entries in pushes.items():
+                node.push(entries).checked("the push")
+                self.assertCountEqual(node.lines(f'{{job="{service}"}}'), expected)
+            if number == 1:
+                node.flush()
+            node.stop(kill=True)
+
+    def test_the_resent_end_of_a_slow_trace_counts_once(self):
+        node = self.serve()
+        lines = [*FAILURE[:2], *[f'  File "/srv/a.py", line {n}, in f' for n in range(20)]]
+        lines.append(FAILURE[-1])
+        entries = [(at - 60 * SECOND, *rest) for at, *rest in self.entries(lines, step=SECOND + 1)]
+        for batch in entries[:18], entries[18:], entries[15:]:
+            node.push(batch).checked("the push")
+        self.assertEqual(node.lines('{service_name="shop"}'), ["\n".join(lines)])
+
     def test_a_request_within_a_traceback_leaves_it_whole(self):
         node = self.serve()
         lines = [*FAILURE[:4], REQUESTS[0], *FAILURE[4:]]
@@ -251,6 +277,20 @@ class DivisionTest(ProcessTest):
         entries = [(at, labels, part, {"logtag": "P"}) for part in parts]
         node.push([*entries, (at, labels, last, {"logtag": "F"})]).checked("the push")
         self.assertEqual([outcomes(node, name) for name in ("shop", "parts")], [{"failed": 1}] * 2)
+
+    def test_a_request_between_overlong_words_keeps_its_outcome(self):
+        node = self.serve()
+        line = f"method=POST body={'x' * 300_000} route=/pay status=500 reply={'y' * 300_000}"
+        node.push(self.entries([line])).checked("the push")
+        self.assertEqual(outcomes(node, "shop"), {"failed": 1})
+
+    def test_a_status_may_have_a_zero_fraction(self):
+        node = self.serve()
+        lines = [
+            json.dumps({"method": "GET", "path": "/", "status": n}) for n in (200.0, 500.0, 2.5)
+        ]
+        node.push(self.entries(lines)).checked("the push")
+        self.assertEqual(outcomes(node, "shop"), {"ok": 1, "failed": 1})
 
     def test_no_query_sees_a_tag_and_no_sender_sets_one(self):
         node = self.serve()

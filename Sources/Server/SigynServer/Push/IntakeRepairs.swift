@@ -32,4 +32,32 @@ struct IntakeRepairs: Sendable {
             return Set(matchers.map(\.name) + limits.limits.enforcedLabels)
         }
     }
+
+    /// Returns the labels with which some streams of a masked push are stored.
+    ///
+    /// It omits those that the sender may not write: the response must tell nothing about them.
+    func storedLabels(
+        of positions: [Int], in masked: PushedEntries, tenant: String, identity: Identity,
+        limits: TenantLimits
+    ) -> [(position: Int, stored: StoredLabels)] {
+        let context = context(tenant: tenant, identity: identity, limits: limits)
+        let policy = identity.streams(of: tenant)
+        let streams = positions.map { position in
+            let labels = masked.streams[position].labels
+            let stored = StoredLabels(of: labels, validator: limits.validator, context: context)
+            return (position: position, stored: stored)
+        }
+        return streams.filter { policy.allowsWriting($0.stored.labels, beside: []) }
+    }
+}
+
+extension TenantLimits {
+    /// Returns the entries with each line masked by itself, to compare them with stored ones.
+    func masked(_ entries: PushedEntries) throws(APIError) -> PushedEntries {
+        guard ingestRules.redacts else { return entries }
+        var masked = entries
+        let rows = [Bool](repeating: true, count: entries.count)
+        _ = try ingestRules.mask(&masked, rows: rows, validator: validator)
+        return masked
+    }
 }

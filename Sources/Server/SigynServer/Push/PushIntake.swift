@@ -73,6 +73,7 @@ final class PushIntake: Sendable {
     private let hook: IngestHook
     private let joining: LineJoining
     private let repetitions: RepeatedEntries
+    private let arrivals: ArrivalLookup
     private let arrivalOffsets = ArrivalOffsets()
     let rejections: RejectionRecorder
     /// Nil unless the WAL is in a bucket.
@@ -102,6 +103,7 @@ final class PushIntake: Sendable {
         let isStoreEmpty = store.cluster.segments.isEmpty && store.metrics.headEntries == 0
         joining = LineJoining(neighbours: neighbours, traceTimes: TraceTimes(isStoreEmpty: isStoreEmpty, clock: clock), repairs: repairs)
         repetitions = RepeatedEntries(neighbours: neighbours)
+        arrivals = ArrivalLookup(neighbours: neighbours, repairs: repairs)
         unbatched = config.keepsLog ? nil : UnbatchedClients(objectInterval: config.wal.objectInterval, log: context.log)
         attempts = PushAttempts(store.failures)
         metrics = context.metrics
@@ -129,7 +131,9 @@ final class PushIntake: Sendable {
         let receipt: IngestHook.Receipt
         do throws(APIError) {
             push = try decode(body, format, attempt)
-            let context = repairs.context(tenant: tenant, identity: identity, limits: attempt.tenantLimits)
+            var context = repairs.context(tenant: tenant, identity: identity, limits: attempt.tenantLimits)
+            context.storedTimes = try await arrivals.storedTimes(
+                of: push.entries, now: clock.now(), tenant: tenant, identity: identity, limits: attempt.tenantLimits)
             try attempt.tenantLimits.validator.repairTimes(of: &push, now: clock.now(), context: context)
             let lineMasks = try await joining.apply(to: &push, of: origin, by: identity, limits: attempt.tenantLimits)
             arrivalOffsets.apply(to: &push, now: clock.now())

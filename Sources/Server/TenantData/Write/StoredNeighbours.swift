@@ -61,6 +61,32 @@ public final class StoredNeighbours: Sendable {
         }
     }
 
+    /// As ``rows(for:tenant:)``, but repeats a request from earlier times while its rows do not suffice.
+    ///
+    /// - Parameters:
+    ///   - lookBacks: how much earlier each repetition begins than the request.
+    ///   - suffices: gets the position of a request, and its rows.
+    public func rows(
+        for requests: [Request], tenant: String, lookBacks: [Int64],
+        until suffices: (Int, EntryColumns) -> Bool
+    ) async -> [EntryColumns]? {
+        guard var found = await rows(for: requests, tenant: tenant) else { return nil }
+        for lookBack in lookBacks {
+            let open = requests.indices.filter {
+                found[$0].count < requests[$0].limit.rows && !suffices($0, found[$0])
+            }
+            if open.isEmpty { break }
+            let longer = open.map { position in
+                var request = requests[position]
+                request.time.start = request.time.start.saturatingSubtract(lookBack)
+                return request
+            }
+            guard let more = await rows(for: longer, tenant: tenant) else { break }
+            for (position, rows) in zip(open, more) { found[position] = rows }
+        }
+        return found
+    }
+
     private func read(_ requests: [Request], tenant: String) throws(StorageError) -> [EntryColumns]
     {
         var peers = PeerRows()

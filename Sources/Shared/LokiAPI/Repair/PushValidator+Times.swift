@@ -4,6 +4,24 @@ extension PushValidator {
     /// The metadata of a mark, which is held in the push, in the WAL record, and compressed.
     private static let markBytes = 3 * 80
 
+    /// By the position of their stream, returns the rows whose mark will have their sender's time.
+    public func rowsDatedByArrival(in entries: PushedEntries, now: Timestamp) -> [Int: [Int]] {
+        let repair = TimeRepair(limits, now: now)
+        let old = entries.columns.timestamps
+        guard limits.repairEntries, limits.allowStructuredMetadata,
+            old.contains(where: repair.isNeeded)
+        else { return [:] }
+        var rows: [Int: [Int]] = [:]
+        for (position, stream) in entries.streams.enumerated()
+        where InternalStream(stream.labels) == nil {
+            let marked = repair.undatedRows(of: stream, times: old).filter {
+                !TimeRepair.isMissing(old[$0])
+            }
+            if !marked.isEmpty { rows[position] = marked }
+        }
+        return rows
+    }
+
     /// Dates the entries from the future and those without a usable time. Call it before lines are
     /// joined, so that a line gets the same timestamp in any batch.
     ///

@@ -4,6 +4,8 @@ import LogModel
 public struct RepairContext {
     public var tenant: String
     public var arrivals: ArrivalTimes
+    /// By row, the timestamps with which an earlier attempt of the push was stored.
+    public var storedTimes: [Int: Timestamp] = [:]
     /// The maximum size of a push's metadata after labels have moved there.
     public var metadataBytesMax: Int
     /// The names of the labels on which access, retention or rules depend. They never move.

@@ -27,18 +27,23 @@ struct TimeRepair {
             && limits.ageFollowsRetention
     }
 
+    /// Returns the rows that only their arrival can date, ascending by the time that they have.
+    func undatedRows(of stream: PushedEntries.Stream, times old: [Timestamp]) -> [Int] {
+        stream.rows.filter { isNeeded(for: old[$0]) && inAnotherUnit(old[$0]) == nil }
+            .sorted { (old[$0], $0) < (old[$1], $1) }
+    }
+
     /// Returns the new timestamps by row.
     func times(
         of stream: PushedEntries.Stream, in columns: EntryColumns, _ context: RepairContext
     ) -> [Int: Timestamp] {
         let old = columns.timestamps
         var times: [Int: Timestamp] = [:]
-        var undated: [Int] = []
         for row in stream.rows where isNeeded(for: old[row]) {
-            if let time = inAnotherUnit(old[row]) { times[row] = time } else { undated.append(row) }
+            times[row] = inAnotherUnit(old[row])
         }
+        let undated = undatedRows(of: stream, times: old)
         if undated.isEmpty { return times }
-        undated.sort { (old[$0], $0) < (old[$1], $1) }
         var repetitions: [Int: Int] = [:]
         let hashes = undated.map { row -> Int? in
             if Self.isMissing(old[row]) { return nil }
@@ -54,7 +59,7 @@ struct TimeRepair {
             return hash &+ repetitions[hash, default: 0]
         }
         for (row, time) in zip(undated, context.arrivals.times(for: hashes, now: now)) {
-            times[row] = time
+            times[row] = context.storedTimes[row] ?? time
         }
         return times
     }

@@ -18,6 +18,8 @@ struct LineJoining: Sendable {
     /// An entry that a push continues began at most this long before, and is among so many rows.
     private static let lookBack = 10 * Timestamp.nanosecondsPerSecond
     private static let rowsBefore = 256
+    /// Applies if no entry began in that time, as within a trace that is written slowly.
+    private static let longLookBack = 300 * Timestamp.nanosecondsPerSecond
     /// A stream with several writers has more stored rows than the push in the same time.
     private static let spareRows = 10_000
 
@@ -102,28 +104,21 @@ struct LineJoining: Sendable {
         let open = options.continuesEntries ? Set(entries.streams.indices) : alone.openStreams
         let near = traceTimes.streamsNearTraces(in: entries, open: open, tenant: tenant)
         if near.isEmpty { return nil }
-        var masked = entries
-        if limits.ingestRules.redacts {
-            let rows = [Bool](repeating: true, count: entries.count)
-            _ = try limits.ingestRules.mask(&masked, rows: rows, validator: limits.validator)
-        }
-        let context = repairs.context(tenant: tenant, identity: identity, limits: limits)
-        let policy = identity.streams(of: tenant)
-        // The response must tell nothing about a stream that the sender may not write.
-        let streams = near.map {
-            (
-                position: $0,
-                stored: StoredLabels(
-                    of: masked.streams[$0].labels, validator: limits.validator, context: context)
-            )
-        }
-        .filter { policy.allowsWriting($0.stored.labels, beside: []) }
+        let masked = try limits.masked(entries)
+        let streams = repairs.storedLabels(
+            of: near, in: masked, tenant: tenant, identity: identity, limits: limits)
         let requests = streams.flatMap {
             Self.requests(
                 for: $0.stored.labels,
                 at: masked.columns.timestamps[masked.streams[$0.position].rows])
         }
-        guard let found = await neighbours.rows(for: requests, tenant: tenant) else { return nil }
+        let found = await neighbours.rows(
+            for: requests, tenant: tenant, lookBacks: [Self.longLookBack]
+        ) { request, rows in
+            !request.isMultiple(of: 2) || !rows.isEmpty
+                || !open.contains(streams[request / 2].position)
+        }
+        guard let found else { return nil }
         var stored: [Int: EntryColumns] = [:]
         var sent: [Int: EntryColumns] = [:]
         for (number, stream) in streams.enumerated() {

@@ -85,6 +85,34 @@ class LongLineTests(IntakeTest):
         self.assertIn('logship_truncated_entries_total{source="syslog"} 3', self.metrics())
 
 
+class UnfinishedLineTests(IntakeTest):
+    def test_a_line_waits_for_its_rest_while_its_writer_has_the_file_open(self) -> None:
+        paths = [str(self.directory / "*.txt")]
+        self.configure([{"type": "file", "paths": paths, "detect": False}])
+        self.start_agent()
+        with (self.directory / "buffered.txt").open("w") as writer:
+            writer.write("card 41111111")
+            writer.flush()
+            self.until(lambda: "logship_open_files{" in self.metrics())
+            (self.directory / "closed.txt").write_text("no newline")
+            self.expect_lines(["no newline"])
+            writer.write("11111111\n")
+        self.expect_lines(["no newline", "card 4111111111111111"])
+
+
+class KillTests(IntakeTest):
+    def test_lines_that_wait_for_their_batch_are_a_gap(self) -> None:
+        self.configure([{"type": "stdin"}], batch={"age": "1h"})
+        self.start_agent()
+        self.agent.stdin.write(b"one\ntwo\nthree\n")
+        self.agent.stdin.flush()
+        self.until((self.directory / "state/unbuffered.v1.stdin.3").exists)
+        self.stop_agent(signal.SIGKILL)
+        self.configure([{"type": "stdin"}], {"url": self.server.url})
+        self.start_agent()
+        self.until(lambda: "(about 3 lines)" in json.dumps(self.server.get(SIGYN + "alerts")))
+
+
 class UnbufferedLineTests(IntakeTest):
     def setUp(self) -> None:
         super().setUp()
@@ -108,7 +136,7 @@ class UnbufferedLineTests(IntakeTest):
         self.stop_agent(number)
         self.configure([{"type": "stdin"}], {"url": self.server.url})
         self.start_agent()
-        summary = "neither deliver nor buffer (about 3 lines)"
+        summary = "neither delivered nor buffered (about 3 lines)"
         self.until(lambda: summary in json.dumps(self.server.get(SIGYN + "alerts")))
         self.stop_agent()
         self.assertEqual(self.notes(), [])

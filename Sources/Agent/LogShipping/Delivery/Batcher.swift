@@ -18,7 +18,7 @@ struct Batcher {
     /// Whether `beforeSend` has failed.
     private var isBlocked = false
     private let lane: String
-    private let comesAgain: Bool
+    let comesAgain: Bool
     /// Called before a batch goes out, to bring on disk what must be there before; false when the source stops instead.
     var beforeSend: (() -> Bool)?
     /// Receives the responses to the batches that are sealed from now on.

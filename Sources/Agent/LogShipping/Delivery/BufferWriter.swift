@@ -1,6 +1,5 @@
 import Delivery
 import LogModel
-import Synchronization
 
 /// Moves a target's batches from memory to its disk buffer while the target is behind.
 ///
@@ -26,7 +25,6 @@ struct BufferWriter: Sendable {
                 try queue.batches.spill(number)
             }
             queue.gaps.health.record(.state, of: directory, problem)
-            queue.isRefusing.store(problem != nil, ordering: .relaxed)
             guard let problem else {
                 // A full buffer takes a batch for each one that is sent.
                 if queue.batches.fileBytes < 2 * max(bytes, 4096) { hasLogged = false }

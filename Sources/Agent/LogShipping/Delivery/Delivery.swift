@@ -8,6 +8,8 @@ public final class Delivery: Sendable {
     public let metrics: Metrics
     public let world: World
     private let healths: SourceHealths
+    /// By source, the lines that cannot be read again and are in no batch yet.
+    private let unsealedLines = Mutex<[String: Int]>([:])
 
     /// For commands that wait until everything is stored: a target's disk buffer, which belongs to the agent, is not used.
     public convenience init(_ options: [TargetOptions], world: World, metrics: Metrics) throws {
@@ -69,7 +71,12 @@ public final class Delivery: Sendable {
     public var bufferedBytes: Int { targets.reduce(0) { $0 + $1.bufferedBytes } }
 
     /// By source, the lines that an exit would lose for some target.
-    var unbufferedLines: [String: Int] { targets.reduce([:]) { $0.merging($1.unbufferedLines, uniquingKeysWith: max) } }
+    var unbufferedLines: [String: Int] {
+        let batched = targets.reduce([:]) { $0.merging($1.unbufferedLines, uniquingKeysWith: max) }
+        return unsealedLines.withLock { $0.merging(batched, uniquingKeysWith: +) }
+    }
+
+    func setUnsealedLines(_ count: Int, source: String) { unsealedLines.withLock { $0[source] = count > 0 ? count : nil } }
 
     /// Whether every target answered last time.
     public var isUp: Bool { targets.allSatisfy(\.isUp) }

@@ -46,8 +46,7 @@ final class Target: Sendable {
 
     /// By source, the lines that no source reads again, and that neither the target nor the buffer has taken.
     var unbufferedLines: [String: Int] {
-        let isStuck = buffer.directory == nil ? !isUp : buffer.isRefusing.load(ordering: .relaxed)
-        let batches = unsent + (isStuck ? queue.messagesInMemory : [])
+        let batches = unsent + queue.messagesInMemory
         return Dictionary(batches.filter { !$0.comesAgain }.map { ($0.source, $0.entries) }, uniquingKeysWith: +)
     }
 
@@ -169,7 +168,6 @@ final class Target: Sendable {
         tell(isUp: true)
         // A buffer without room does no harm while batches are delivered.
         if let directory = buffer.directory { buffer.gaps.health.record(.state, of: directory, nil) }
-        buffer.isRefusing.store(false, ordering: .relaxed)
         return .done
     }
 

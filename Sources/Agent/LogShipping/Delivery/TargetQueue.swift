@@ -1,6 +1,5 @@
 import Delivery
 import LogModel
-import Synchronization
 
 /// A target's queue. One with a disk buffer is shared across reloads, because only the open queue
 /// knows the source of each file.
@@ -10,8 +9,6 @@ final class TargetQueue: SharedResource {
     let directory: String?
     /// For batches whose source is not known.
     let gaps: GapReporter
-    /// Whether the last batch that was due for the disk had to stay in memory.
-    let isRefusing = Atomic(false)
 
     init(_ options: TargetOptions, world: World, metrics: Metrics) throws(DiskError) {
         let files = try options.bufferFolder.map { folder throws(DiskError) in

@@ -1,10 +1,11 @@
 import LogModel
 import Synchronization
 
-/// Notes how many lines of syslog and stdin no buffer has taken, so that the next process reports
+/// Notes how many lines of syslog and stdin are only in memory, so that the next process reports
 /// them as a gap if they are lost (docs/format/logship.md).
 ///
-/// A note is the name of an empty file, which can be created and renamed on a full disk.
+/// A note is the name of an empty file, which can be created and renamed on a full disk. It changes
+/// with every batch, so it is not synced.
 final class UnbufferedLines: SharedResource {
     private struct State {
         /// By source, the count in its file's name.
@@ -79,7 +80,6 @@ final class UnbufferedLines: SharedResource {
                 try changeNote(of: source, from: state.noted[source], to: counts[source])
                 state.noted[source] = counts[source]
             }
-            try world.disk.syncDirectory(folder)
         } catch {
             if exchange(&state.hasLoggedFailure, with: true) { return }
             world.say("cannot note the lines that wait in memory: \(error)")
@@ -100,8 +100,8 @@ final class UnbufferedLines: SharedResource {
     private func gap(_ count: Int) -> Gap {
         Gap(
             cause: .overflow, subject: folder,
-            error: "logship has stopped with lines that it could neither deliver nor buffer",
-            remedy: "Free space in logship's state_dir, or raise `buffer.bytes`",
+            error: "logship has stopped with lines that were neither delivered nor buffered",
+            remedy: "Stop logship with SIGTERM, and leave room for its buffer in state_dir",
             size: Int64(count), unit: .lines, isExact: false)
     }
 }

@@ -47,7 +47,6 @@ final class DockerSource: Source {
 
     private static let inboxBytesMax = 4 << 20
     private static let stoppedReadersMax = 8
-    private static let partialLineNanoseconds = 5 * Timestamp.nanosecondsPerSecond
     private static let day = 86_400 * Timestamp.nanosecondsPerSecond
 
     init(_ options: DockerOptions, _ place: SourcePlace) throws {
@@ -93,8 +92,9 @@ final class DockerSource: Source {
             for (identifier, container) in containers where container.isListed && !container.isFollowed && container.failure == nil {
                 if container.state != "running" { follow(identifier) }
             }
-            for container in containers.values where container.log.holdsText && now - container.lastByteAt >= Self.partialLineNanoseconds {
-                container.log.flush(&flow, all: true)
+            for container in containers.values where container.log.holdsText {
+                let wait = container.isFollowed ? PartialLineWait.withWriterSeconds : PartialLineWait.withoutWriterSeconds
+                if Double(now - container.lastByteAt) / 1e9 >= wait { container.log.flush(&flow, all: true) }
             }
             flow.tick()
             commit(force: false)

@@ -25,8 +25,8 @@ package struct FileOptions: SourceType {
     var includesHidden = false
     /// A file that was renamed stays open for so long after its last byte.
     var rotateWaitSeconds = 5.0
-    /// A last line without line feed is sent after so long without a byte.
-    var partialLineSeconds = 5.0
+    /// A last line without line feed is sent after so long without a byte; nil: see ``PartialLineWait``.
+    var partialLineSeconds: Double?
     /// Promtail's file of positions: where files go on at the first start.
     var positionsFrom: String?
     /// Files not changed for so long are not opened; nil: all are.
@@ -58,7 +58,10 @@ package struct FileOptions: SourceType {
             Setting(
                 "rotate_wait", .seconds, \.rotateWaitSeconds,
                 "Idle time after which a rotated or deleted file is only checked for growth."),
-            Setting("partial_line_wait", .seconds, \.partialLineSeconds, "Timeout after which a last line without a newline is sent."),
+            Setting(
+                "partial_line_wait", .seconds, \.partialLineSeconds,
+                "Timeout after which a last line without a newline is sent. If unset, it [depends on the file's writers](sources.md#unfinished-lines)."
+            ),
             Setting(
                 "ignore_older", .seconds, \.ignoreOlderSeconds,
                 "Skips files that were last modified longer ago than this, unless logship was stopped then."),

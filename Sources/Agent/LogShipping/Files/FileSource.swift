@@ -141,8 +141,17 @@ package final class FileSource: Source {
         if file.isClosed { return }
         let isOver =
             file.rotatedAt.map { Double(now - $0) / 1e9 >= options.rotateWaitSeconds && idle >= options.rotateWaitSeconds } ?? false
-        let hasCarriageReturns = file.last.last == 0x0D && Double(now - file.lineBegunAt) / 1e9 >= options.partialLineSeconds
-        if file.holdsText && (idle >= options.partialLineSeconds || isOver || hasCarriageReturns) { reader.cut(file) }
+        if file.holdsText && (isOver || isLastLineOverdue(of: file, idleSeconds: idle)) { reader.cut(file) }
         if isOver && !file.isPacked { tracker.rest(file) }
+    }
+
+    private func isLastLineOverdue(of file: TailedFile, idleSeconds: Double) -> Bool {
+        if file.last.last == 0x0D {
+            return Double(now - file.lineBegunAt) / 1e9 >= options.partialLineSeconds ?? PartialLineWait.withoutWriterSeconds
+        }
+        if let seconds = options.partialLineSeconds { return idleSeconds >= seconds }
+        return PartialLineWait.hasPassed(idleSeconds: idleSeconds, hasMasks: reader.flow.hasMasks) {
+            tracker.writers(of: file.descriptor, file.identity.node)
+        }
     }
 }

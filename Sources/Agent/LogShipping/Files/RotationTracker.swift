@@ -77,7 +77,7 @@ final class RotationTracker {
         followed.close(file)
     }
 
-    private func writers(of descriptor: Int32, _ node: FileNode) -> FileWriters {
+    func writers(of descriptor: Int32, _ node: FileNode) -> FileWriters {
         FileWriters(of: descriptor, isLocal: followed.watch.isLocal(node))
     }
 

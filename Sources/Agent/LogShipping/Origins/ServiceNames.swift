@@ -8,15 +8,16 @@ struct ServiceNames {
     private var names = BoundedNames()
     /// By path. Naming a container reads a file.
     private var containers: [String: String] = [:]
-    /// Consecutive records nearly always have the same origin.
-    private var last: (labels: Fields, origin: Fields, program: String?, result: Fields)?
+    /// Consecutive records nearly always have the same origin. It is not optional, since unwrapping
+    /// would copy it for each line.
+    private var last = (labels: Fields(), origin: Fields(), program: String?.none, result: Fields())
 
     private static let containersMax = 1000
 
     /// Leaves labels unchanged that name a service already.
     mutating func addName(to record: inout Record) {
         if record.isOfAWS { return }
-        if let last, last.program == record.program, last.labels == record.labels,
+        if last.program == record.program, last.labels == record.labels,
             last.origin == record.origin
         {
             record.labels = last.result

@@ -101,6 +101,7 @@ package struct SourceFlow {
 
     /// Whether labels may become others on the way.
     var hasStages: Bool { pipeline.hasConfiguredStages }
+    var hasMasks: Bool { pipeline.contains(RedactStage.self) || pipeline.contains(ReplaceStage.self) }
     var mayChangeTimes: Bool { !pipeline.isEmpty }
     package var hasConditionalStages: Bool { pipeline.isConditional }
 
@@ -221,6 +222,7 @@ package struct SourceFlow {
         flush(all: false)
         tellCounts()
         batcher.tick()
+        tellUnsealedLines()
     }
 
     /// Sends all there is.
@@ -228,6 +230,11 @@ package struct SourceFlow {
         flush(all: true)
         tellCounts()
         batcher.seal()
+        tellUnsealedLines()
+    }
+
+    private func tellUnsealedLines() {
+        if !batcher.comesAgain { delivery.setUnsealedLines(pipeline.heldCount + batcher.count, source: name) }
     }
 
     mutating func tellCounts() {

@@ -62,9 +62,9 @@ public struct LinePrefix: Sendable {
     private static func timestamp(_ text: LineText) -> LineText? {
         func isTimeByte(_ byte: UInt8) -> Bool { Bytes.isDigit(byte) || byte.isOne(of: "-:T+.Z ") }
         guard
-            text.dropFirst(timeBytesMin).prefix(while: isTimeByte).contains(where: {
-                $0.isOne(of: ":Z")
-            })
+            text.dropFirst(nanosecondTimeBytes - 1).begins("Z")
+                || text.dropFirst(timeBytesMin).prefix(while: isTimeByte).contains(
+                    UInt8(ascii: ":"))
         else { return nil }
         let time = text.prefix(while: isTimeByte)
         guard time.count > timeBytesMin else { return nil }

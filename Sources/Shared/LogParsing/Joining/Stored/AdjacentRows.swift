@@ -33,12 +33,13 @@ struct AdjacentRows {
             guard last <= latest, nextTime.saturatingSubtract(last) <= PushJoiner.gapNanosecondsMax,
                 bytes <= options.bytesMax, mayGrow(stored)
             else { break }
+            // No row before the beginning of an entry can change it.
+            if beginsEntry(chosen.last ?? row, after: stored) { break }
             chosen.append(stored)
             bytes += rows.text(stored).count
             nextTime = rows.time(stored)
         }
-        guard let previous = chosen.first, !beginsEntry(row, after: previous) else { return [] }
-        start = end
+        if !chosen.isEmpty { start = end }
         return chosen.reversed()
     }
 

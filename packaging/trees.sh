@@ -34,13 +34,15 @@ copy_tree() { # TREE SUITE [PACKAGE,...]
     cp -a "$base" "$1"
 }
 
-# Prints the names of the packages that these depend on, or recommend.
-dependencies_of() { # DEB...
-    local deb
-    for deb; do
+# Prints the names of the packages that these depend on, or recommend. Of two alternatives, the first
+# is that of Debian 13.
+dependencies_of() { # SUITE DEB...
+    local deb alternative='s/.*|//'
+    [ "$1" != trixie ] || alternative='s/|.*//'
+    for deb in "${@:2}"; do
         # shellcheck disable=SC2016
         dpkg-deb --show --showformat '${Pre-Depends},${Depends},${Recommends},' "$deb"
-    done | tr , '\n' | awk 'NF { print $1 }' | sort -u
+    done | tr , '\n' | sed "$alternative" | awk 'NF { print $1 }' | sort -u
 }
 
 # BUILT has the result of the Dockerfile's build stage. The programs find their libraries by /proc.

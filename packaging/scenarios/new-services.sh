@@ -9,7 +9,7 @@ check_running_services() {
         check "its user and its directories are its own" \
             prints "$service:750"$'\n'"$service:750" stat -c %G:%a {/etc,/var/lib}/$service
         check "it has a man page" compgen -G "/usr/share/man/man1/$service.1*"
-        check "it has its libraries' licenses" grep -q libcurl "/usr/share/doc/$service/copyright"
+        check "it has its libraries' licenses" grep -q libre2 "/usr/share/doc/$service/copyright"
     done
     check "the manual is there" test -s /usr/share/doc/sigyn/docs/start/production.md \
         -a -s /usr/share/doc/sigyn/CHANGELOG.md -a -s /usr/share/bash-completion/completions/logq

@@ -139,10 +139,18 @@ static CURLcode perform_with_system_authorities(CURL *c, char *error) {
     return code;
 }
 
+// Ubuntu 22.04 has libcurl 7.81, which lacks CURLOPT_PROTOCOLS_STR.
+static CURLcode allow_protocols(CURL *c, long protocols) {
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+    return curl_easy_setopt(c, CURLOPT_PROTOCOLS, protocols);
+#pragma GCC diagnostic pop
+}
+
 // The method "MAIL" submits the body over SMTP. Its `headers` are "from:ADDRESS", "to:ADDRESS", "user:NAME", "password:TEXT" and "tls:",
 // which requires STARTTLS. `recipients` must outlive the transfer.
 static CURLcode set_envelope(CURL *c, const shim_exchange_request *r, struct curl_slist **recipients) {
-    CURLcode code = curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, "smtp,smtps");
+    CURLcode code = allow_protocols(c, CURLPROTO_SMTP | CURLPROTO_SMTPS);
     for (const char *const *line = r->headers; code == CURLE_OK && line && *line; line++) {
         const char *value = strchr(*line, ':') + 1;
         if (strncmp(*line, "from:", 5) == 0) code = curl_easy_setopt(c, CURLOPT_MAIL_FROM, value);
@@ -174,7 +182,7 @@ int shim_exchange_perform(shim_exchange *x, const shim_exchange_request *r, long
     curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
     // A signed path must arrive as it was signed: no `..` and `.` taken out.
     curl_easy_setopt(c, CURLOPT_PATH_AS_IS, 1L);
-    curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, "http,https");
+    allow_protocols(c, CURLPROTO_HTTP | CURLPROTO_HTTPS);
     curl_easy_setopt(c, CURLOPT_HTTPHEADER, list);
     curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, r->timeout_ms);
     curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, r->connect_timeout_ms);

@@ -51,7 +51,7 @@ enum SQLiteChecksum {
 
     static func verify(_ connection: Connection, at level: FormatLevel) throws(CatalogError) {
         guard try connection.number("SELECT value = \(total(at: level)) FROM checksum") == 1,
-            try connection.number("SELECT integrity_check = 'ok' FROM pragma_integrity_check(1)") == 1
+            try connection.number("SELECT min(integrity_check = 'ok') FROM pragma_integrity_check") == 1
         else { throw .needsRebuild("catalog \(connection.path) is corrupt (checksum mismatch)") }
     }
 }

@@ -13,7 +13,7 @@ COPY --from=build /opt/sigyn /opt/sigyn
 COPY config/rules /usr/share/sigyn/rules
 COPY docs /usr/share/doc/sigyn/docs
 RUN ln -s /opt/sigyn/sigyn /opt/sigyn/logq /opt/sigyn/logship /usr/local/bin/ \
-    && useradd --system --uid 310 --no-create-home sigyn && install -d -o sigyn /var/lib/sigyn
+    && useradd --system --uid 310 --no-create-home sigyn && install -d -o sigyn /var/lib/sigyn /var/backups/sigyn
 # IPv4 and IPv6.
 ENV SIGYN_SERVER_LISTEN=[::]:3100 SIGYN_STORAGE_DIRECTORY=/var/lib/sigyn
 VOLUME /var/lib/sigyn

@@ -15,6 +15,8 @@ services:
     environment:
       SIGYN_RETENTION_PERIOD: 30d
       SIGYN_RETENTION_SIZE_MAX: 20GiB
+      # Daily backups. To survive the loss of this disk, put the volume on another one, or name a bucket.
+      SIGYN_BACKUP_LOCATION: /var/backups/sigyn
       # The recommended rules. To edit them in the web UI, remove this line and add them there.
       SIGYN_RULER_DIRECTORY: /usr/share/sigyn/rules
       # Containers reach it at sigyn:4317. For this machine's programs, add "127.0.0.1:4317:4317" to the ports.
@@ -22,6 +24,7 @@ services:
     ports: ["127.0.0.1:3100:3100"]
     volumes:
       - sigyn:/var/lib/sigyn
+      - backups:/var/backups/sigyn
     stop_grace_period: 20s
 
   grafana:
@@ -54,5 +57,6 @@ services:
 
 volumes:
   sigyn:
+  backups:
   grafana:
   logship:

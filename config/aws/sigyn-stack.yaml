@@ -75,7 +75,7 @@ Parameters:
   ConfigSecretArn:
     Type: String
     Default: ""
-    Description: The same for sigyn.yaml. The settings that this stack makes take precedence.
+    Description: The same for sigyn.yaml. The settings that this stack makes take precedence, except for backup.location.
   OverridesSecretArn:
     Type: String
     Default: ""
@@ -177,7 +177,7 @@ Resources:
         Rules:
           - Id: sigyn
             Status: Enabled
-            NoncurrentVersionExpiration: {NoncurrentDays: 7}
+            NoncurrentVersionExpiration: {NoncurrentDays: 7}  # The seven daily backups need these versions.
             ExpiredObjectDeleteMarker: true
             AbortIncompleteMultipartUpload: {DaysAfterInitiation: 1}
   BucketPolicy:
@@ -339,7 +339,12 @@ Resources:
                 Resource: !If [CreatesBucket, !GetAtt Bucket.Arn, !Sub "arn:${AWS::Partition}:s3:::${DataBucket}"]
               - Effect: Allow
                 Action: [s3:GetObject, s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload]
-                Resource: !If [CreatesBucket, !Sub "${Bucket.Arn}/sigyn/*", !Sub "arn:${AWS::Partition}:s3:::${DataBucket}/sigyn/*"]
+                Resource:
+                  - !If [CreatesBucket, !Sub "${Bucket.Arn}/sigyn/*", !Sub "arn:${AWS::Partition}:s3:::${DataBucket}/sigyn/*"]
+                  - !If [CreatesBucket, !Sub "${Bucket.Arn}/cluster-backup/*", !Sub "arn:${AWS::Partition}:s3:::${DataBucket}/cluster-backup/*"]
+              - Effect: Allow
+                Action: s3:GetBucketVersioning
+                Resource: !If [CreatesBucket, !GetAtt Bucket.Arn, !Sub "arn:${AWS::Partition}:s3:::${DataBucket}"]
               - Effect: Allow
                 Action: [dynamodb:GetItem, dynamodb:PutItem, dynamodb:Query, dynamodb:BatchWriteItem]
                 Resource: !GetAtt Table.Arn
@@ -418,6 +423,7 @@ Resources:
                 export SIGYN_LIMITS_PER_TENANT_OVERRIDE_CONFIG="$PWD/overrides.yaml"
               fi
               printf '%s\n' "$CONFIG" > sigyn.yaml
+              case $CONFIG in *location:*) unset SIGYN_BACKUP_LOCATION SIGYN_BACKUP_SEGMENTS ;; esac
               unset PUSH_TOKEN READ_TOKEN ADMIN_TOKEN RECEIVERS CONFIG OVERRIDES CREDENTIALS
               exec sigyn serve --config sigyn.yaml
           Secrets:
@@ -434,6 +440,8 @@ Resources:
             - {Name: SIGYN_SERVER_LISTEN, Value: "0.0.0.0:3100"}
             - {Name: SIGYN_STORAGE_DIRECTORY, Value: /var/lib/sigyn}
             - {Name: SIGYN_STORAGE_STORE, Value: !If [CreatesBucket, !Sub "s3://${Bucket}/sigyn", !Sub "s3://${DataBucket}/sigyn"]}
+            - {Name: SIGYN_BACKUP_LOCATION, Value: !If [CreatesBucket, !Sub "s3://${Bucket}/cluster-backup", !Sub "s3://${DataBucket}/cluster-backup"]}
+            - {Name: SIGYN_BACKUP_SEGMENTS, Value: versions}
             - {Name: SIGYN_WAL_OBJECT_INTERVAL, Value: !Ref WalObjectInterval}
             - {Name: SIGYN_STORAGE_HEAD_MAX, Value: 32MiB}
             - {Name: SIGYN_STORAGE_HEAD_AGE_MAX, Value: 2m}

@@ -54,6 +54,13 @@ server:
     # Replaces the chart's claim. It needs an explicit config.retention.size_max.
     existingClaim: ""
     annotations: {}
+  # Daily backups, unless config.backup.location names another place. A single node gets a second claim, which is kept like the first.
+  # A cluster backs up next to its store, to the same prefix with "-backup" appended.
+  backup:
+    enabled: true
+    # Empty: as in server.volume, also with an existingClaim.
+    size: ""
+    storageClass: ""
   # The IAM role of the service account on EKS (IRSA). EKS Pod Identity needs none here.
   roleArn: ""
   serviceAccountAnnotations: {}

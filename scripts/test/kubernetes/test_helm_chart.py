@@ -57,7 +57,15 @@ class ChartTests(ProcessTest):
         (self.directory / "config").symlink_to(ROOT / "config")
         self.kubelet = Kubelet(self.cluster, self.get, self.directory)
         self.url = f"http://{LOOPBACK}:{self.kubelet.port}"
+        self.addCleanup(self.remove_backup_claim)
         self.addCleanup(self.shell, "helm uninstall sigyn --namespace sigyn --ignore-not-found")
+
+    def remove_backup_claim(self):
+        """Helm keeps it, and no controller removes its finalizer."""
+        claim = "kubectl -n sigyn delete pvc/sigyn-backups --ignore-not-found --wait=false"
+        release = """kubectl -n sigyn patch pvc/sigyn-backups -p '{"metadata": {"finalizers": null}}'"""
+        self.shell(claim)
+        self.shell(release, status=None)
 
     def shell(self, script, status=0):
         return super().shell(script, status, LOKI_ADDR=self.url, **self.tools)
@@ -193,6 +201,20 @@ class ChartTests(ProcessTest):
         values = {"server": {"config": {"storage": {"directory": "/var/lib/sigyn/data"}}}}
         self.assertIn("StatefulSet/sigyn", self.render(SINGLE_NODE, values))
 
+    def test_backups_are_on_by_default(self):
+        own = {"server": {"config": {"backup": {"location": "s3://own/backups"}}}}
+        for values, location, has_claim in [
+            ([SINGLE_NODE], "/var/backups/sigyn", True),
+            ([SINGLE_NODE, own], "s3://own/backups", False),
+            ([SINGLE_NODE, {"server": {"backup": {"enabled": False}}}], None, False),
+            ([CLUSTER], "s3://sigyn-logs/production-backup", False),
+        ]:
+            objects = self.render(*values)
+            config = objects["ConfigMap/sigyn"]["data"]["sigyn.yaml"]
+            self.assertEqual(f"location: {location}\n" in config, location is not None, config)
+            self.assertEqual("backup" in config, location is not None, config)
+            self.assertEqual("PersistentVolumeClaim/sigyn-backups" in objects, has_claim)
+
     def test_a_bucket_that_a_variable_names_gets_no_size_limit(self):
         for source in [{"value": "s3://logs/store"}, {"valueFrom": {"secretKeyRef": {"name": "stores", "key": "store"}}}]:
             objects = self.render(SINGLE_NODE, {"server": {"env": [{"name": "SIGYN_STORAGE_STORE"} | source]}})
@@ -250,6 +272,8 @@ class ChartTests(ProcessTest):
             self.assertEqual({right: server.get(path, token=token)[0] for right, token in tokens.items()},
                              {right: 200 if right in [allowed, "admin"] else 403 for right in tokens})
         self.assertEqual(Client(self.url).push([(time.time_ns(), {"app": "stranger"}, "line", {})]).status, 401)
+
+        self.until(lambda: list(server.mounts["/var/backups/sigyn"].glob("states/*/catalog.sqlite")))
 
         self.assertIn("cannot shrink", self.install(SINGLE_NODE.replace("100Gi", "50Gi"), status=1))
         self.assertIn("cannot switch", self.install(CLUSTER, status=1))

@@ -37,6 +37,9 @@
   {{- end -}}
   {{- $_ := set $config "limits" (dict "per_tenant_override_config" "/etc/sigyn/config/overrides.yaml") -}}
 {{- end -}}
+{{- with include "sigyn.backupLocation" . -}}
+  {{- $_ := set $config "backup" (dict "location" .) -}}
+{{- end -}}
 {{- if .Values.tls.secretName -}}
   {{- $_ := set $config "tls" (dict "certificate_file" "/etc/sigyn/tls/tls.crt" "key_file" "/etc/sigyn/tls/tls.key") -}}
 {{- end -}}

@@ -63,6 +63,9 @@
 {{- define "sigyn.serverMounts" -}}
 - {name: config, mountPath: /etc/sigyn/config}
 - {name: data, mountPath: /var/lib/sigyn}
+{{- if include "sigyn.hasBackupClaim" . }}
+- {name: backups, mountPath: /var/backups/sigyn}
+{{- end }}
 - {name: tmp, mountPath: /tmp}
 {{- if .Values.auth.enabled }}
 - {name: auth, mountPath: /etc/sigyn/auth}
@@ -80,6 +83,9 @@
 - {name: data, emptyDir: {}}
 {{- else }}
 - {name: data, persistentVolumeClaim: {claimName: {{ $server.volume.existingClaim | default (include "sigyn.name" .) | quote }}}}
+{{- end }}
+{{- if include "sigyn.hasBackupClaim" . }}
+- {name: backups, persistentVolumeClaim: {claimName: {{ include "sigyn.name" . }}-backups}}
 {{- end }}
 - {name: tmp, emptyDir: {}}
 {{- if .Values.auth.enabled }}

@@ -62,10 +62,10 @@ spec:
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "sigyn.selector" $program | nindent 6 }}
-{{- if and (or (not $isCluster) $server.move) (not $server.volume.existingClaim) }}
 {{- $options := get (merge dict ($server.volume.annotations | default dict) (.Values.commonAnnotations | default dict)) "argocd.argoproj.io/sync-options" }}
 {{- $options = without (splitList "," (nospace $options)) "" "Prune=true" "Delete=true" | concat (list "Prune=false" "Delete=false") | uniq | join "," }}
 {{- $keep := dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" $options }}
+{{- if and (or (not $isCluster) $server.move) (not $server.volume.existingClaim) }}
 ---
 # Not a claim template, which an upgrade could not resize.
 apiVersion: v1
@@ -78,6 +78,21 @@ spec:
   {{- end }}
   resources:
     requests: {storage: {{ $server.volume.size }}}
+{{- end }}
+{{- if include "sigyn.hasBackupClaim" . }}
+{{- $backup := $server.backup | default dict }}
+{{- $metadata := include "sigyn.metadata" (list . "sigyn" $keep $server.volume.annotations) | fromYaml }}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {{- set $metadata "name" (printf "%s-backups" $name) | toYaml | nindent 2 }}
+spec:
+  accessModes: [ReadWriteOnce]
+  {{- with $backup.storageClass | default $server.volume.storageClass }}
+  storageClassName: {{ quote . }}
+  {{- end }}
+  resources:
+    requests: {storage: {{ $backup.size | default $server.volume.size }}}
 {{- end }}
 {{- if not $server.move }}
 ---

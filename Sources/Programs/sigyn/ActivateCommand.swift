@@ -13,8 +13,8 @@ struct ActivateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "activate", abstract: "Let a passive copy take over from its original.",
         discussion: """
-            A store from `sigyn restore --passive` then evaluates its rules, notifies, makes \
-            backups and deletes. Stop the original first. Servers of the copy may keep running: \
+            A restored store then evaluates its rules, notifies, makes backups and deletes, \
+            whether or not its original runs. Stop the original first. Servers of the copy may keep running: \
             they restart by themselves. See docs/how-to/backup.md.
             """)
 
@@ -31,7 +31,10 @@ struct ActivateCommand: ParsableCommand {
     private func activate(_ loaded: LoadedConfig) throws {
         let admin = try StoreAdmin(loaded.config)
         let rules = try admin.records()
-        guard rules.isPassive else { return print("the store is already active") }
+        let original = try Original(in: rules)
+        guard rules.isPassive || original != nil else {
+            return print("the store is already active")
+        }
         let contacts = OutsideContacts.list(loaded.config, rules: rules)
         for line in RestoreSummary.contactLines(contacts) { print(line) }
         let pending = try loaded.pendingDestruction(
@@ -40,24 +43,20 @@ struct ActivateCommand: ParsableCommand {
         for item in pending where item.kind.isRequest || item.needsAttention {
             print("pending: \(item)")
         }
-        warnOfOriginal(loaded.config, rules: rules)
+        if let original { warnIfAlive(original, config: loaded.config) }
         if dryRun { return print("dry run: nothing was changed") }
-        try admin.activate()
+        try admin.activate(warn: warn)
         print("the store is active; its running servers restart within seconds")
     }
 
-    /// The lease on the backup location is the only sign of the original that a copy can see.
-    private func warnOfOriginal(_ config: Config, rules: RuleState) {
-        if config.backup.location.isEmpty { return }
+    private func warn(_ text: String) { StandardError.print("warning: \(text)") }
+
+    private func warnIfAlive(_ original: Original, config: Config) {
         do {
-            try StoreBackups(scheduledBy: config)
-                .verifyAvailable(to: config.backupWriter(rules: rules))
-        } catch let inUse as BackupLocationInUse {
-            let state = inUse.isCertain ? "still runs" : "may still run"
-            StandardError.print(
-                "warning: the original (\(inUse.writer)) \(state): stop it, or both will notify")
-        } catch {
-            StandardError.print("warning: cannot check whether the original still runs: \(error)")
-        }
+            let finding = try OriginalProbe(original, config: config, clock: .system).find()
+            guard finding.isAlive else { return }
+            let state = finding == .running ? "still runs" : "may still run"
+            warn("the original (\(original.writer)) \(state): stop it, or both will notify")
+        } catch { warn("cannot check whether the original still runs: \(error)") }
     }
 }

@@ -80,7 +80,11 @@ struct BackupCommand: ParsableCommand {
             StandardError.print(
                 "warning: the segments are hard links to the store's; to survive corruption, back up to another file system")
         }
-        for warning in outcome.permissionWarnings { StandardError.print("warning: \(warning)") }
+        var warnings = outcome.permissionWarnings
+        do { warnings += try backups.announceToServers() } catch {
+            warnings.append("the server will record no revocations in \(location): \(error)")
+        }
+        for warning in warnings { StandardError.print("warning: \(warning)") }
         for older in outcome.retained {
             StandardError.print(
                 "warning: backup \(older) is kept despite --keep, because it may hold data that this store lacks; "
@@ -108,6 +112,7 @@ struct RestoreCommand: ParsableCommand {
             It first prints its plan: what it brings back, what it does not, what is pending deletion, and what the server will contact. \
             To recover, a single node needs \
             an empty data directory; to undo, stop it and leave its directory in place. A cluster needs an empty prefix and catalog. \
+            Removed users and revoked tokens stay so. The copy is passive while its original runs, and then takes over. \
             See docs/how-to/backup.md.
             """)
 
@@ -124,7 +129,8 @@ struct RestoreCommand: ParsableCommand {
     var cancel: [String] = []
 
     @Flag(
-        help: "Make a copy that sends nothing, makes no backups and deletes nothing, until `sigyn activate`. The original may keep running."
+        help:
+            "Make a copy that sends nothing, makes no backups and deletes nothing, even after its original has stopped, until `sigyn activate`."
     )
     var passive = false
 
@@ -150,11 +156,12 @@ struct RestoreCommand: ParsableCommand {
         let loaded = try store.load()
         if repair { return try repairSegments(loaded.config) }
         try CommandFailure.wrapping {
-            var restoring = try source.open(loaded.config).select(at)
+            let backups = try source.open(loaded.config)
+            var restoring = try backups.select(at)
             restoring.skipsDamaged = skipDamaged
             if passive { restoring.storeOfPassiveCopy = loaded.config.storage.store }
             var restore = StoreRestore(
-                restoring, to: loaded, tagKeys: RewriteLedger.tagKeys, report: Self.printNow,
+                restoring, from: backups, to: loaded, tagKeys: RewriteLedger.tagKeys, report: Self.printNow,
                 warn: { StandardError.print("warning: \($0)") })
             restore.mode = mode
             restore.isDryRun = dryRun

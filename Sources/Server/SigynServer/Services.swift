@@ -45,7 +45,7 @@ final class Services: Sendable {
     let outageWatch: OutageWatch
     private let audit: AuditLog
     private let access: AccessControl
-    /// Whether the store is a ``PassiveCopy``.
+    /// Whether the store is a ``PassiveCopy``, or a copy whose ``Original`` runs.
     let isPassive: Bool
     private let log: Logger
     /// In the order of their start.
@@ -64,7 +64,7 @@ final class Services: Sendable {
         documents = DocumentStore(directory: config.storage.directory, shared: cluster?.session.catalog)
         let records: RuleState
         do throws(CatalogError) { records = try documents.read() } catch { throw StorageError(.cannotOpen, error.message) }
-        let isPassive = records.isPassive
+        let isPassive = try CopyWatch.startsPassive(records, config, clock: clock, log: log)
         self.isPassive = isPassive
         accounts = Accounts(config, documents: documents, clock: clock, log: log)
         searches = SavedSearchTable(store: documents, clock: clock, log: log)
@@ -76,7 +76,8 @@ final class Services: Sendable {
         access = context.access
         audit.attach(store)
         tenants = context.tenants
-        backups = ScheduledBackups(config, rules: records, failures: store.failures, clock: clock, log: log)
+        let locations = BackupLocationUpdater(config, clock: clock, log: log) { [documents] in try documents.read() }
+        backups = ScheduledBackups(config, rules: records, locations: locations, failures: store.failures, clock: clock, log: log)
         destruction = DestructionWatch(config, store: store, pool: context.scheduler.pools.reads, clock: clock, log: log)
         tenants.follow { [store, config, destruction, log = context.log] overrides in
             LoadMarkers(config).set(LoadMarkers.overrides, to: overrides.redactsPushes, log: log)
@@ -189,6 +190,7 @@ final class Services: Sendable {
         }
         do {
             if config.catalog.store.isEmpty {
+                try OriginalProbe.verifyPrefixIsFree(config, clock: clock, log: log)
                 let ownership = try SingleNodeOwnership(config, log: log)
                 return (try open(catalog: ownership.openCatalog, checkOwner: ownership.check, neighbours: .singleNode), nil)
             }
@@ -229,7 +231,7 @@ final class Services: Sendable {
             started.append(deletePass.start(interval: config.storage.maintenanceInterval))
         }
         started += [outageWatch.start(), ruler]
-        if isPassive { started.append(ActivationWatch(documents: documents, log: log).start()) }
+        started.append(CopyWatch(config: config, documents: documents, isPassive: isPassive, clock: clock, log: log).start())
         running.withLock { [started] in $0 = started }
     }
 

@@ -1,12 +1,17 @@
 import LogCatalog
 import LogModel
+import StoreTools
 
 extension RestoreSummary {
     /// Says what becomes of the managed users, tokens and receivers.
     ///
     /// - Parameter staysClosed: the server needs credentials whatever the backup has.
-    func accessLines(of state: RuleState, staysClosed: Bool) -> [String] {
-        if target == .store { return ["  kept: the current users, tokens, sessions and receivers"] }
+    func accessLines(
+        of state: RuleState, _ inheritance: StoreRestore.Inheritance?, staysClosed: Bool
+    ) -> [String] {
+        guard let inheritance else {
+            return ["  kept: the current users, tokens, sessions and receivers"]
+        }
         let ids = state.bodies(of: .credential).keys.map(\.id)
         let credentials = AccessRecords.Kind.allCases.map { kind in
             (kind.rawValue, ids.compactMap(kind.name(in:)))
@@ -16,12 +21,15 @@ extension RestoreSummary {
             let list = names.sorted().map { GoQuote.quoted($0) }.joined(separator: ", ")
             return "brought back: \(plural(names.count, noun)): \(list)"
         }
-        if !lines.isEmpty {
+        let time = inheritance.access.asOf
+        if inheritance.isRecorded {
+            lines.append("kept: changes to users, tokens and receivers, last recorded at \(time)")
+        } else if !lines.isEmpty {
             lines.append(
-                "to repeat: removals and changes of these since the backup, "
-                    + "because their old secrets and permissions apply again")
+                "to repeat: removals and changes of these since \(time), "
+                    + "because no server has recorded them in this location")
         }
-        lines.append("dropped: all sessions, and users, tokens and receivers added since")
+        lines.append("dropped: all sessions")
         if !AccessRecords.isClosed(state) {
             let result = staysClosed ? "still requires credentials" : "WILL BE OPEN to every client"
             lines.append(

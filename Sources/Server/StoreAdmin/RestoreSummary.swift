@@ -37,15 +37,22 @@ public struct RestoreSummary {
     }
 
     /// Says whether the store acts as the original does.
-    func roleLines(contacts: [String]) -> [String] {
-        if target == .store && !isPassive { return Self.contactLines(contacts).map { "  " + $0 } }
-        let passive =
-            "passive: it evaluates no rules, sends no notifications, heartbeats or remote writes, "
-            + "makes no backups and deletes nothing, until `sigyn activate`"
-        let active =
-            "active: it takes the original's place, and repeats or resolves its alerts; "
-            + "if the original still runs, restore with --passive"
-        return (isPassive ? [passive] : [active] + Self.contactLines(contacts)).map { "  " + $0 }
+    func roleLines(contacts: [String], original: Original?) -> [String] {
+        let effect =
+            "it evaluates no rules, sends no notifications, heartbeats or remote writes, "
+            + "makes no backups and deletes nothing"
+        if isPassive { return ["  passive: \(effect), until `sigyn activate`"] }
+        var role = ["active: it takes the original's place, and repeats or resolves its alerts"]
+        if target == .store {
+            role = []
+        } else if let original, original.wasAlive {
+            role =
+                original.sharedStore.isEmpty
+                ? ["passive while the original (\(original.writer)) runs: \(effect)"]
+                : ["waiting: the original (\(original.writer)) must stop first"]
+            role.append("afterwards active: it takes the original's place by itself")
+        }
+        return (role + Self.contactLines(contacts)).map { "  " + $0 }
     }
 
     private var broughtBack: [String] {

@@ -17,11 +17,14 @@ public final class ScheduledBackups: Sendable {
     private let clock: WallClock
     private let log: Logger
     private let failures: FailureRecord
+    public let locations: BackupLocationUpdater
 
     /// - Parameter rules: as the catalog has them at the start.
     public init(
-        _ config: Config, rules: RuleState, failures: FailureRecord, clock: WallClock, log: Logger
+        _ config: Config, rules: RuleState, locations: BackupLocationUpdater,
+        failures: FailureRecord, clock: WallClock, log: Logger
     ) {
+        self.locations = locations
         self.config = config
         writer = config.backupWriter(rules: rules)
         self.failures = failures
@@ -33,12 +36,14 @@ public final class ScheduledBackups: Sendable {
     ///
     /// - Parameter isResponsible: whether this node makes the cluster's backups at present.
     public func start(isResponsible: @escaping @Sendable () -> Bool) -> [PeriodicTask] {
+        let backups = PeriodicTask()
+        let updates = locations.start(isResponsible: isResponsible) { backups.wake() }
         if config.backup.location.isEmpty {
             recordIdle()
-            return []
+            return [updates]
         }
         let startedAt = clock.monotonic()
-        let backups = PeriodicTask().start(after: 0) { [self] in
+        backups.start(after: 0) { [self] in
             if isResponsible() { attempt(startedAt: startedAt) } else { recordIdle() }
             return pause
         }
@@ -47,7 +52,7 @@ public final class ScheduledBackups: Sendable {
             if isResponsible() { extendLease() }
             return min(config.backup.interval / 2, config.backup.leaseTime / 3)
         }
-        return [lease, backups]
+        return [updates, lease, backups]
     }
 
     /// The first retry comes early, because it decides whether the failure is reported.
@@ -78,12 +83,12 @@ public final class ScheduledBackups: Sendable {
             try backups.verifyAvailable(to: writer)
             if try !backups.hasScheduledBackup(within: config.backup.interval) { try run(backups) }
             let newest = try backups.newest()
-            if newest != nil { try backups.extendLease(of: writer, ifUnclaimed: true) }
+            if let newest { try backups.beginLease(of: writer, after: newest) }
+            locations.wake()
             let incomplete = newest.flatMap { $0.isComplete ? nil : $0.name }
             failures.record(.backupSpace, error: try backups.shortageOfSpace())
-            failures.record(
-                .backup,
-                error: incomplete.map { "backup \($0) is incomplete: see docs/how-to/backup.md" })
+            let problem = incomplete.map { "backup \($0) is incomplete: see docs/how-to/backup.md" }
+            failures.record(.backup, error: problem ?? locations.failure)
         } catch let error as BackupLocationInUse
             where !error.isCertain && clock.monotonic() - startedAt < config.backup.leaseTime
         {
@@ -97,8 +102,7 @@ public final class ScheduledBackups: Sendable {
 
     private func extendLease() {
         do {
-            try StoreBackups(scheduledBy: config, clock: clock)
-                .extendLease(of: writer, ifUnclaimed: false)
+            try StoreBackups(scheduledBy: config, clock: clock).extendLease(of: writer)
         } catch {
             log.warning(
                 "cannot extend the lease on the backup location, retrying",

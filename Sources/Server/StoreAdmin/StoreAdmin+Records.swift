@@ -13,6 +13,10 @@ extension StoreAdmin {
     public static func store(_ record: CatalogRecord, in config: Config) throws {
         var change = RuleChange()
         change.records.put(record)
+        try store(change, in: config)
+    }
+
+    static func store(_ change: RuleChange, in config: Config) throws {
         guard config.catalog.store.isEmpty else {
             let catalog = try SharedStore(config, clock: .system).existingCatalog()
             return try catalog.commit(change).get()

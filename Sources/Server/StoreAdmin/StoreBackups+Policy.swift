@@ -69,10 +69,16 @@ extension StoreBackups {
         try repository.verifyAvailable(to: writer, now: clock.now())
     }
 
-    func extendLease(of writer: BackupWriter, ifUnclaimed isUnclaimed: Bool) throws {
-        let until = clock.now().saturatingAdd(config.backup.leaseTime)
-        try repository.extendLease(of: writer, until: until, ifUnclaimed: isUnclaimed)
+    func extendLease(of writer: BackupWriter) throws {
+        try repository.extendLease(of: writer, until: leaseEnd)
     }
+
+    func beginLease(of writer: BackupWriter, after newest: StoredBackup) throws {
+        if try repository.writer?.id == writer.id { return }
+        try repository.beginLease(of: catalogSource(), after: newest, until: leaseEnd)
+    }
+
+    private var leaseEnd: Timestamp { clock.now().saturatingAdd(config.backup.leaseTime) }
 }
 
 extension Config {

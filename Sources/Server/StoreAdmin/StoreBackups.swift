@@ -16,6 +16,10 @@ public struct StoreBackups {
     let repository: BackupRepository
     let isInBucket: Bool
     let clock: WallClock
+    private let region: String?
+    private let endpoint: String?
+
+    var place: BackupPlace { BackupPlace(repository.location, region: region, endpoint: endpoint) }
 
     /// - Parameters:
     ///   - location: a directory, or `s3://bucket/prefix`.
@@ -25,6 +29,7 @@ public struct StoreBackups {
         clock: WallClock = .system
     ) throws {
         (self.config, self.clock) = (config, clock)
+        (self.region, self.endpoint) = (region, endpoint)
         isInBucket = Config.Backup.isBucket(location)
         guard isInBucket else {
             repository = BackupRepository(directory: location)
@@ -87,7 +92,7 @@ public struct StoreBackups {
     }
 
     /// Returns a name that sorts by time: `20261218T052000Z`.
-    private static func name(at time: Timestamp) -> String {
+    static func name(at time: Timestamp) -> String {
         RFC3339.text(time).filter { $0 != "-" && $0 != ":" }
     }
 
@@ -111,7 +116,7 @@ public struct StoreBackups {
         return (name, outcome)
     }
 
-    private func giveToServerUser(_ directory: String) -> [String] {
+    func giveToServerUser(_ directory: String) -> [String] {
         ServerUser(ofDirectory: config.storage.directory)?.adoptFiles(in: directory) ?? []
     }
 
@@ -132,15 +137,27 @@ public struct StoreBackups {
                     directory: directory, bucket: config.storage.store.isEmpty ? nil : admin.objects
                 ), into: repository)
         }
-        let source = BackupSource(name: config.storage.store, bucket: admin.objects) {
+        var backup = Backup(of: source(of: shared, in: admin.objects), into: repository)
+        backup.problems = try flushLocalWALs(shared)
+        return backup
+    }
+
+    /// Returns a source of which only the catalog is read.
+    func catalogSource() throws -> BackupSource {
+        let admin = try config.catalog.store.isEmpty ? nil : StoreAdmin(config, clock: clock)
+        guard let admin, let shared = admin.shared else {
+            return BackupSource(directory: config.storage.directory)
+        }
+        return source(of: shared, in: admin.objects)
+    }
+
+    private func source(of shared: JournalCatalog, in bucket: any ObjectStore) -> BackupSource {
+        BackupSource(name: config.storage.store, bucket: bucket) {
             _ = try shared.load()
             let state = shared.state
             return CatalogSnapshot(
                 shared: state.catalog(of: 0), rules: state.rules, epoch: state.epoch)
         }
-        var backup = Backup(of: source, into: repository)
-        backup.problems = try flushLocalWALs(shared)
-        return backup
     }
 
     /// Only its own node can read a WAL with `wal.ack: disk`.

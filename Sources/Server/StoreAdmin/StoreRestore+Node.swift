@@ -36,24 +36,41 @@ extension StoreRestore {
         if mode == .undo && SystemDisk().exists(directory + "/catalog.sqlite") {
             return try undoInPlace()
         }
+        var inheritance = try inheritance()
+        if try takesPrefix(), let original = inheritance.original {
+            // Before the bucket is compared with the backup, since a running original changes it.
+            if !isDryRun { try probe(original).verifyStopped(report: report) }
+            inheritance.original?.sharedStore = config.storage.store
+        }
         var destination = try examineDestination()
         try postponeDestruction(in: &destination.plan)
         if isDryRun {
             return try state(
-                destination.plan, for: destination.target, wasClosed: destination.wasClosed)
+                destination.plan, for: destination.target, with: inheritance,
+                wasClosed: destination.wasClosed)
         }
         let lock = try DirectoryLock(directory, disk: SystemDisk())
         defer { lock.unlock() }
-        try recover(to: destination)
+        try recover(to: destination, with: inheritance)
+    }
+
+    /// Returns whether `storage.store` may be the prefix of the original.
+    private func takesPrefix() throws -> Bool {
+        if isPassive || config.storage.store.isEmpty { return false }
+        guard try restoring.hasSegments else { return true }
+        let owner = try StoreOwner.read(prefix: config.prefixBytes())
+        return owner != nil && owner?.store == backup.snapshot.state.lifecycle.storeID
     }
 
     // MARK: recovery
 
-    private func recover(to destination: Destination) throws {
+    private func recover(to destination: Destination, with inheritance: Inheritance) throws {
         let plan = destination.plan
         try restoring.prepareEmpty(directory)
-        try state(plan, for: destination.target, wasClosed: destination.wasClosed)
-        if destination.wasClosed || AccessRecords.isClosed(backup.snapshot.rules) {
+        try state(
+            plan, for: destination.target, with: inheritance, wasClosed: destination.wasClosed)
+        let rules = restoredRules(inheritance)
+        if destination.wasClosed || AccessRecords.isClosed(rules) {
             try AccessRecords.markDirectory(config, log: Logger(label: "sigyn"))
         }
         let needsUndo = mode == .undo && !plan.later.isEmpty
@@ -61,7 +78,7 @@ extension StoreRestore {
         try RestoreMarker.setUndoing(needsUndo, in: directory)
         let skipped = try restoring.restoreNode(
             plan, to: directory, segments: destination.segments,
-            keepsBackups: plan.omitsLines && !needsUndo, now: clock.now())
+            keepsBackups: plan.omitsLines && !needsUndo, rules: rules)
         skipped.forEach(warn)
         // The first start claims the prefix: a node that still runs on it is not disturbed before.
         if let id = destination.storeID {
@@ -151,7 +168,7 @@ extension StoreRestore {
         _ = try SingleNodeStore(config).verifiedCatalog()
         var plan = try restoring.planUndo(in: directory)
         try postponeDestruction(in: &plan)
-        try state(plan, for: .store)
+        try state(plan, for: .store, with: nil)
         if isDryRun { return }
         let entries = try restoring.entries(for: plan, skipped: warn)
         try RestoreMarker.setUndoing(true, in: directory)

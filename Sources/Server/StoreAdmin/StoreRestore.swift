@@ -24,6 +24,7 @@ public struct StoreRestore {
     public var contacts: (RuleState) -> [String] = { _ in [] }
 
     let restoring: Restoring
+    let backups: StoreBackups
     let loaded: LoadedConfig
     let clock: WallClock
     let tagKeys: TagKeyReader
@@ -36,11 +37,13 @@ public struct StoreRestore {
     var isPassive: Bool { restoring.storeOfPassiveCopy != nil }
 
     public init(
-        _ restoring: Restoring, to loaded: LoadedConfig, clock: WallClock = .system,
+        _ restoring: Restoring, from backups: StoreBackups, to loaded: LoadedConfig,
+        clock: WallClock = .system,
         tagKeys: @escaping TagKeyReader, report: @escaping (String) -> Void,
         warn: @escaping @Sendable (String) -> Void
     ) {
         self.restoring = restoring
+        self.backups = backups
         self.loaded = loaded
         self.clock = clock
         self.tagKeys = tagKeys
@@ -71,10 +74,13 @@ public struct StoreRestore {
         plan.restartGracePeriods(now: clock.now())
     }
 
-    /// - Parameter wasClosed: the bucket shows that the store has required credentials.
-    func state(_ plan: RestorePlan, for target: RestoreSummary.Target, wasClosed: Bool = false)
-        throws
-    {
+    /// - Parameters:
+    ///   - inheritance: nil for an undo in place.
+    ///   - wasClosed: the bucket shows that the store has required credentials.
+    func state(
+        _ plan: RestorePlan, for target: RestoreSummary.Target, with inheritance: Inheritance?,
+        wasClosed: Bool = false
+    ) throws {
         var catalog = plan.catalog
         for record in plan.replaced where mode == .undo && !catalog.segments.contains(id: record.id)
         {
@@ -92,9 +98,8 @@ public struct StoreRestore {
                 catalog.deletes, in: catalog.segments, cancelPeriod: config.deletes.cancelPeriod)
         }
         let rules =
-            target == .store
-            ? try SQLiteCatalog.readRules(path: directory + "/catalog.sqlite")
-            : backup.snapshot.rules
+            try inheritance?.access.applied(to: backup.snapshot.rules)
+            ?? SQLiteCatalog.readRules(path: directory + "/catalog.sqlite")
         let summary = RestoreSummary(
             plan: plan, backup: backup.name, mode: mode, target: target,
             hasSegments: try restoring.hasSegments, isPassive: isPassive || rules.isPassive)
@@ -103,12 +108,12 @@ public struct StoreRestore {
             summary.lateRequestLines(try restoring.requestsThatOlderBackupsUndo()).forEach(report)
         }
         let staysClosed = wasClosed || config.hasAuthentication || AccessRecords.isRequired(config)
-        summary.accessLines(of: backup.snapshot.rules, staysClosed: staysClosed).forEach(report)
+        summary.accessLines(of: rules, inheritance, staysClosed: staysClosed).forEach(report)
         var contacts = contacts(rules)
         if target == .usedPrefix {
-            contacts.append("\(config.storage.store), which it takes from any server that uses it")
+            contacts.append("\(config.storage.store), which it takes over")
         }
-        summary.roleLines(contacts: contacts).forEach(report)
+        summary.roleLines(contacts: contacts, original: inheritance?.original).forEach(report)
     }
 
     func reportRestored(_ plan: RestorePlan, to place: String) {
@@ -125,7 +130,8 @@ public struct StoreRestore {
         if owner != unfinished { try verifyEmpty(store) }
         var plan = restoring.plan
         try postponeDestruction(in: &plan)
-        try state(plan, for: .cluster)
+        let inheritance = try inheritance()
+        try state(plan, for: .cluster, with: inheritance)
         if isDryRun { return }
         try store.probe()
         let (skipped, wals, highestNode) = try restoring.restoreObjects(to: store.objects) {
@@ -133,8 +139,7 @@ public struct StoreRestore {
         }
         if owner == unfinished { try verifyHasOnlyBackup(store) }
         var rebuild = try JournalRebuild(store.journal, store.prefix)
-        let rules = restoring.restoredRules(at: clock.now())
-        rebuild.replaceSalvaged(with: plan.catalog, rules: rules)
+        rebuild.replaceSalvaged(with: plan.catalog, rules: restoredRules(inheritance))
         var change = CatalogChange()
         change.lifecycle.storeID = id
         try rebuild.install(

@@ -70,7 +70,6 @@ class PassiveTests(ProcessTest):
             self.assertIn(
                 f'will contact: the {kind} receiver "{name}" at {receiver.address}\n', plan
             )
-        self.assertIn("--passive", plan)
         self.assertNotIn("will contact", self.shell("sigyn restore backups --passive --data copy"))
 
         receiver.attempts.clear()

@@ -129,7 +129,7 @@ class RotationTests(BackupTest):
 
 
 class CopyTests(BackupTest):
-    def test_an_active_copy_cannot_use_the_location_until_the_original_is_gone(self):
+    def test_a_copy_cannot_use_the_location_until_the_original_is_gone(self):
         original = self.schedule("4s")
         self.await_new(1)
         self.shell("sigyn restore backups --data copy")
@@ -137,6 +137,8 @@ class CopyTests(BackupTest):
         copy.push_line("of the copy", app="shop").checked("the push")
         original.push_line("of the original", app="shop").checked("the push")
         self.assertIn("another server", self.back_up(data="copy", status=1))
+        self.shell("sigyn activate --config copy.yaml")
+        self.until(lambda: "activated" in copy.log.read_text() and copy.is_ready())
         self.until(lambda: copy.metric("sigyn_backup_failing"), equals=1)
         self.assertIn("another server", self.shell("sigyn doctor --config copy.yaml"))
         self.back_up()

@@ -50,12 +50,14 @@ class RecoveryTests(AccountTest):
         node.start()
         self.assertEqual([status(each) for each in (admin, revoked, newer)], [200, 401, 200])
         lose_disk(node)
+        self.assertIn('"root"', self.on_host(node, "restore", "open", "--dry-run"))
+        (self.directory / "open/access.json").unlink()
         self.assertIn("WILL BE OPEN", self.on_host(node, "restore", "open", "--dry-run"))
         for flags in (["--dry-run"], []):
             plan = self.on_host(node, "restore", "closed", *flags)
-            self.assertRegex(plan, '(?s)1 user: "root".*1 token: "revoked".*dropped: all sessions')
+            self.assertRegex(plan, '(?s)1 user: "root".*1 token: "newer".*dropped: all sessions')
         node.start()
-        self.assertEqual([status(each) for each in (admin, revoked, newer)], [401, 200, 401])
+        self.assertEqual([status(each) for each in (admin, revoked, newer)], [401, 401, 200])
 
     def test_an_open_server_audits_a_receiver_and_a_restore_names_it(self) -> None:
         node = self.serve()
@@ -75,6 +77,8 @@ class RecoveryTests(AccountTest):
         self.on_host(node, "backup", "open")
         self.set_up(node)
         self.until(lambda: MARKER in aws.objects)
+        node.stop()
+        (self.directory / "open/access.json").unlink()
         for command in ("restore open", "catalog rebuild --take-over"):
             lose_disk(node)
             self.assertRegex(self.on_host(node, *command.split()), "still requires|stays on")

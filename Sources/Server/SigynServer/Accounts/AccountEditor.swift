@@ -88,9 +88,11 @@ struct AccountEditor: Sendable {
             // The caller may have been revoked since the request began, or on another node.
             try await call.watch().check()
             do throws(APIError) {
-                return try await accounts.documents.change { () throws(APIError) in
+                let outcome = try await accounts.documents.change { () throws(APIError) in
                     try commit(edit)
                 }
+                await call.services?.backups.locations.recordChange()
+                return outcome
             } catch { if error != conflict { throw error } }
         }
         throw conflict

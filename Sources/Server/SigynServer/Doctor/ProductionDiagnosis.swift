@@ -15,10 +15,10 @@ struct ProductionDiagnosis {
     let clock: WallClock
 
     var findings: [Doctor.Finding] {
-        if state.isPassive {
+        if let end = endOfPassiveRole {
             let text =
                 "this store is a passive copy: it evaluates no rules, sends nothing, makes no "
-                + "backups and deletes nothing until `sigyn activate`"
+                + "backups and deletes nothing \(end)"
             return [Doctor.Finding(grade: .warning, text: text)]
         }
         let checks = [
@@ -32,6 +32,17 @@ struct ProductionDiagnosis {
                 return Doctor.Finding(grade: .missing, text: "\(topic): cannot check: \(error)")
             }
         }
+    }
+
+    /// Nil for an active store.
+    private var endOfPassiveRole: String? {
+        if state.isPassive { return "until `sigyn activate`" }
+        do {
+            guard let original = try Original(in: state),
+                try OriginalProbe(original, config: config, clock: clock).find().isAlive
+            else { return nil }
+            return "while its original (\(original.writer)) runs"
+        } catch { return "if its original runs, which cannot be checked: \(error)" }
     }
 
     private func authentication() throws -> String? {

@@ -6,6 +6,7 @@ import LokiAPI
 import NIOCore
 import Ruler
 import ServerConfig
+import StoreAdmin
 import WorkScheduling
 
 /// Management of the receivers of all tenants. The audit log takes their names from the paths.
@@ -16,13 +17,16 @@ enum ReceiverRoutes {
         Route("/sigyn/api/v1/admin/receivers/*", [.post, .put, .delete], .admin, .open) { call in
             let receivers = try ruler(call).receivers
             let body = Array(call.body.readableBytesView)
+            let response: Reply
             switch call.request.method {
-            case .post: return reply(try await receivers.add(call.name, body), .created)
-            case .put: return reply(try await receivers.change(call.name, body), .ok)
+            case .post: response = reply(try await receivers.add(call.name, body), .created)
+            case .put: response = reply(try await receivers.change(call.name, body), .ok)
             default:
                 try await receivers.remove(call.name)
-                return Reply(.noContent)
+                response = Reply(.noContent)
             }
+            await call.services?.backups.locations.recordChange()
+            return response
         }
     ]
 

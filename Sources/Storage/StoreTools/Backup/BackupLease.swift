@@ -59,8 +59,11 @@ extension BackupRepository {
 
     /// Throws ``BackupLocationInUse`` while another writer is known or likely to run.
     public func verifyAvailable(to writer: BackupWriter, now: Timestamp) throws {
-        guard let lease = try lease(), lease.writer.id != writer.id else { return }
+        guard var lease = try lease(), lease.writer.id != writer.id else { return }
         let presence = lease.writer.presence
+        if presence == .unknown, let last = try heartbeat(of: lease.writer), last.isLive(at: now) {
+            lease.until = max(lease.until, last.until)
+        }
         guard presence == .running || (presence != .gone && lease.until > now) else { return }
         let remedy =
             presence == .running
@@ -89,14 +92,24 @@ extension BackupRepository {
     }
 
     /// Extends the lease of a schedule. It does nothing if the location is another writer's.
-    ///
-    /// - Parameter isUnclaimed: begins a lease instead, if the location has none.
-    public func extendLease(
-        of writer: BackupWriter, until: Timestamp, ifUnclaimed isUnclaimed: Bool
-    )
+    public func extendLease(of writer: BackupWriter, until: Timestamp) throws {
+        if try lease()?.writer.id == writer.id { try beginLease(of: writer, until: until) }
+    }
+
+    /// Gives the location to a schedule before its first backup is due, so that its server records
+    /// revocations there. Call it after ``verifyAvailable(to:now:)``. It does nothing for a store
+    /// that could not back up there.
+    public func beginLease(of source: BackupSource, after newest: StoredBackup, until: Timestamp)
         throws
     {
-        guard try lease()?.writer.id == (isUnclaimed ? nil : writer.id) else { return }
+        let current = try source.snapshot()
+        guard [.successor, .unproven].contains(current.relation(to: newest.snapshot)) else {
+            return
+        }
+        try beginLease(of: source.writer(at: current), until: until)
+    }
+
+    private func beginLease(of writer: BackupWriter, until: Timestamp) throws {
         let lease = BackupLease(writer: writer, hasSchedule: true, until: until)
         try put(lease.bytes, as: BackupLease.fileName)
     }

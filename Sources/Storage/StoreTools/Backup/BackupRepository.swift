@@ -9,6 +9,7 @@ import ObjectStores
 ///     sigyn-backups                                 marks the location
 ///     store                                         the id of the store
 ///     writer.json                                   the instance of the store that uses the location
+///     heartbeat.json, access.json                   its last sign of life; its current users, tokens and receivers
 ///     segments/0000000000000042.seg                 shared by all backups
 ///     states/20261218T052000Z/manifest.json, wal/…  one backup
 ///     states/20261218T052000Z/catalog.sqlite        written last: without it the backup does not exist
@@ -203,6 +204,8 @@ public struct StoredBackup {
 
     /// Whether it has all that was acknowledged when it began.
     public var isComplete: Bool { manifest?.problems.isEmpty != false && snapshot.state.lifecycle.damagedWAL.isEmpty }
+    /// Nil if the backup does not name it.
+    public var writer: BackupWriter? { manifest?.writer }
     /// See ``Backup/versionedStore``.
     public var versionedStore: String? { manifest?.versionedStore }
     public var segmentCount: Int { snapshot.state.segments.count }

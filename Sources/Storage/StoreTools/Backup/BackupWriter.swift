@@ -7,11 +7,11 @@ import ObjectStores
 /// id, but are different writers.
 public struct BackupWriter: Hashable, Sendable, CustomStringConvertible {
     /// Stays the same across restarts, and wherever the data directory is mounted.
-    var id: String
+    public var id: String
     /// The host name and boot id.
     var machine: String
     /// The absolute path of a single node's data directory; empty for a cluster.
-    var directory: String
+    public var directory: String
 
     /// A single node.
     public init(directory: String, rules: RuleState) {
@@ -36,14 +36,14 @@ public struct BackupWriter: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Reads the members that ``add(to:)`` has written.
-    init?(in json: JSONValue) {
+    public init?(in json: JSONValue) {
         guard let id = json["writer"]?.string else { return nil }
         self.init(
             id: id, machine: json["machine"]?.string ?? "",
             directory: json["directory"]?.string ?? "")
     }
 
-    func add(to json: inout JSONMembers) {
+    public func add(to json: inout JSONMembers) {
         json.set("writer", JSONValue.text(id))
         json.set("machine", JSONValue.text(machine))
         json.set("directory", JSONValue.text(directory))
@@ -54,8 +54,13 @@ public struct BackupWriter: Hashable, Sendable, CustomStringConvertible {
         return "the cluster in \(id[..<(id.lastIndex(of: "/") ?? id.endIndex)])"
     }
 
+    /// Returns whether it is a cluster with this `storage.store`.
+    public func isCluster(in prefix: String) -> Bool {
+        directory.isEmpty && id[..<(id.lastIndex(of: "/") ?? id.endIndex)] == prefix
+    }
+
     /// What this machine knows about a writer.
-    enum Presence {
+    public enum Presence: Sendable {
         case running
         /// Its data directory is on this machine, and no server uses it.
         case stopped
@@ -65,7 +70,7 @@ public struct BackupWriter: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Blocks.
-    var presence: Presence {
+    public var presence: Presence {
         if directory.isEmpty { return .unknown }
         let catalog = directory + "/catalog.sqlite"
         let absent: Presence = machine == Self.thisMachine ? .gone : .unknown

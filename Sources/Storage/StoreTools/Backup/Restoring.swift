@@ -149,7 +149,8 @@ public struct Restoring {
     /// sessions, which may have been revoked since.
     public func restoredRules(at now: Timestamp) -> RuleState {
         var rules = backup.snapshot.rules.restored(at: now)
-        rules.records = rules.records.filter { $0.key.kind != RecordKind.session.rawValue }
+        let dropped = [RecordKind.session, .restore].map(\.rawValue)
+        rules.records = rules.records.filter { !dropped.contains($0.key.kind) }
         rules.markRestored(id: .random(in: 0 ... .max))
         rules.records[PassiveCopy.key] = storeOfPassiveCopy.map(PassiveCopy.record)
         return rules
@@ -157,11 +158,13 @@ public struct Restoring {
 
     /// Restores a single node into an empty, locked data directory.
     ///
-    /// - Parameter keepsBackups: later backups of the restored store will not replace the existing ones.
+    /// - Parameters:
+    ///   - rules: those of ``restoredRules(at:)``, with what the caller knows of the time since.
+    ///   - keepsBackups: later backups of the restored store will not replace the existing ones.
     /// - Returns: one line for each thing that is skipped.
     public func restoreNode(
         _ plan: RestorePlan, to target: String, segments: SegmentTarget, keepsBackups: Bool,
-        now: Timestamp
+        rules: RuleState
     ) throws
         -> [String]
     {
@@ -190,7 +193,7 @@ public struct Restoring {
         if keepsBackups { change.lifecycle.drops = (states.map(\.lifecycle.drops).max() ?? 0) + 1 }
         var snapshot = backup.snapshot
         snapshot.state = plan.catalog
-        snapshot.rules = restoredRules(at: now)
+        snapshot.rules = rules
         try snapshot.write(to: part + "/" + BackupRepository.catalogFile, then: change)
         for path in [part + "/segments", part + "/wal", part] { try disk.syncDirectory(path) }
         for entry in ["segments", "wal", BackupRepository.catalogFile] {

@@ -22,7 +22,7 @@ extension Restoring {
         let lock = try DirectoryLock(target, disk: SystemDisk())
         defer { lock.unlock() }
         try prepareEmpty(target)
-        return try restoreNode(plan, to: target, segments: .directory, keepsBackups: false, now: now)
+        return try restoreNode(plan, to: target, segments: .directory, keepsBackups: false, rules: restoredRules(at: now))
     }
 
     /// Restores a single node from a directory.

@@ -1,0 +1,131 @@
+import LogCatalog
+import LogModel
+import Logging
+import ServerConfig
+import ServerSupport
+import StoreTools
+
+/// Keeps the heartbeat and the current users, tokens and receivers in each backup location of an
+/// active store (decision 0116).
+public final class BackupLocationUpdater: Sendable {
+    private typealias Records = [CatalogRecord.Key: CatalogRecord]
+
+    private struct State {
+        /// The number of changes that this node has made, and of those that a round has covered.
+        var changes = 0
+        var covered = 0
+        var isStarted = false
+        var recorded: [BackupPlace: Records] = [:]
+        var nextHeartbeat: [BackupPlace: Int64] = [:]
+        var failures: [BackupPlace: String] = [:]
+    }
+
+    private static let changeTimeout = 5 * Int64.nanosecondsPerSecond
+
+    private let config: Config
+    private let clock: WallClock
+    private let log: Logger
+    private let read: @Sendable () throws -> RuleState
+    private let task = PeriodicTask()
+    private let state = Monitor(State())
+
+    /// - Parameter read: returns the catalog's current records.
+    public init(
+        _ config: Config, clock: WallClock, log: Logger,
+        read: @escaping @Sendable () throws -> RuleState
+    ) {
+        self.config = config
+        self.clock = clock
+        self.log = log
+        self.read = read
+    }
+
+    /// Why `backup.location` is not current; nil if it is.
+    var failure: String? {
+        let place = BackupPlace(config.backup.location)
+        return state.withLock { $0.failures[place] }
+    }
+
+    /// - Parameters:
+    ///   - isResponsible: whether this node writes the cluster's heartbeat at present.
+    ///   - onChange: called when a location begins or ceases to fail.
+    func start(
+        isResponsible: @escaping @Sendable () -> Bool, onChange: @escaping @Sendable () -> Void
+    ) -> PeriodicTask {
+        state.withLock { $0.isStarted = true }
+        return task.start(after: 0) { [self] in
+            let before = state.withLock { $0 }
+            if isResponsible() || before.changes > before.covered || !before.failures.isEmpty {
+                updateAll()
+            }
+            let failing = state.change { state in
+                state.covered = before.changes
+                return Set(state.failures.keys)
+            }
+            if failing != Set(before.failures.keys) { onChange() }
+            return config.heartbeatLifetime(inBucket: false) / 3
+        }
+    }
+
+    /// Begins a round now.
+    func wake() { task.wake() }
+
+    /// Writes a change of users, tokens or receivers to the locations. It waits a few seconds at
+    /// most: a revocation must not fail because a location does, and later rounds try again.
+    public func recordChange() async {
+        let change = state.withLock { state -> Int? in
+            state.changes += 1
+            return state.isStarted ? state.changes : nil
+        }
+        guard let change else { return }
+        task.wake()
+        await Blocking.runDedicated { [state] () throws(Never) in
+            _ = state.wait(nanoseconds: Self.changeTimeout) { $0.covered >= change ? true : nil }
+        }.get()
+    }
+
+    private func updateAll() {
+        let rules: RuleState
+        let places: [BackupPlace]
+        do {
+            rules = try read()
+            places = BackupPlace.configured(in: config, and: try BackupPlace.listed(in: rules))
+        } catch {
+            return log.warning(
+                "cannot update the backup locations, retrying", metadata: ["error": "\(error)"])
+        }
+        state.withLock { $0.failures = $0.failures.filter { places.contains($0.key) } }
+        for place in places {
+            var failure: String?
+            do { try update(place, rules: rules) } catch {
+                failure = "cannot record revocations in \(place.location): \(error)"
+            }
+            let previous = state.withLock { exchange(&$0.failures[place], with: failure) }
+            if let failure, previous == nil { log.warning("\(failure)") }
+        }
+    }
+
+    private func update(_ place: BackupPlace, rules: RuleState) throws {
+        var records = AccessState.records(in: rules)
+        let (recorded, nextHeartbeat) = state.withLock {
+            ($0.recorded[place], $0.nextHeartbeat[place] ?? .min)
+        }
+        if recorded == records && clock.monotonic() < nextHeartbeat { return }
+        let backups = try place.open(config, clock: clock)
+        let writer = config.backupWriter(rules: rules)
+        guard try backups.isUsed(by: writer, isCopy: rules.records[Original.key] != nil) else {
+            return
+        }
+        try backups.recordHeartbeat(of: writer)
+        let pause = config.heartbeatLifetime(inBucket: backups.isInBucket) / 4
+        state.withLock { $0.nextHeartbeat[place] = clock.monotonic() + pause }
+        if recorded == records { return }
+        // Another node may have written a later state meanwhile, which this write has replaced.
+        while try backups.recordAccess() {
+            let current = AccessState.records(in: try read())
+            if exchange(&records, with: current) == current {
+                return state.withLock { $0.recorded[place] = current }
+            }
+        }
+    }
+}

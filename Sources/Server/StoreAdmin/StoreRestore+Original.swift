@@ -1,0 +1,78 @@
+import LogCatalog
+import LogModel
+import ServerConfig
+import StoreTools
+
+/// What a restore takes from the store as it was last, instead of from the backup.
+extension StoreRestore {
+    struct Inheritance {
+        /// The newest known users, tokens and receivers.
+        var access: AccessState
+        /// Whether a server has kept them current. Otherwise they are those of a backup.
+        var isRecorded = false
+        /// Nil if the backup does not name its writer, or if the restore takes its place.
+        var original: Original?
+    }
+
+    /// Reads the backup's location, and `backup.location` if it has backups of the same store.
+    func inheritance() throws -> Inheritance {
+        var found = Inheritance(access: AccessState(of: backup))
+        let storeID = found.access.storeID
+        try adoptAccess(from: backups.repository, into: &found)
+        for place in BackupPlace.configured(in: config, and: []) where place != backups.place {
+            do {
+                let other = try place.open(config, clock: clock).repository
+                guard try storeID != nil && other.storeID == storeID else { continue }
+                try adoptAccess(from: other, into: &found)
+            } catch { warn("cannot look for later revocations in \(place.location): \(error)") }
+        }
+        guard let writer = try backups.repository.writer ?? backup.writer,
+            !writer.isCluster(in: config.storage.store)
+        else { return found }
+        var original = Original(
+            writer, place: backups.place, access: found.access, restored: clock.now())
+        do {
+            let finding = try probe(original).find()
+            original.wasAlive = finding.isAlive
+            if finding == .unproven && !isPassive {
+                warn(
+                    "the original (\(writer)) is of a release without heartbeats: "
+                        + "if it still runs, restore with --passive")
+            }
+        } catch { warn("cannot check whether the original still runs: \(error)") }
+        found.original = original
+        return found
+    }
+
+    func probe(_ original: Original) -> OriginalProbe {
+        OriginalProbe(original, config: config, clock: clock)
+    }
+
+    /// Returns the records of the restored store.
+    func restoredRules(_ inheritance: Inheritance) -> RuleState {
+        var rules = inheritance.access.applied(to: restoring.restoredRules(at: clock.now()))
+        let records = [backups.place.record(at: clock.now()), inheritance.original?.record]
+        for case let record? in records { rules.records[record.key] = record }
+        return rules
+    }
+
+    private func adoptAccess(from repository: BackupRepository, into found: inout Inheritance)
+        throws
+    {
+        if let newest = try repository.backedUpAccess(), newest.asOf > found.access.asOf {
+            found = Inheritance(access: newest)
+        }
+        do {
+            guard let recorded = try repository.recordedAccess() else { return }
+            found.isRecorded = true
+            if recorded.asOf >= found.access.asOf { found.access = recorded }
+        } catch let error as StorageError where error.kind == .corrupt {
+            let problem = "\(error) in \(repository.location), so later revocations are unknown"
+            guard restoring.skipsDamaged else {
+                throw StorageError(
+                    .corrupt, "the location is damaged: \(problem); restore with --skip-damaged")
+            }
+            warn(problem)
+        }
+    }
+}

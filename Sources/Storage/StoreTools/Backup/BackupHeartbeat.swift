@@ -1,0 +1,80 @@
+import LogCatalog
+import LogModel
+import ObjectStores
+
+/// `heartbeat.json` of a backup location: it tells a restored copy that its original still runs
+/// (docs/format/backup.md).
+public struct BackupHeartbeat: Sendable {
+    static let fileName = "heartbeat.json"
+    private static let version: Int64 = 1
+    /// A later end shows a wrong clock, which must not keep a recovered server passive.
+    private static let lifetimeMax = 3600 * Int64.nanosecondsPerSecond
+
+    public let writer: BackupWriter
+    /// When it was written; 0 if that is unknown.
+    public let time: Timestamp
+    public let until: Timestamp
+
+    public init(writer: BackupWriter, time: Timestamp, until: Timestamp) {
+        self.writer = writer
+        self.time = time
+        self.until = until
+    }
+
+    public func isLive(at now: Timestamp) -> Bool {
+        until > now && until < now.saturatingAdd(Self.lifetimeMax)
+    }
+
+    var bytes: [UInt8] {
+        var json = JSONMembers()
+        json.set("v", Self.version)
+        writer.add(to: &json)
+        json.set("time", time)
+        json.set("until", until)
+        return ChecksummedJSON.encode(json.value)
+    }
+
+    /// A corrupt file proves nothing, so it counts as absent.
+    init?(parsing bytes: [UInt8]) throws {
+        let json: JSONValue
+        do { json = try JSONValue(parsing: bytes) } catch { return nil }
+        guard ChecksummedJSON.isIntact(bytes) else { return nil }
+        guard json["v"]?.integer == Self.version, let writer = BackupWriter(in: json),
+            let time = json["time"]?.integer, let until = json["until"]?.integer
+        else {
+            throw StorageError(
+                .cannotOpen, "\(Self.fileName) has a later format: use a newer sigyn")
+        }
+        self.init(writer: writer, time: time, until: until)
+    }
+}
+
+extension BackupRepository {
+    /// The instance of the store that uses the location; nil if none is recorded.
+    public var writer: BackupWriter? { get throws { try lease()?.writer } }
+
+    /// The id of the store whose backups these are; nil if none is recorded.
+    public var storeID: Int64? {
+        get throws {
+            guard try store.contains("store") else { return nil }
+            let text = String(decoding: try store.open("store").readAll().dropLast(), as: UTF8.self)
+            return Int64(text).flatMap { $0 == 0 ? nil : $0 }
+        }
+    }
+
+    /// Returns the last heartbeat of this writer, or else the lease of its schedule.
+    public func heartbeat(of writer: BackupWriter) throws -> BackupHeartbeat? {
+        if try store.contains(BackupHeartbeat.fileName),
+            let last = try BackupHeartbeat(parsing: store.open(BackupHeartbeat.fileName).readAll()),
+            last.writer.id == writer.id
+        {
+            return last
+        }
+        guard let lease = try lease(), lease.writer.id == writer.id else { return nil }
+        return BackupHeartbeat(writer: writer, time: 0, until: lease.until)
+    }
+
+    public func record(_ heartbeat: BackupHeartbeat) throws {
+        try put(heartbeat.bytes, as: BackupHeartbeat.fileName)
+    }
+}

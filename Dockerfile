@@ -14,7 +14,7 @@ COPY config/rules /usr/share/sigyn/rules
 COPY docs /usr/share/doc/sigyn/docs
 RUN ln -s /opt/sigyn/sigyn /opt/sigyn/logq /opt/sigyn/logship /usr/local/bin/ \
     && useradd --system --uid 310 --no-create-home sigyn && install -d -o sigyn /var/lib/sigyn
-# IPv4 and IPv6.
+# IPv4 and IPv6. The server is therefore closed until `sigyn setup-link` has created an administrator.
 ENV SIGYN_SERVER_LISTEN=[::]:3100 SIGYN_STORAGE_DIRECTORY=/var/lib/sigyn
 VOLUME /var/lib/sigyn
 # 4317 is OTLP over gRPC, with SIGYN_SERVER_OTLP_GRPC=true.

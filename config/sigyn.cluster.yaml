@@ -3,7 +3,7 @@
 
 server:
   listen: "0.0.0.0:3100"
-  # Allow only the load balancer to reach this port, and set auth.credentials_file (docs/reference/security.md).
+  # Allow only the load balancer to reach this port, and run `sigyn setup-link` to get in (docs/reference/security.md).
 
 storage:
   # Only caches and the remote write queue.

@@ -39,7 +39,7 @@ server:
   # connections_per_address_max: 0
   # Origins from which browsers may push, delete and tail; others get 403 (CSRF protection). Other clients are not affected. [list of origins, e.g. https://logs.example:3000]
   # origins_allowed: []
-  # Host names under which browsers may reach a loopback server without credentials, besides localhost, IP addresses and the machine's name; others get 403 (DNS rebinding protection). `*` allows all. [list of host names, e.g. logs.example or *.example]
+  # Host names under which browsers may reach an open server, besides localhost, IP addresses and the machine's name; others get 403 (DNS rebinding protection). `*` allows all, as does an empty list beyond loopback. [list of host names, e.g. logs.example or *.example]
   # hosts_allowed: []
   # Enables the web UI at `/`. [true or false]
   # page: true
@@ -71,8 +71,8 @@ tls:
 auth:
   # Credentials and permissions, see docs/reference/security.md; reloaded when it changes. Setting it enables authentication. [path, or empty]
   # credentials_file: ""
-  # Enables authentication for good, even if the store has no users, as after the loss of a disk. [true or false]
-  # required: false
+  # Requires credentials even before the first user exists. `auto` does so beyond loopback, and with /etc/sigyn/sigyn.yaml. `false` opens a server without users, for a trusted network. [auto, true, false]
+  # required: "auto"
   # Allows `/ready` without authentication, for probes. [true or false]
   # ready_open: true
   # Allows `/metrics` without authentication. Otherwise it needs the `metrics` permission. [true or false]

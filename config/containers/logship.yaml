@@ -6,6 +6,7 @@ ephemeral: true                    # a new container has a new host name
 targets:
   - name: main
     url: http://sigyn:3100
+    bearer_token_file: /run/sigyn/logship-token
 
 sources:
   - name: containers

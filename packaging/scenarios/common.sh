@@ -47,7 +47,8 @@ fails_with() { # PATTERN COMMAND...
     ! "${@:2}" >failure.log 2>&1 && mentions "$1" cat failure.log
 }
 
-push() { # SERVICE LINE...
+# Sends $token, if it is set.
+push_status() { # SERVICE LINE...
     local line values='' time body
     time=$(date +%s%N)
     for line in "${@:2}"; do
@@ -56,9 +57,18 @@ push() { # SERVICE LINE...
     body="{\"streams\":[{\"stream\":{\"service\":\"$1\"},\"values\":[$values]}]}"
     exec 3<>/dev/tcp/127.0.0.1/3100 || return
     printf '%s\r\n' 'POST /loki/api/v1/push HTTP/1.1' 'Host: localhost' 'Connection: close' \
+        ${token:+"Authorization: Bearer $token"} \
         'Content-Type: application/json' "Content-Length: ${#body}" '' >&3
     printf %s "$body" >&3
-    grep -q ' 204 ' <&3
+    head -n 1 <&3 | cut -d' ' -f2
+}
+
+push() { # SERVICE LINE...
+    prints 204 push_status "$@"
+}
+
+is_closed() {
+    fails_with '401|credential|token' env XDG_STATE_HOME=/nonexistent logq labels
 }
 
 pushed() {
@@ -72,7 +82,7 @@ count_in_journal() { # REGEX
 # Prints 1 if the server joins lines, and otherwise 3.
 entries_of_a_trace() { # SERVICE
     push "$1" 'java.lang.IllegalStateException: closed' '\tat shop.Cart.add(Cart.java:7)' \
-        '\tat shop.Main.main(Main.java:3)' || return
+        '\tat shop.Main.main(Main.java:3)' >/dev/null || return
     logq query "{service=\"$1\"}" --since 1h -o jsonl | wc -l
 }
 

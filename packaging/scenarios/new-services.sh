@@ -13,7 +13,16 @@ check_running_services() {
     done
     check "the manual is there" test -s /usr/share/doc/sigyn/docs/start/production.md \
         -a -s /usr/share/doc/sigyn/CHANGELOG.md -a -s /usr/share/bash-completion/completions/logq
-    await "the server takes a push" push mine one
+    await "the server starts closed" is_closed
+    check "and says how to get in" mentions 'sudo sigyn init' journalctl -u sigyn
+    check "the server's sandbox is tight" systemd-analyze security --threshold=25 sigyn
+    check "the agent's sandbox is tight" systemd-analyze security --threshold=30 logship
+}
+
+check_logs() {
+    local token
+    token=$(logq tokens add mine 2>/dev/null | grep -o 'sigyn_token_[0-9a-f]*')
+    check "the server takes a push with a token" push mine one
     check "logq finds the line" prints one pushed
     check "the server joins a stack trace" prints 1 entries_of_a_trace new
     # The machine's libsystemd decompresses it with a bundled library.
@@ -21,8 +30,6 @@ check_running_services() {
     await "the agent reads a compressed journal entry" prints 1 count_in_journal '^long-0+$'
     check "logq reads the machine's time zones" \
         logq query '{service="mine"}' --since 1h -z Asia/Tokyo
-    check "the server's sandbox is tight" systemd-analyze security --threshold=25 sigyn
-    check "the agent's sandbox is tight" systemd-analyze security --threshold=30 logship
 }
 
 check_init() {
@@ -30,8 +37,9 @@ check_init() {
     check "init" sigyn init --yes
     echo after-init | systemd-cat
     check "limits the new store" grep -q '^retention.size_max' /etc/sigyn/sigyn.yaml
-    check "closes the server" fails_with '401|credential|token' env XDG_STATE_HOME=/nonexistent logq labels
+    check "keeps the server closed" is_closed
     await "and the agent loses no line" prints 2 count_in_journal '^(before|after)-init'
+    check_logs
     await "the service writes a backup" compgen -G '/var/backups/sigyn/states/*/catalog.sqlite'
     check "also in another directory" sigyn init --yes --backup /srv/backups
     await "which its sandbox allows" compgen -G '/srv/backups/states/*/catalog.sqlite'

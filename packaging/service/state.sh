@@ -16,8 +16,16 @@ create_state() { # SERVICE
     install -d -g "$1" -m 750 "/etc/$1"
     [ -e "/etc/$1/$1.yaml" ] || install -m 644 "/usr/share/$1/$1.yaml" "/etc/$1/$1.yaml"
     if [ "$1" = sigyn ]; then
-        echo "sigyn: run 'sudo sigyn init' now. Until then, every user of this machine can read its logs on port 3100."
-        echo "sigyn: see /usr/share/doc/sigyn/docs/start/production.md"
+        echo "sigyn: run 'sudo sigyn init' to get in; see /usr/share/doc/sigyn/docs/start/production.md"
+    fi
+}
+
+# Tells the operator of an upgraded server that has been open.
+announce_closing() { # SERVICE
+    [ "$1" = sigyn ] || return 0
+    if sigyn check 2>/dev/null | grep -q 'a server without credentials is closed'; then
+        echo "sigyn: this server now requires credentials, and has none: run 'sudo sigyn init'. Agents retry until then."
+        echo "sigyn: see /usr/share/doc/sigyn/docs/how-to/upgrade.md"
     fi
 }
 

@@ -25,8 +25,11 @@ def main():
     host, port = a.listen.rsplit(":", 1)
     binary, config = os.path.join(a.binaries, "sigyn"), os.path.join(ROOT, "config", "sigyn.cluster.yaml")
     rules = {} if a.demo == "0" else {"SIGYN_RULER_DIRECTORY": os.path.join(ROOT, "scripts", "demo", "rules")}
+    # The nodes listen on loopback, so they cannot tell that their balancer does not.
+    is_local = host in ("localhost", "[::1]") or host.startswith("127.")
+    required = os.environ.get("SIGYN_AUTH_REQUIRED", "auto" if is_local else "true")
     nodes = [cluster_node(a.binaries, config, Path(ROOT, ".work", "nodes"), "node-%d" % (i + 1), "nodes", SIGYN_CLUSTER_DEAD_AFTER="10s",
-                          SIGYN_S3_CACHE_SIZE="0", SIGYN_S3_REGION="us-east-1", **rules)
+                          SIGYN_S3_CACHE_SIZE="0", SIGYN_S3_REGION="us-east-1", SIGYN_AUTH_REQUIRED=required, **rules)
              for i in range(a.nodes)]
     demo = None
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
@@ -45,7 +48,7 @@ def main():
                                        env=nodes[0].environment, text=True)
         print("To create the first administrator, open " + link.strip())
         sys.stdout.flush()
-        if a.demo != "0":
+        if a.demo != "0" and required != "true":
             demo = subprocess.Popen([binary, "demo", "--monitoring", "--addr", "http://" + a.listen],
                                     stdin=subprocess.DEVNULL, preexec_fn=die_with_parent)
         while any(node.is_running for node in nodes):

@@ -43,7 +43,7 @@ extension ValueKind<String> {
 extension SettingsTable {
     static let audit: [Setting<Config>] = [
         Setting(
-            key: "audit.enabled", kind: .choice(\.audit.enabled, of: ["auto", "true", "false"]),
+            key: "audit.enabled", kind: .flagOrAuto(\.audit.enabled),
             meaning: "Records queries, changes and refusals in the tenant `@audit`. `auto` enables it with credentials or single sign-on."),
         Setting(
             key: "audit.retention_period", kind: .duration(\.audit.retentionPeriod, in: 0...Int64.max),

@@ -34,12 +34,21 @@ public struct Config: Sendable, Equatable {
 
     public var hasAuthentication: Bool { !auth.credentialsFile.isEmpty || oidc.isOn }
 
+    /// Whether the server is closed even while its store has no users or tokens (decision 0115).
+    public var requiresAccounts: Bool {
+        guard auth.required == "auto" else { return auth.required == "true" }
+        let isLocal = !auth.isPackaged && ListenAddress(server.listen)?.isLoopback == true
+        return !isLocal && !hasAuthentication
+    }
+
     public typealias Server = ServerSettings
     public typealias TLS = TLSSettings
 
     public struct Auth: Sendable, Equatable {
         public var credentialsFile = ""
-        public var isRequired = false
+        public var required = "auto"
+        /// The settings are from the package's file, which an upgrade never replaces.
+        var isPackaged = false
         public var readyOpen = true
         public var metricsOpen = false
     }

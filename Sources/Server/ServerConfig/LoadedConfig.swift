@@ -17,6 +17,8 @@ public struct LoadedConfig: Sendable {
     /// What is in effect without file, environment and flags.
     public static let defaults = LoadedConfig()
 
+    public static let packagedFile = "/etc/sigyn/sigyn.yaml"
+
     private init() {}
 
     /// - Parameters:
@@ -31,6 +33,7 @@ public struct LoadedConfig: Sendable {
         self.resources = resources
         if let file {
             for entry in try ConfigFile(yaml: file.text, name: file.name).entries { try set(entry.setting, entry.value, entry.place) }
+            config.auth.isPackaged = file.name.hasSuffix(Self.packagedFile)
         }
         for setting in SettingsTable.all {
             if let value = environment[setting.environmentVariable] {

@@ -25,6 +25,12 @@ extension Setting.Field where Root == Config {
         Self(.choice(of: choices, aliases: ["warn": "warning"]), path)
     }
 
+    /// A flag, in any of its spellings, or `auto`.
+    static func flagOrAuto(_ path: Place<Config, String>) -> Self {
+        let aliases = ["yes": "true", "on": "true", "no": "false", "off": "false"]
+        return Self(.choice(of: ["auto", "true", "false"], aliases: aliases), path)
+    }
+
     static func address(_ path: Place<Config, String>) -> Self {
         Self(.checked("address, HOST:PORT", expected: "an address such as 127.0.0.1:3100") { ListenAddress($0) != nil }, path)
     }

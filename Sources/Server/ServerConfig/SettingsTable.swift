@@ -84,7 +84,7 @@ public enum SettingsTable {
         Setting(
             key: "server.hosts_allowed", kind: .list(\.server.hostsAllowed, of: .hosts),
             meaning:
-                "Host names under which browsers may reach a loopback server without credentials, besides localhost, IP addresses and the machine's name; others get 403 (DNS rebinding protection). `*` allows all."
+                "Host names under which browsers may reach an open server, besides localhost, IP addresses and the machine's name; others get 403 (DNS rebinding protection). `*` allows all, as does an empty list beyond loopback."
         ),
         Setting(
             key: "server.page", kind: .flag(\.server.page),
@@ -137,8 +137,10 @@ public enum SettingsTable {
                 "Credentials and permissions, see docs/reference/security.md; reloaded when it changes. Setting it enables authentication."
         ),
         Setting(
-            key: "auth.required", kind: .flag(\.auth.isRequired),
-            meaning: "Enables authentication for good, even if the store has no users, as after the loss of a disk."),
+            key: "auth.required", kind: .flagOrAuto(\.auth.required),
+            meaning:
+                "Requires credentials even before the first user exists. `auto` does so beyond loopback, and with /etc/sigyn/sigyn.yaml. `false` opens a server without users, for a trusted network."
+        ),
         Setting(
             key: "auth.ready_open", kind: .flag(\.auth.readyOpen),
             meaning: "Allows `/ready` without authentication, for probes."),

@@ -23,9 +23,6 @@ public struct Server: Sendable {
         case stopAsked
     }
 
-    /// The file that the first start of a new store leaves in its data directory.
-    public static let firstStartMarker = HostCheck.markerName
-
     /// All of the stop must be over within 10 s; the log has everything, should the flush take longer.
     private static let stopSecondsMax = 9.5
 
@@ -79,6 +76,7 @@ public struct Server: Sendable {
         Signals.handle(stop: { event.yield(.stopAsked) }, reload: { [context] in context.reload(reread) })
         try check()
 
+        let firstStart = FirstStart(loaded.config)
         let http = try listener()
         context.watchFiles()
         for warning in [loaded.memoryWarning, context.descriptors.warning] { if let warning { context.log.warning("\(warning)") } }
@@ -94,7 +92,7 @@ public struct Server: Sendable {
             switch event {
             case .opened(.success(let services)):
                 warnOfOpenDoors()
-                context.hosts.markDirectory()
+                await Blocking.run { firstStart.mark(log: context.log) }.get()
                 await Blocking.run { makeDataPrivate() }.get()
                 context.access.signOn.start()
                 services.start()
@@ -126,11 +124,16 @@ public struct Server: Sendable {
     }
 
     private func warnOfOpenDoors() {
+        if context.access.awaitsSetup {
+            let wasOpen = context.access.accounts.map(TokenlessAgents.init)?.areExpected == true
+            let upgrade = "; it was open before, and its agents get 503 and retry until they have a token (docs/how-to/upgrade.md)"
+            return context.log.warning("\(AccessRefusal.setupAdvice)\(wasOpen ? upgrade : "")")
+        }
         guard let address = ListenAddress(loaded.config.server.listen), !address.isLoopback else { return }
         let listen: Logger.Metadata = ["listen": "\(loaded.config.server.listen)"]
         if !context.access.isOn {
             context.log.warning(
-                "LISTENING WITHOUT AUTHENTICATION: anyone who can reach this address can push, read and delete; run `sigyn setup-link`, or listen on 127.0.0.1",
+                "LISTENING WITHOUT AUTHENTICATION: anyone who can reach this address can push, read and delete; run `sigyn setup-link`, or remove auth.required: false",
                 metadata: listen)
         } else if context.tls == nil {
             context.log.warning(

@@ -103,7 +103,7 @@ final class Services: Sendable {
         store.erasure.followDeletes { [deletes] in deletes.follow($0) }
         usage = try UsageKeeper(store: store, documents: documents, tenants: tenants, clock: clock, log: log)
         // Not earlier: the usage keeper has caused the first reading of the documents.
-        context.access.attach(accounts)
+        context.access.attach(accounts, hasLogs: !usage.storedBytes.isEmpty || senders.activity.lastSavedPush > 0)
         senders.activity.restore()
         // Only a single node's catalog is restored beside newer segments.
         do { if cluster == nil { try rewrites.createSeed() } } catch {

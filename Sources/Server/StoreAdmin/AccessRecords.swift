@@ -38,7 +38,12 @@ public enum AccessRecords {
 
     /// Whether the configuration or the data directory requires credentials, even without any.
     public static func isRequired(_ config: Config) -> Bool {
-        config.auth.isRequired || LoadMarkers(config).contains(marker)
+        config.requiresAccounts || isDirectoryMarked(config)
+    }
+
+    /// Whether the data directory shows that the store has had managed credentials.
+    public static func isDirectoryMarked(_ config: Config) -> Bool {
+        LoadMarkers(config).contains(marker)
     }
 
     static func isMarked(_ prefix: (any NamedBytes)?) throws(CatalogError) -> Bool {
@@ -47,7 +52,7 @@ public enum AccessRecords {
 
     public static func markDirectory(_ config: Config, log: Logger) throws(CatalogError) {
         LoadMarkers(config).set(marker, to: true, log: log)
-        guard LoadMarkers(config).contains(marker) else {
+        guard isDirectoryMarked(config) else {
             let path = "\(config.storage.directory)/loaded/\(marker)"
             throw CatalogError(.unavailable, "cannot create \(path)")
         }

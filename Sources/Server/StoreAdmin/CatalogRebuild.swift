@@ -74,7 +74,7 @@ public struct CatalogRebuild {
         try result.planRestart(of: known, directory: store.directory)
         let (rules, notes) = isCorrupt ? try salvage(store.catalogPath, into: &result.change) : (RuleState(), [])
         var lines = notes
-        if try AccessRecords.isRequired(config) || AccessRecords.isMarked(store.prefix) {
+        if try AccessRecords.isDirectoryMarked(config) || AccessRecords.isMarked(store.prefix) {
             try AccessRecords.markDirectory(config, log: Logger(label: "sigyn"))
             lines.append(AccessRecords.rebuildNote)
         }

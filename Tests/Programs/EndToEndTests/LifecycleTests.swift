@@ -21,18 +21,6 @@ extension EndToEnd {
             try server.stop()
         }
 
-        @Test(arguments: ["0.0.0.0", "127.0.0.1"])
-        func `who listens to the world without authentication is warned`(host: String) throws {
-            let port = Loopback.freePort()
-            let log = "\(folder.path)/\(host).log"
-            let process = try ChildProcess(
-                Programs.sigyn, ["serve", "--listen", "\(host):\(port)", "--data", "\(folder.path)/\(host)"], output: log, error: log)
-            try process.waitUntil { (try? HTTPConnection(port: port).send("GET", "/ready").status) == 200 }
-            process.send(SIGTERM)
-            #expect(process.wait() == .status(0))
-            #expect((textOfFile(log) ?? "").contains("LISTENING WITHOUT AUTHENTICATION") == (host == "0.0.0.0"), "\(textOfFile(log) ?? "")")
-        }
-
         @Test func `a second signal ends the server at once`() throws {
             let exit = try attemptFaster(than: .seconds(8)) {
                 let folder = TemporaryFolder()

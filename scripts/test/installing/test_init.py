@@ -107,8 +107,7 @@ class SetupTests(InitTest):
     def test_a_new_installation(self):
         self.node.start()
         self.start_agent(f"url: {self.node.url}\n    override_file: target.yaml")
-        self.node.push_line("backlog", age=6 * DAY, app="old").checked("the push")
-        self.node.flush()
+        self.assert_response(self.node.send("GET", "/loki/api/v1/labels"), 401, "sigyn init")
         lasting = {"TLS", "backups", "receivers"}
         self.assertEqual(self.missing(), lasting | {"authentication", "retention", "alert rules"})
 
@@ -290,19 +289,40 @@ class SetupTests(InitTest):
         ]:
             self.assertIn(text, self.init(*flags, status=status))
             self.assertEqual(self.config.read_text(), self.base)
-        self.node.get("/loki/api/v1/labels")
+        self.assert_response(self.node.send("GET", "/loki/api/v1/labels"), 401, "sigyn init")
 
 
 class ExistingTests(InitTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.base = self.base.replace("auth.required: true", "auth.required: false")
+        self.config.write_text(self.base)
+
     def assert_stays_unlimited(self) -> None:
         for flags in ["--retention", "10y"], ["--size-max", "900GiB"]:
             self.assertIn("cannot shorten", self.init(*flags, status=1))
         self.assertIn("retention: no age limit, no size limit, unchanged", self.init())
 
+    def test_an_upgrade_closes_the_server_and_the_agent_loses_nothing(self):
+        self.node.start()
+        self.start_agent(f"url: {self.node.url}")
+        self.obey()
+        self.until(lambda: self.node.lines('{app="shop"}'))
+        self.node.stop()
+        self.config.write_text(self.base.replace("auth.required: false", ""))
+        self.assertIn("without credentials is closed", self.shell("sigyn check"))
+        self.node.start()
+        self.assertIn("it was open before", self.node.log.read_text())
+        self.obey()
+        self.assert_response(self.node.send("GET", "/loki/api/v1/labels"), 401)
+        self.init()
+        self.assert_all_lines_arrive()
+        self.assert_response(self.node.push_line("of another agent"), 503, "authentication")
+
     def test_a_store_of_last_week(self):
         self.node.start()
         created = time.time() - 7 * 86_400
-        os.utime(self.node.data / "host-check", (created, created))
+        os.utime(self.node.data / "first-start", (created, created))
         self.assert_stays_unlimited()
 
     def test_a_new_store_keeps_its_unflushed_history(self):
@@ -331,7 +351,7 @@ class ExistingTests(InitTest):
         self.assertIn("no size limit, unchanged", self.init(*flags, "--data", "sigyn"))
 
     def test_an_edited_configuration(self):
-        self.base += "auth.required: true\n"
+        self.base = self.base.replace("auth.required: false", "auth.required: true")
         self.node.start()
         for before, after in [
             (

@@ -149,12 +149,10 @@ class UpgradeNoteTest(ProcessTest):
         self.assertIn("name a remote_write receiver `write-1`", warnings("renamed"))
         self.assertNotIn("not sent", warnings("write-1"))
 
-    def test_only_an_old_data_directory_needs_host_names(self):
-        settings = {"storage": {"directory": "data"}}
-        self.assert_notes(settings)
-        (self.directory / "data/wal").mkdir(parents=True)
-        self.assert_notes(settings, "server.hosts_allowed")
-        self.assert_notes(settings | {"server": {"hosts_allowed": ["localhost"]}})
+    def test_a_server_that_closes(self):
+        settings = {"server": {"listen": "0.0.0.0:3100"}}
+        self.assert_notes(settings, "audit log", "without credentials is closed")
+        self.assert_notes(settings | {"auth": {"required": False}})
 
     def test_mistakes_with_which_a_server_starts_are_warnings(self):
         warnings = self.check(self.rule_file("groups: [ {")).stderr

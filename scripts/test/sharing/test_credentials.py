@@ -1,10 +1,12 @@
 """Owners, ends and uses of credentials, guessed passwords and links, on a node and in a cluster."""
 
 import json
+import time
 from concurrent.futures import ThreadPoolExecutor
+from http.client import HTTPConnection
 
 from client import LOKI, SIGYN, Client
-from server_process import LOOPBACK
+from server_process import LOOPBACK, PATIENCE
 from sharing.accounts import (
     OTHER_PASSWORD,
     PASSWORD,
@@ -263,7 +265,15 @@ class NodeTests(InBothShapes, CredentialTest):
         ann = self.add_user("ann", "viewer")
         self.add_user("shipper", "sender")
         agent = basic(self.node, "shipper", PASSWORD)
-        self.assert_response(agent.push_line("before"), 204)
+        connection = self.closing(HTTPConnection(self.node.address, timeout=PATIENCE))
+
+        def push_on_connection():
+            connection.request("POST", SIGYN + "push?job=test", "line", agent.headers)
+            response = connection.getresponse()
+            response.read()
+            return response.status
+
+        self.assertEqual(push_on_connection(), 204)
         proxied = Client(self.node.url, {"X-Forwarded-For": "192.0.2.7"})
         guessers = [
             lambda guess: sign_on(proxied, "token", username="root", password=guess),
@@ -273,13 +283,33 @@ class NodeTests(InBothShapes, CredentialTest):
         for guesser in guessers:
             statuses = (guesser(f"guess {number}").status for number in range(10))
             self.assertIn(429, statuses)
-        self.assert_response(agent.push_line("during"), 204)
+            self.assertEqual(push_on_connection(), 204)
+
+        def is_right_guess_rejected():
+            guessers[1](f"guess {time.time_ns()}")
+            return agent.push_line("guessed").status == 429
+
+        self.until(is_right_guess_rejected)
+        self.assertEqual(push_on_connection(), 204)
         self.assertEqual((status(self.admin), status(sign_in(self.node, "root"))), (200, 200))
         summary = self.await_alert("SigynPasswordGuessing", [None])
         self.assertIn('"root", "shipper"', summary)
         records = [json.loads(line) for line in self.audit()]
         throttled = {r.get("claimed_identity") for r in records if r.get("reason") == "throttled"}
         self.assertLessEqual({"root", "shipper"}, throttled)
+
+    def test_a_removal_lists_the_tokens_that_the_leaver_has_owned(self):
+        ann = self.add_user("ann", "admin")
+        self.add_user("bob", "admin")
+        for name, owner in ("cleared", None), ("given", "bob"):
+            add_token(self.admin, name, "admin", owner="ann")
+            edit = {"role": "admin", "owner": owner}
+            ann.send("PUT", f"{SIGYN}tokens/{name}", edit).checked("the edit")
+        self.node.stop()
+        self.node.start()
+        report = post(self.admin, "users/ann/disable")
+        self.assertEqual(report["service_tokens"], ["cleared"])
+        self.assertEqual(report["other_tokens"], ["given"])
 
     def test_no_secret_reaches_the_audit_log(self):
         token = post(self.admin, "tokens/agent", role="sender")["token"]

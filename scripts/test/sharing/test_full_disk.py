@@ -16,6 +16,8 @@ class FullDiskTest(SharingTest):
         before_each()
         self.assert_response(admin.send("POST", SIGYN + "delete", query='{app="noisy"}', start=0, end=time.time_ns()), 204)
         self.assertEqual(admin.lines(), [])
+        before_each()
+        self.assert_response(admin.send("POST", SIGYN + "retention", period="30d"), 200)
 
     def expect_audited(self, server):
         for event in ("silence", "rule", "delete"):

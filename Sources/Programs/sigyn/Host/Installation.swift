@@ -1,11 +1,10 @@
 import FoundationEssentials
 import Glibc
+import ServerConfig
 import ServerSupport
 
 /// The files and services of a package, or the directory of a server that is started by hand.
 struct Installation {
-    static let packagedConfig = "/etc/sigyn/sigyn.yaml"
-
     /// The prefix of the package's paths, from `SIGYN_ROOT`; normally empty.
     let root: String
     let config: HostFile
@@ -14,7 +13,7 @@ struct Installation {
     init(config path: String?) {
         let prefix = HostFile(Self.variable("SIGYN_ROOT") ?? "/").path
         root = prefix == "/" ? "" : prefix
-        let packaged = HostFile(root + Self.packagedConfig)
+        let packaged = HostFile(root + LoadedConfig.packagedFile)
         let hasPackage = packaged.parent.exists || !root.isEmpty
         config = path.map(HostFile.init) ?? (hasPackage ? packaged : HostFile("sigyn.yaml"))
         isPackaged = config.path == packaged.path

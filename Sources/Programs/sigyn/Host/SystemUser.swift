@@ -1,4 +1,5 @@
 import Glibc
+import ServerConfig
 import ServerSupport
 
 /// An account of this machine, on whose behalf root works.
@@ -31,7 +32,7 @@ struct SystemUser {
         if let status = HostFile(directory).status, status.st_uid != 0 {
             return SystemUser(id: status.st_uid, group: status.st_gid)
         }
-        let isPackaged = configFile.map { HostFile($0).path } == Installation.packagedConfig
+        let isPackaged = configFile.map { HostFile($0).path } == LoadedConfig.packagedFile
         return isPackaged ? SystemUser(named: "sigyn") ?? current : current
     }
 

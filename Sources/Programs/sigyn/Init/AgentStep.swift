@@ -3,7 +3,7 @@ import ServerSupport
 import YAMLInput
 import Yams
 
-/// Gives the local logship its token. Until then the agent gets 401, and keeps its lines.
+/// Gives the local logship its token. Until then the agent is rejected, and keeps its lines.
 struct AgentStep {
     private static let overrideName = "target.yaml"
     private static let tokenName = "local-token"

@@ -52,6 +52,7 @@ struct LocalServer {
         ]
         let set = [
             "server.listen": address, "server.log_level": "error", "server.otlp_grpc": "false",
+            "auth.required": "true",
         ]
         let path = installation.config.path
         let loaded = try LoadedConfig(
@@ -71,22 +72,24 @@ struct LocalServer {
         } catch { throw CommandFailure(sentence: error.description) }
     }
 
-    /// Lets a service that has just been started create its store, and makes the catalog show the
-    /// age of its lines. A server with authentication rejects that flush.
+    /// Lets a service that has just been started create its store.
     ///
-    /// - Returns: whether the server has flushed.
-    static func settle(_ config: Config, of installation: Installation) throws -> Bool {
+    /// - Returns: nil if no server runs.
+    static func settle(_ config: Config, of installation: Installation) throws -> LocalServer? {
         let server = LocalServer(config)
         let seconds = installation.hasServices ? 2.0 : 0
-        guard poll(seconds: seconds, until: { server.readiness != nil }) else { return false }
+        guard poll(seconds: seconds, until: { server.readiness != nil }) else { return nil }
         try server.awaitReady()
         guard try isInUse(config.storage.directory) else {
             throw CommandFailure(
                 sentence: "the server at \(server.url) does not use \(config.storage.directory): "
                     + "pass its --config and --data, or choose another --listen")
         }
-        return (200..<300).contains(try server.respond(.post, "/flush").status)
+        return server
     }
+
+    /// Returns false if the server rejects it.
+    func flush() throws -> Bool { try respond(.post, "/flush").isSuccess }
 
     func awaitReady() throws {
         _ = Self.poll(seconds: Self.startSeconds) { readiness != nil || child?.hasEnded == true }

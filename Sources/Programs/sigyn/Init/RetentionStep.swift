@@ -86,7 +86,8 @@ struct RetentionStep {
             "limits.reject_old_samples_max_age",
         ]
         guard setup.installation.isPackaged, !choices.contains(where: draft.isSet),
-            let marker = file(Server.firstStartMarker).status, file("catalog.sqlite").exists
+            let marker = HostFile(FirstStart(config).markerPath).status,
+            file("catalog.sqlite").exists
         else { return .existing }
         let yesterday = WallClock.system.now() - UTCDay.nanoseconds
         guard Int64(marker.st_mtim.tv_sec) > yesterday / .nanosecondsPerSecond else {

@@ -53,7 +53,7 @@ struct Setup {
     func run() throws {
         let password = try options.passwordFile.map { path in
             // A cluster's catalog may not exist yet.
-            let isNew = try original.config.catalog.store.isEmpty && isOpen()
+            let isNew = try original.config.catalog.store.isEmpty && !isSetUp()
             return try Accounts.readPassword(from: path, of: options.admin ?? "admin", isNew: isNew)
         }
         var running = original.config
@@ -62,7 +62,7 @@ struct Setup {
         {
             running.server.listen = listen
         }
-        let isFlushed = try LocalServer.settle(running, of: installation)
+        let isFlushed = try LocalServer.settle(running, of: installation).map(flush) ?? false
         let (first, final) = try plan(isFlushed: isFlushed)
         try BackupStep(setup: self).prepare(final.config)
         try final.check(for: user)
@@ -84,8 +84,22 @@ struct Setup {
         try summarize(final, wasRunning: server.child == nil)
     }
 
-    private func isOpen() throws -> Bool {
-        try user.acting { try !HostAccess(original.config).isClosed() }
+    private func isSetUp() throws -> Bool {
+        try user.acting { try HostAccess(original.config).isSetUp() }
+    }
+
+    /// Makes the catalog show the age of the lines of a server that is not set up yet.
+    ///
+    /// - Returns: whether the server has flushed.
+    private func flush(_ server: LocalServer) throws -> Bool {
+        if try server.flush() { return true }
+        if try isSetUp() { return false }
+        let session = try user.acting { try HostAccess(original.config).newHostSession() }.revealed
+        var admitted = server
+        admitted.token = session
+        let isFlushed = try admitted.flush()
+        try server.signOut(session)
+        return isFlushed
     }
 
     /// Returns the configuration for the time before and after the accounts exist. Until then the
@@ -114,13 +128,13 @@ struct Setup {
     {
         defer { _ = server.child?.finish() }
         let urls = (LocalServer(original.config).url, LocalServer(config).url)
-        let wasOpen = try isOpen()
+        let isFirst = try !isSetUp()
         var accounts = try Accounts(self, config: config, server: server)
         try accounts.ensureAdministrator(password: password)
         // First, so that a later failure leaves the administrator signed in.
         try LogqStep(setup: self).run(accounts, urls: urls)
         try AgentStep(setup: self).run(accounts, urls: urls)
-        if wasOpen { console.report("other clients", "now need a token: `logq tokens add NAME`") }
+        if isFirst { console.report("other clients", "now need a token: `logq tokens add NAME`") }
         if !options.noRules { try installRules(on: accounts.server) }
         if !installation.hasServices { try accounts.finish(on: server) }
         return accounts

@@ -13,6 +13,8 @@ public final class Connection: Sendable {
 
     /// The client's IP address.
     public let address: String
+    /// Unlike its object identifier, no later connection has it.
+    public let id = UInt64.random(in: .min ... .max)
     private let state = Mutex(State())
 
     public init(address: String = "") { self.address = address }

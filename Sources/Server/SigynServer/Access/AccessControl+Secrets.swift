@@ -1,4 +1,5 @@
 import Documents
+import HTTPServer
 import LogModel
 import LokiAPI
 import StoreAdmin
@@ -32,6 +33,7 @@ extension AccessControl {
         do throws(AccessRefusal) {
             // The password may just have changed on another node.
             if let accounts, accounts.documents.isShared { try await refresh() }
+            if awaitsSetup { throw .awaitsSetup }
             let attempt = PasswordAttempt(.form, name: name, password: password, client: client)
             let user = user(typedAs: name)
             guard try await passwords.check(attempt, against: user), let user else { throw .wrong }
@@ -44,7 +46,7 @@ extension AccessControl {
     func identity(_ header: AuthorizationHeader, from client: () -> PasswordClient, refreshes: Bool)
         async throws(AccessRefusal) -> Identity?
     {
-        let mayBeOutdated = refreshes && accounts?.documents.isShared != false
+        let mayBeOutdated = refreshes && (accounts?.documents.isShared != false || awaitsSetup)
         if let identity = try tokenOrSession(header) { return identity }
         if mayBeOutdated && IssuedSecret(of: header.secret) != nil {
             try await refresh()
@@ -54,11 +56,17 @@ extension AccessControl {
             try rejectIfRevoked(header.secret)
             return nil
         }
+        // There is no password to guess, and an agent must not be slowed down for its old one.
+        if awaitsSetup {
+            if refreshes { try await refresh() }
+            if awaitsSetup { return nil }
+        }
         var user = user(typedAs: name)
         // An agent with a revoked token is not guessing passwords.
         if user == nil { try rejectIfRevoked(password) }
         let attempt = PasswordAttempt(
-            refreshes ? .header : .recheck, name: name, password: password, client: client())
+            refreshes ? .header : .recheck, name: name, password: password, client: client(),
+            connection: Connection.current?.id)
         var isRight = try await passwords.check(attempt, against: user)
         if !isRight && mayBeOutdated && (hasAccounts || mayHaveAccounts) {
             try await refresh()

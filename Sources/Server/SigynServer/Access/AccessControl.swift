@@ -2,13 +2,14 @@ import HTTPServer
 import HTTPTypes
 import LogModel
 import Logging
+import LokiAPI
 import ServerConfig
 import ServerSupport
 import StoreAdmin
 import Synchronization
 import TenantData
 
-/// Decides who may do what: nothing is asked of anybody without credentials or single sign-on.
+/// Decides who may do what. A server is open only if it has no credentials, and requires none.
 final class AccessControl: Sendable {
     let signOn: SignOn
     private let hasFile: Bool
@@ -22,6 +23,7 @@ final class AccessControl: Sendable {
     private let attached = Mutex<Accounts?>(nil)
     /// The data directory shows that the store has had managed credentials.
     private let isMarked: Bool
+    private let requiresAccounts: Bool
     private let isClustered: Bool
 
     /// - Throws: ``ConfigError`` when the file cannot be read or is wrong.
@@ -31,7 +33,8 @@ final class AccessControl: Sendable {
         self.config = config.auth
         self.log = log
         signOn = try SignOn(config, log: log)
-        isMarked = AccessRecords.isRequired(config)
+        isMarked = AccessRecords.isDirectoryMarked(config)
+        requiresAccounts = config.requiresAccounts
         isClustered = !config.catalog.store.isEmpty
         hasFile = !config.auth.credentialsFile.isEmpty
         tenantsNeeded = config.authEnabled
@@ -40,9 +43,15 @@ final class AccessControl: Sendable {
     }
 
     /// Whether credentials are asked for. It turns true with the first managed credential, and never back.
-    var isOn: Bool { hasPasswords || signOn.isOn }
+    var isOn: Bool { requiresAccounts || isSetUp }
 
-    var hasPasswords: Bool { hasFile || hasAccounts }
+    /// Whether there is a source of credentials. Unlike ``requiresAccounts``, a managed one closes the store for good.
+    var isSetUp: Bool { hasFile || hasAccounts || signOn.isOn }
+
+    /// The server is closed, and nobody can have a credential yet.
+    var awaitsSetup: Bool { requiresAccounts && !isSetUp && accounts != nil }
+
+    var hasPasswords: Bool { hasFile || hasAccounts || requiresAccounts }
 
     var hasAccounts: Bool { isMarked || accounts?.isClosed == true }
 
@@ -55,8 +64,12 @@ final class AccessControl: Sendable {
     var fileCredentials: Credentials { file.value.credentials }
 
     /// Called once the accounts have read the catalog. Blocks.
-    func attach(_ accounts: Accounts) {
+    ///
+    /// - Parameter hasLogs: whether the store has ever accepted a push.
+    func attach(_ accounts: Accounts, hasLogs: Bool) {
         if isMarked { accounts.keepClosed() }
+        // The tokens of single sign-on leave no trace in the store.
+        if hasLogs && !signOn.isOn { TokenlessAgents(accounts).noteEarlierPushes() }
         attached.withLock { $0 = accounts }
         reconcileAccounts(replacing: Credentials())
     }
@@ -143,7 +156,25 @@ final class AccessControl: Sendable {
                     identity.name, needs: "\(requirement == .management ? .admin : requirement)")
             }
             return identity
-        } catch { throw counted(error) }
+        } catch { throw counted(requirement == .push ? refusalOfPush(request, error) : error) }
+    }
+
+    /// Agents drop their lines after 401, so those that may only lack a credential so far get 503.
+    private func refusalOfPush(_ request: RouteRequest, _ refusal: AccessRefusal) -> AccessRefusal {
+        guard refusal.error.status == 401 else { return refusal }
+        guard let agents = accounts.map(TokenlessAgents.init) else { return .starting }
+        if awaitsSetup {
+            agents.prolong()
+            return refusal.retryable
+        }
+        // An open server has accepted any password, and shippers for Elasticsearch often send one.
+        var isTokenless = refusal.reason == .missing
+        if case .basic(_, let password)? = request.headers[.authorization].flatMap(
+            AuthorizationHeader.init)
+        {
+            isTokenless = refusal == .wrong && IssuedSecret(of: password) == nil
+        }
+        return isTokenless && agents.areExpected ? refusal.retryable : refusal
     }
 
     /// Returns the user of a request's Basic authentication. An unknown name may be a mistyped password, so it is not returned.
@@ -192,6 +223,7 @@ final class AccessControl: Sendable {
         if let identity = try await signOn.identity(of: request, needing: requirement.rights) {
             return identity
         }
+        if awaitsSetup { throw .awaitsSetup }
         guard let header else { throw authorization == nil ? .missing : .malformed }
         throw IssuedSecret(of: header.secret) == .session ? .endedSession : .wrong
     }
@@ -207,6 +239,7 @@ final class AccessControl: Sendable {
         }
         if isOn { return false }
         if requirement == .management { throw .needsSetup }
+        if requirement == .push { accounts.map(TokenlessAgents.init)?.notePush() }
         return true
     }
 

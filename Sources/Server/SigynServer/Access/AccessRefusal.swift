@@ -21,6 +21,9 @@ struct AccessRefusal: Error, Equatable {
 
     var auditReason: String { endedSecretID == nil ? reason.rawValue : "ended" }
 
+    /// The same refusal with 503, on which agents keep their lines.
+    var retryable: AccessRefusal { AccessRefusal(reason: reason, error: APIError(503, error.message)) }
+
     static let missing = AccessRefusal(
         reason: .missing, error: APIError(401, "authentication required: send a user and password, or a bearer token\n"))
     static let malformed = AccessRefusal(
@@ -36,6 +39,11 @@ struct AccessRefusal: Error, Equatable {
     static let needsSetup = AccessRefusal(
         reason: .right,
         error: APIError(403, "the server has no administrator yet: run `sigyn init` or `sigyn setup-link` on its host\n"))
+    /// It is also the server's message at each start.
+    static let setupAdvice =
+        "the server is closed until it has an administrator: run `sigyn setup-link` on its host or in its container, "
+        + "or `sudo sigyn init` for a package; on a trusted network, auth.required: false opens it"
+    static let awaitsSetup = AccessRefusal(reason: .missing, error: APIError(401, setupAdvice + "\n"))
     static let starting = AccessRefusal(reason: .busy, error: APIError(503, "the server is starting\n"))
     static let noCatalog = AccessRefusal(reason: .busy, error: APIError(503, "cannot verify the credential: the catalog is unavailable\n"))
 

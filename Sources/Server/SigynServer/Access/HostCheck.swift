@@ -1,25 +1,17 @@
-import Glibc
 import HTTPServer
 import LogModel
 import Logging
 import LokiAPI
 import NIOCore
-import ObjectStores
 import ServerConfig
 import ServerSupport
 import Synchronization
 
-/// Protects a loopback server without credentials from DNS rebinding: a page whose own host name resolves to 127.0.0.1 is same-origin for the
+/// Protects an open server from DNS rebinding: a page whose own host name resolves to 127.0.0.1 is same-origin for the
 /// browser, and could read and delete everything. Browser requests are therefore accepted only for known host names.
 final class HostCheck: Sendable {
-    /// In the data directory: the installation was created with this check, so no proxy can have been set up without it.
-    static let markerName = "host-check"
-
     private let allowed: Set<String>
-    let isOn: Bool
-    /// An older release has created the data directory, and no host is configured yet: unknown hosts get a warning only.
-    let isLenient: Bool
-    private let marker: String
+    private let isOn: Bool
     private let log: Logger
     private let warned = Mutex(Set<String>())
 
@@ -28,21 +20,11 @@ final class HostCheck: Sendable {
         let external = config.ruler.externalURL.split(separator: "/", omittingEmptySubsequences: false).prefix(3).joined(separator: "/")
         let origins = (server.originsAllowed + [external]).compactMap { WebOrigin($0)?.host }
         allowed = Set((server.hostsAllowed + origins + ["localhost", "*.localhost", LocalAddress.machineName]).map(Self.normalized))
+        // Beyond loopback, the operator has opened the server to a network whose names only they know.
+        let knowsNames = ListenAddress(server.listen)?.isLoopback == true || !server.hostsAllowed.isEmpty
         // With TLS the certificate does not match a rebound name.
-        isOn =
-            ListenAddress(server.listen)?.isLoopback == true && !config.hasAuthentication && !config.tls.isOn
-            && !allowed.contains("*")
-        marker = config.storage.directory + "/" + Self.markerName
-        isLenient = server.hostsAllowed.isEmpty && access(config.storage.directory + "/wal", F_OK) == 0 && access(marker, F_OK) != 0
+        isOn = knowsNames && !config.hasAuthentication && !config.tls.isOn && !allowed.contains("*")
         self.log = log
-    }
-
-    /// Called once the data directory exists. Without the marker the next start is lenient, which is reported but does not prevent this one.
-    func markDirectory() {
-        guard !isLenient, access(marker, F_OK) != 0 else { return }
-        do throws(DiskError) { try SystemDisk().create(marker).sync() } catch {
-            log.warning("cannot create the marker of the host check: set server.hosts_allowed", metadata: ["error": "\(error)"])
-        }
     }
 
     /// Nil: the request may proceed.
@@ -50,13 +32,13 @@ final class HostCheck: Sendable {
         guard isOn, let authority = request.host, !authority.isEmpty else { return nil }
         let host = Self.normalized(authority)
         guard !isKnown(host), Self.isFromBrowser(request) else { return nil }
-        guard isLenient || Self.isFromProxy(request) else {
+        guard Self.isFromProxy(request) else {
             return APIError(
                 403, "unknown host \"\(host)\" in a browser request (DNS rebinding protection): add it to server.hosts_allowed\n")
         }
         if warned.withLock({ $0.count < 100 && $0.insert(host).inserted }) {
             log.warning(
-                "a browser has used an unknown host name; list your host names in server.hosts_allowed to reject all others (DNS rebinding)",
+                "a proxy has forwarded an unknown host name: add it to server.hosts_allowed",
                 metadata: ["host": "\(host)"])
         }
         return nil

@@ -68,7 +68,7 @@ struct AccountRules {
         let staysAdministrator = new.map {
             $0.isAdministrator && $0.stored.expires == nil && !$0.stored.isDisabled
         }
-        if !access.isOn && staysAdministrator != true {
+        if !access.isSetUp && staysAdministrator != true {
             throw APIError(409, "create the first administrator first: open the setup link\n")
         }
         guard let old, new?.isLastingAdministrator != true,

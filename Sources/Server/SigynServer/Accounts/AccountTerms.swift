@@ -39,7 +39,11 @@ struct AccountTerms: Sendable {
                     + "Look at its current rights, and try again\n")
         }
         if let expires { stored.expires = expires }
-        if let owner { stored.owner = owner }
+        guard let owner, owner != stored.owner else { return }
+        if let former = stored.owner, !stored.formerOwners.contains(former) {
+            stored.formerOwners.append(former)
+        }
+        stored.owner = owner
     }
 
     private static func end(_ value: JSONValue, now: Timestamp) throws(APIError) -> Timestamp? {

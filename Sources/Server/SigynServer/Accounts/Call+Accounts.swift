@@ -47,8 +47,8 @@ extension Call {
         if server.access.isOn { return [] }
         return [
             "The first administrator turns authentication on, permanently. Agents, Grafana and "
-                + "Prometheus are rejected until they have a token, and some agents drop the lines "
-                + "that they cannot send."
+                + "Prometheus are rejected until they have a token, and some agents drop their lines "
+                + "after retrying for a few minutes."
         ]
     }
 }

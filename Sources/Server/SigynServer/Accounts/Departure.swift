@@ -65,14 +65,14 @@ struct Departure: Sendable {
             (invitations, "the invitations that \(user) issued are revoked; issue new links for"),
             (
                 serviceTokens,
-                "the service tokens that \(user) created or rotated still work; "
+                "the service tokens that \(user) created, rotated or owned still work; "
                     + "if \(user) may have kept their secrets, revoke them, "
                     + "or rotate them without an overlap"
             ),
             (
                 otherTokens,
-                "\(user) also created or rotated personal tokens of other users, which still work; "
-                    + "revoke or rotate them too"
+                "\(user) also created, rotated or owned personal tokens of other users, "
+                    + "which still work; revoke or rotate them too"
             ),
             (
                 administrators,

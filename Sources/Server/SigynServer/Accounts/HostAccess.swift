@@ -33,8 +33,11 @@ public struct HostAccess {
     }
 
     /// Whether the server requires credentials.
-    public func isClosed() throws -> Bool {
-        if config.hasAuthentication || AccessRecords.isRequired(config) { return true }
+    public func isClosed() throws -> Bool { try config.requiresAccounts || isSetUp() }
+
+    /// Whether the server has a source of credentials.
+    public func isSetUp() throws -> Bool {
+        if config.hasAuthentication || AccessRecords.isDirectoryMarked(config) { return true }
         guard config.catalog.store.isEmpty else {
             return AccessRecords.isClosed(try StoreAdmin(config).records())
         }

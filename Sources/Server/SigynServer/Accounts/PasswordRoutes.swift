@@ -80,6 +80,7 @@ enum PasswordRoutes {
         return .uncached([
             ("user", identity == .setupLink ? .null : .text(identity.name)),
             ("open", .boolean(!call.server.access.isOn)),
+            ("first", .boolean(!call.server.access.isSetUp)),
             ("warnings", Grant.texts(call.closingWarnings)),
         ])
     }

@@ -93,8 +93,11 @@ final class SecretUses: Sendable {
     }
 
     func noteUse(of credential: Credential, at now: Timestamp) {
-        let first = SecretUse(name: credential.name, known: now)
-        own.withLock { $0[credential.secretID, default: first].used = now }
+        noteUse(ofSecret: credential.secretID, named: credential.name, at: now)
+    }
+
+    func noteUse(ofSecret id: String, named name: String, at now: Timestamp) {
+        own.withLock { $0[id, default: SecretUse(name: name, known: now)].used = now }
     }
 
     func noteRejectedPush(_ refusal: AccessRefusal) {

@@ -31,6 +31,8 @@ struct StoredCredential: Document, Equatable {
     var isDisabled = false
     /// The user of a personal token.
     var owner: String?
+    /// The users whose personal token it has been, and who therefore know a secret of it.
+    var formerOwners: [String] = []
 
     /// Release 0.7.0 would ignore these members, and so allow too much or break an overlap.
     var version: Int { expires != nil || isDisabled || owner != nil || !replaced.isEmpty ? 2 : 1 }
@@ -39,7 +41,9 @@ struct StoredCredential: Document, Equatable {
     var issuer: String { renewedBy ?? createdBy }
 
     /// The identities that may know a secret, or may have chosen who does.
-    var issuers: [String] { [createdBy, issuer, promotedBy ?? createdBy] + replaced.map(\.issuer) }
+    var issuers: [String] {
+        [createdBy, issuer, promotedBy ?? createdBy] + replaced.map(\.issuer) + formerOwners
+    }
 
     /// Changes with everything that an edit may have been based on.
     var revision: String {
@@ -64,6 +68,7 @@ struct StoredCredential: Document, Equatable {
         if let expires { json.set("expires", expires) }
         if isDisabled { json.set("disabled", .boolean(true)) }
         if let owner { json.set("owner", .text(owner)) }
+        if !formerOwners.isEmpty { json.set("former_owners", formerOwners.map(JSONValue.text)) }
         return json.value.text
     }
 
@@ -100,5 +105,6 @@ extension StoredCredential {
         expires = json["expires"].map { $0.integer ?? 0 }
         isDisabled = json["disabled"] != nil
         owner = json["owner"].map { $0.string ?? "" }
+        formerOwners = (json["former_owners"]?.array ?? []).compactMap(\.string)
     }
 }

@@ -170,7 +170,9 @@ final class AuditLog: Sendable {
             StreamBatch(labels: Labels([Label("event", event.rawValue), Label("service_name", "sigyn-audit")]), entries: entries)
         }
         // These changes free space, silence an alert or revoke access, so they must work on a full disk.
-        let isRemedy = entries.keys.allSatisfy { [.delete, .silence, .rule].contains($0) || $0.isManagement && lines.count == 1 }
+        let isRemedy = entries.keys.allSatisfy {
+            [.delete, .silence, .rule, .volumeSettings].contains($0) || $0.isManagement && lines.count == 1
+        }
         do throws(StorageError) { try await store.append(batches, tenant: Config.Audit.tenant, use: isRemedy ? .remedy : .record) } catch {
             let isNew = state.withLock { state in
                 state.failures += 1

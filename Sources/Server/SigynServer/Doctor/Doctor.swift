@@ -115,7 +115,7 @@ public struct Doctor {
     private mutating func doors() {
         guard let address = ListenAddress(config.server.listen) else { return }
         if !address.isLoopback && (try? HostAccess(config).isClosed()) != true {
-            add(.warning, "\(config.server.listen) has no authentication: run `sigyn init`, or listen on 127.0.0.1")
+            add(.warning, "\(config.server.listen) has no authentication: run `sigyn init`, or remove auth.required: false")
         }
     }
 

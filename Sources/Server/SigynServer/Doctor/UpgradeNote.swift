@@ -19,7 +19,8 @@ struct UpgradeNote: Sendable {
         let tenants: [TenantLimits]
         let receivers: [Receiver]
         let rules: [Rule]
-        let allowsAnyHost: Bool
+        /// The store has no credentials although the settings require them.
+        let lacksCredentials: Bool
         let writesAuditLog: Bool
     }
 
@@ -27,9 +28,6 @@ struct UpgradeNote: Sendable {
         UpgradeNote(
             release: "0.2.0", subject: "the prefix labels/ in the bucket's policy",
             applies: hasBucket),
-        UpgradeNote(
-            release: "0.2.0", subject: "server.hosts_allowed",
-            applies: { $0.allowsAnyHost }),
         UpgradeNote(
             release: "0.2.0", subject: "retention pauses at first",
             applies: pausesRetention),
@@ -102,6 +100,9 @@ struct UpgradeNote: Sendable {
             release: "0.6.0",
             subject: "rules that count by level, without `| errors`, miss stack traces",
             applies: { $0.rules.contains(where: countsErrorsByLevel) }),
+        UpgradeNote(
+            release: "0.8.0", subject: "a server without credentials is closed",
+            applies: { $0.lacksCredentials }),
     ]
 
     /// Returns the notes that concern an installation, as YAML comments.
@@ -169,7 +170,7 @@ extension UpgradeNote.Installation {
         tenants = context.tenants.all
         receivers = try [Receiver](config.ruler)
         rules = Ruler.ruleFiles(config).rules
-        allowsAnyHost = context.hosts.isOn && context.hosts.isLenient
+        lacksCredentials = config.requiresAccounts && !context.access.isSetUp
         writesAuditLog = context.audit.isOn
     }
 

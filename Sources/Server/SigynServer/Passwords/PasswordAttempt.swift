@@ -15,12 +15,18 @@ struct PasswordAttempt: Sendable {
     let name: String
     let password: String
     let client: PasswordClient
+    /// The ID of the connection that carries a header.
+    let connection: UInt64?
 
-    init(_ origin: Origin, name: String, password: String, client: PasswordClient) {
+    init(
+        _ origin: Origin, name: String, password: String, client: PasswordClient,
+        connection: UInt64? = nil
+    ) {
         self.origin = origin
         self.name = name
         self.password = password
         self.client = client
+        self.connection = connection
     }
 }
 

@@ -18,11 +18,18 @@ final class PasswordChecks: Sendable {
         let pair: PasswordThrottle.Pair
         /// Stands for the account and the password.
         let mark: Mark
+
+        var channel: Channel? { attempt.connection.map { Channel(connection: $0, pair: pair) } }
+    }
+
+    /// A user on one connection. The client is part of it, because a proxy shares its connections.
+    private struct Channel: Hashable {
+        let connection: UInt64
+        let pair: PasswordThrottle.Pair
     }
 
     private enum Step {
         case done(Result<Bool, AccessRefusal>)
-        case delayed(Result<Bool, AccessRefusal>)
         case running(Check)
     }
 
@@ -33,7 +40,9 @@ final class PasswordChecks: Sendable {
         var right = RecentlyUsed<Mark, Bool>(bytesMax: resultsMax)
         var wrong = RecentlyUsed<Mark, Bool>(bytesMax: resultsMax)
         /// The right password of each client that has sent it with Basic authentication.
-        var agents = RecentlyUsed<PasswordThrottle.Pair, Mark>(bytesMax: resultsMax)
+        var clients = RecentlyUsed<PasswordThrottle.Pair, Mark>(bytesMax: resultsMax)
+        /// The same for each connection that has sent no other password since.
+        var channels = RecentlyUsed<Channel, Mark>(bytesMax: resultsMax)
         var running: [Mark: [PasswordClient: Check]] = [:]
 
         mutating func fail(_ job: Job, isGuess: Bool, at now: Int64) {
@@ -41,6 +50,23 @@ final class PasswordChecks: Sendable {
             guard isGuess else { return }
             wrong.keep(true, for: job.mark, bytes: 1)
             throttle.recordFailure(of: job.pair, at: now)
+        }
+
+        /// Whether the connection repeats its accepted password. That is no guess, and any other
+        /// password ends it, so a block need not stop a working agent.
+        mutating func continuesChannel(_ job: Job) -> Bool {
+            guard let channel = job.channel, let known = channels.value(channel) else {
+                return false
+            }
+            if SecretHash.isEqual(known, job.mark) { return true }
+            channels.remove(channel)
+            return false
+        }
+
+        mutating func accept(_ job: Job) {
+            guard job.attempt.origin == .header else { return }
+            clients.keep(job.mark, for: job.pair, bytes: 1)
+            if let channel = job.channel { channels.keep(job.mark, for: channel, bytes: 1) }
         }
 
         /// An agent that repeats an old password does not guess.
@@ -54,7 +80,6 @@ final class PasswordChecks: Sendable {
     /// The size of each cache, in which a result counts as one byte.
     private static let resultsMax = 4096
     private static let clientsPerPasswordMax = 256
-    private static let agentDelay: Int64 = .nanosecondsPerSecond
     /// An unknown user's password is checked against it, so that timing does not reveal users.
     private static let nobody = "$2y$10$" + String(repeating: ".", count: 53)
 
@@ -89,9 +114,6 @@ final class PasswordChecks: Sendable {
         switch state.withLock({ begin(job, &$0) }) {
         case .done(let result): return try result.get()
         case .running(let check): return try await check.value.get()
-        case .delayed(let result):
-            await Self.pause(Self.agentDelay)
-            return try result.get()
         }
     }
 
@@ -99,12 +121,13 @@ final class PasswordChecks: Sendable {
         let now = clock.monotonic()
         let origin = job.attempt.origin
         if origin == .recheck && state.right.value(job.mark) != nil { return .done(.success(true)) }
+        if state.continuesChannel(job) { return .done(.success(true)) }
         if state.isRepetition(job) {
             state.fail(job, isGuess: false, at: now)
             return .done(.success(false))
         }
-        if origin == .header, let known = state.agents.value(job.pair) {
-            return compare(job, with: known, &state)
+        if origin == .header, let known = state.clients.value(job.pair) {
+            return .done(compare(job, with: known, &state))
         }
         // Many connections of one agent that come at once cost one check.
         let sharing = state.running[job.mark] ?? [:]
@@ -129,18 +152,19 @@ final class PasswordChecks: Sendable {
         return .running(check)
     }
 
-    /// An agent passes even while somebody guesses from its address. Both then wait alike, so that
-    /// a guesser must await each response.
-    private func compare(_ job: Job, with known: Mark, _ state: inout State) -> Step {
+    /// A known client waits for no turn behind strangers, but its own block applies. Its successes
+    /// reset nothing, because somebody at its address may be guessing between them.
+    private func compare(_ job: Job, with known: Mark, _ state: inout State)
+        -> Result<Bool, AccessRefusal>
+    {
         let now = clock.monotonic()
-        let isRight = SecretHash.isEqual(known, job.mark)
-        guard let rest = state.throttle.block(of: job.pair, at: now) else {
-            if !isRight { state.fail(job, isGuess: true, at: now) }
-            return .done(.success(isRight))
+        if let rest = state.throttle.block(of: job.pair, at: now) {
+            state.fail(job, isGuess: false, at: now)
+            return .failure(.throttled(for: rest))
         }
-        if isRight { return .delayed(.success(true)) }
-        state.fail(job, isGuess: false, at: now)
-        return .delayed(.failure(.throttled(for: rest)))
+        let isRight = SecretHash.isEqual(known, job.mark)
+        if isRight { state.accept(job) } else { state.fail(job, isGuess: true, at: now) }
+        return .success(isRight)
     }
 
     /// Runs on the pool's only thread, so it sees the failures of all earlier checks.
@@ -165,9 +189,7 @@ final class PasswordChecks: Sendable {
             if isRight {
                 state.right.keep(true, for: job.mark, bytes: 1)
                 state.throttle.recordSuccess(of: job.pair, hadTurn: hasTurn, at: now)
-                if job.attempt.origin == .header {
-                    state.agents.keep(job.mark, for: job.pair, bytes: 1)
-                }
+                state.accept(job)
             } else if isThrottled {
                 state.fail(job, isGuess: isChecked, at: now)
             }

@@ -60,6 +60,7 @@ enum SignOnRoutes {
             $0.bool("singleSignOn", call.server.access.signOn.client?.serves(caller) ?? false)
             $0.bool("passwords", call.server.access.hasPasswords)
             $0.bool("open", !call.server.access.isOn)
+            if call.server.access.awaitsSetup { $0.bool("awaitsSetup", true) }
         }
     }
 

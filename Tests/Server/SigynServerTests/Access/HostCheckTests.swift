@@ -2,7 +2,6 @@ import HTTPTypes
 import LogModel
 import Logging
 import NIOCore
-import ObjectStores
 import TestSupport
 import Testing
 
@@ -13,8 +12,8 @@ import Testing
 @Suite struct HostCheckTests {
     private static let browser = ["User-Agent": "Mozilla/5.0 (X11; Linux x86_64)", "Accept-Language": "en", "Connection": "keep-alive"]
 
-    private static func check(_ yaml: String = "", directory: String = "/nonexistent") throws -> HostCheck {
-        let loaded = try LoadedConfig(file: (yaml, "t.yaml"), flags: [("storage.directory", directory, "--data")])
+    private static func check(_ yaml: String = "") throws -> HostCheck {
+        let loaded = try LoadedConfig(file: (yaml, "t.yaml"))
         return HostCheck(loaded.config, log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 
@@ -67,14 +66,8 @@ import Testing
         }
     }
 
-    @Test func `a data directory of an older release is checked once hosts are listed`() throws {
-        let (old, new) = (TemporaryFolder(), TemporaryFolder())
-        let first = try Self.check(directory: new.path)
-        for folder in [old, new] { try SystemDisk().makeDirectory(folder.path + "/wal") }
-        first.markDirectory()
-        try Self.check(directory: old.path).markDirectory()
-        #expect(try !Self.accepts(Self.check(directory: new.path)) && Self.accepts(Self.check(directory: old.path)))
-        #expect(try !Self.accepts(Self.check("server: {hosts_allowed: [logs.example]}", directory: old.path)))
+    @Test func `beyond loopback, listed hosts are checked`() throws {
+        #expect(try !Self.accepts(Self.check("server: {listen: ':3100', hosts_allowed: [logs.example]}")))
     }
 
     @Test func `no route forgets it, and the response names the setting`() async throws {

@@ -89,9 +89,13 @@ private let second = Int64.nanosecondsPerSecond
     }
 
     /// Returns nil if the password is not checked.
-    private func check(_ password: String, _ origin: PasswordAttempt.Origin) async -> Bool? {
-        let client = PasswordClient(address: "192.0.2.1")
-        let attempt = PasswordAttempt(origin, name: "ann", password: password, client: client)
+    private func check(
+        _ password: String, _ origin: PasswordAttempt.Origin, on connection: UInt64? = nil,
+        from address: String = "192.0.2.1"
+    ) async -> Bool? {
+        let attempt = PasswordAttempt(
+            origin, name: "ann", password: password, client: PasswordClient(address: address),
+            connection: connection)
         return try? await checks.check(attempt, against: user)
     }
 
@@ -108,14 +112,24 @@ private let second = Int64.nanosecondsPerSecond
         #expect(checks.failureSummary?.contains(#"for "ann", from 192.0.2.1"#) == true)
     }
 
-    @Test func `an agent passes a block, but a sign-in does not`() async {
-        #expect(await check("good", .header) == true)
-        for guess in 0..<5 { #expect(await check("guess \(guess)", .header) == false) }
-        #expect(await check("another guess", .header) == nil)
+    @Test func `only a connection that repeats its accepted password passes a block`() async {
+        #expect(await check("good", .header, on: 1) == true)
+        for guess in 0..<5 { #expect(await check("guess \(guess)", .header, on: 2) == false) }
+        #expect(await check("good", .header, on: 2) == nil)
         #expect(await check("good", .form) == nil)
-        #expect(await check("good", .header) == true)
+        #expect(await check("good", .header, on: 1) == true)
         #expect(await check("good", .recheck) == true)
         #expect(await check("another guess", .recheck) == false)
+        #expect(await check("a last guess", .header, on: 1) == nil)
+        #expect(await check("good", .header, on: 1) == nil)
+    }
+
+    @Test func `guesses from other addresses do not slow a known agent`() async {
+        #expect(await check("good", .header) == true)
+        for guess in 0..<10 {
+            #expect(await check("guess \(guess)", .header, from: "198.51.100.\(guess)") == false)
+        }
+        for _ in 0..<20 { #expect(await check("good", .header) == true) }
     }
 
     @Test func `an agent with an old password blocks nobody, but is reported`() async {

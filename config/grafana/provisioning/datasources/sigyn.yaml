@@ -11,6 +11,7 @@ datasources:
     jsonData:
       maxLines: 1000
       timeout: 60
+      httpHeaderName1: Authorization
       derivedFields:
         # A click on a trace id finds every line that carries it.
         - name: trace_id
@@ -19,9 +20,10 @@ datasources:
           datasourceUid: sigyn
           url: '{service_name=~".+"} | trace_id="$${__value.raw}"'
           urlDisplayLabel: lines of this trace
-    # With authentication on: basicAuth: true, basicAuthUser: grafana, and
-    # secureJsonData: {basicAuthPassword: $SIGYN_PASSWORD}
-    # With tenants: jsonData: {httpHeaderName1: X-Scope-OrgID}, secureJsonData: {httpHeaderValue1: team-a}
+    secureJsonData:
+      # Set this variable too, unless the server is open: logq tokens add grafana --role viewer
+      httpHeaderValue1: Bearer $GF_SIGYN_TOKEN
+    # With tenants: jsonData: {httpHeaderName2: X-Scope-OrgID}, secureJsonData: {httpHeaderValue2: team-a}
 
   # For dashboards/sigyn.json: a Prometheus that scrapes http://127.0.0.1:3100/metrics.
   - name: Prometheus

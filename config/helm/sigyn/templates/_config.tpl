@@ -23,6 +23,8 @@
 {{- $config := dict "storage" (dict "directory" "/var/lib/sigyn") -}}
 {{- if .Values.auth.enabled -}}
   {{- $_ := set $config "auth" (dict "credentials_file" "/etc/sigyn/auth/credentials.yaml") -}}
+{{- else -}}
+  {{- $_ := set $config "auth" (dict "required" false) -}}
 {{- end -}}
 {{- /* With tenants, each needs a subdirectory. */ -}}
 {{- if not $server.config.auth_enabled -}}

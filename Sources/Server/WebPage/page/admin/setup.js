@@ -8,7 +8,7 @@ import { startGuide } from "./checklist.js";
 import { field, form, input } from "./forms.js";
 import { action, api, messageOf, sentence, styles } from "./parts.js";
 
-/** @typedef {{user: string | null, open: boolean, warnings: string[]}} Link */
+/** @typedef {{user: string | null, first: boolean, warnings: string[]}} Link */
 
 /** @type {(secret: string, options?: object) => Promise<any>} */
 async function call(secret, options) {
@@ -17,9 +17,9 @@ async function call(secret, options) {
 }
 
 /** @param {Link} link */
-function introduction({ user, open }) {
+function introduction({ user, first }) {
     if (user) return "Choose a password for your account.";
-    if (open)
+    if (first)
         return "Create your account. As the administrator, you then connect logs and invite others.";
     return (
         "Enter an existing user's name to reset their password; their role does not change. " +
@@ -48,7 +48,7 @@ function showForm(secret, link, begin) {
         const body = JSON.stringify({ user: name, password });
         const login = await call(secret, { method: "POST", body, type: "application/json" });
         keepSession(login);
-        if (link.open) startGuide();
+        if (link.first) startGuide();
         // The link is used up, so a failure here must not return to the form.
         const session = isInvited ? null : await api("session").catch(() => null);
         history.replaceState(null, "", session?.manages ? "#/admin" : "#");
@@ -60,9 +60,9 @@ function showForm(secret, link, begin) {
     };
     const cautions = link.warnings.map(caution);
     const fields = [field("User name", user), newPassword("Password"), cautions];
-    const submit = link.open && !isInvited ? "Create administrator" : "Set password";
+    const submit = link.first && !isInvited ? "Create administrator" : "Set password";
     const content = form(fields, { submit, run });
-    const title = link.open || isInvited ? "Welcome to Sigyn" : "Recover access";
+    const title = link.first || isInvited ? "Welcome to Sigyn" : "Recover access";
     alone(title, el("p", {}, introduction(link)), content);
     content.querySelectorAll("input")[isInvited ? 1 : 0].focus();
 }

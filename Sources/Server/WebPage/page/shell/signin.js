@@ -35,7 +35,7 @@ function passwordForm(done) {
             el("code", {}, "sigyn setup-link"), " on the server."));
 }
 
-/** @returns {Promise<{singleSignOn: boolean, passwords: boolean}>} */
+/** @returns {Promise<{singleSignOn: boolean, passwords: boolean, awaitsSetup?: boolean}>} */
 async function methods() {
     try {
         return await (await request("sigyn/api/v1/sign-on")).json();
@@ -50,7 +50,11 @@ async function methods() {
  * @param {() => void} done called with a password or token in place
  */
 async function signIn({status, message}, done) {
-    const {singleSignOn, passwords} = await methods();
+    const {singleSignOn, passwords, awaitsSetup} = await methods();
+    if (awaitsSetup) {
+        return alone("Set up Sigyn", el("p", {}, "This server is closed until it has an administrator. Run ", el("code", {}, "sigyn setup-link"),
+            " on its host or in its container, and open the link. For a package, run ", el("code", {}, "sudo sigyn init"), " instead."));
+    }
     const hasPassword = Boolean(credentials.authorization) && !credentials.renew;
     const problem = el("p", {class: "wrong", role: "alert"}, signOn.problem() || (credentials.authorization ? message : ""));
     // The user may already be typing into the form of the last attempt.

@@ -20,7 +20,7 @@ check_running_services() {
 }
 
 check_logs() {
-    local token
+    local -x token
     token=$(logq tokens add mine 2>/dev/null | grep -o 'sigyn_token_[0-9a-f]*')
     check "the server takes a push with a token" push mine one
     check "logq finds the line" prints one pushed

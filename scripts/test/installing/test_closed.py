@@ -6,6 +6,7 @@ import unittest
 from pathlib import Path
 
 import yaml
+
 from client import LOKI, SIGYN, Client
 from node import Node
 from server_process import ROOT

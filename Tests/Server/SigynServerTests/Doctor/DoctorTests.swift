@@ -45,7 +45,7 @@ import Testing
         #expect(texts(try findings("storage: {directory: '\(folder.path)', disk_reserve: 1000000GB}"), .wrong).contains("disk_reserve"))
         #expect(texts(try findings("storage: {directory: '\(folder.path)/a/b/c'}"), .wrong).contains("does not exist"))
         #expect(
-            texts(try findings("server: {listen: ':3100'}\nstorage: {directory: '\(folder.path)'}"), .warning)
+            texts(try findings("server: {listen: ':3100'}\nauth: {required: false}\nstorage: {directory: '\(folder.path)'}"), .warning)
                 .contains("no authentication"))
     }
 

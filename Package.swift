@@ -168,8 +168,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         module(
             "Rules", .warm,
             uses: [
-                "GoTemplate", "LineReading", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "PlainSearch",
-                "YAMLInput", "Yams",
+                "GoTemplate", "LineReading", "LineRules", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI",
+                "PlainSearch", "YAMLInput", "Yams",
             ]),
         module(
             "LogAnalysis", .hot,

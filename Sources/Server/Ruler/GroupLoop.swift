@@ -187,6 +187,7 @@ final class GroupLoop: Sendable {
 
     private func finish(_ draft: GroupState.Draft, at time: Timestamp) async {
         var draft = draft
+        state.applyErasures(to: &draft)
         state.addStorageFailures(to: &draft.run)
         logChanges(from: state.run, to: draft.run)
         draft.run.watchRules(namespace: state.key.namespace, at: time, interval: interval)

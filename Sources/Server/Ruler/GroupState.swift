@@ -13,6 +13,9 @@ protocol AnyAlertState: AnyObject, Sendable {
     func snapshot() -> (text: String, saved: @Sendable () -> Void)?
     /// Adds the text of a snapshot to a change of the catalog.
     var store: @Sendable (_ text: String, inout RuleChange) -> Void { get }
+    var quotedTexts: [String] { get }
+    func applyErasures()
+    func holds(_ erased: ErasedText) -> Bool
 }
 
 /// What decides, at each attempt, whether a waiting notification is still sent.
@@ -23,6 +26,8 @@ struct DeliveryContext: Sendable {
     /// Returns the tenant's groups.
     var runs: @Sendable (_ tenant: String) -> [(key: RuleGroupRecord.Key, run: GroupRun)] = { _ in [] }
     var logs: (@Sendable (_ tenant: String) -> any CauseLogs)?
+    /// Returns what the tenant's pending delete and redaction requests name.
+    var erasures: @Sendable (_ tenant: String) -> [ErasedText] = { _ in [] }
     let quoteAllowances = QuoteReader.Allowances()
     let incidentTurns = IncidentTurns()
 }
@@ -53,6 +58,11 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
         var saved = 0
         /// The stored text that `run` was made of.
         var source: String?
+        /// The erasures that have changed it. A running evaluation and the receivers' queues have older copies.
+        var erasures: [ErasedText] = []
+        /// The numbers of changes by erasures, and of those that are stored.
+        var erased = 0
+        var erasedAndSaved = 0
 
         var isIdle: Bool { run.isEmpty && !outbox.hasDurable }
     }
@@ -148,6 +158,7 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
         var output = RuleOutput.empty
         var storedNames: Set<String> = []
         var notifications: [Notification] = []
+        fileprivate var isErased = false
         fileprivate var version: Int
         fileprivate var tenure: Int
     }
@@ -174,16 +185,31 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
 
     /// Takes the result of an evaluation, unless the group has changed or moved meanwhile.
     func commit(_ draft: Draft) {
+        let erasure = self.erasure
+        let rules = draft.run.compiledRules
+        // Remote write cannot replace a sample.
+        var remote = draft.output.samples.filter { $0.revision == 0 }
+        if !remote.isEmpty && !notifier.writers.isEmpty {
+            let mask = secretMask
+            remote = remote.map { $0.masked(by: mask) }
+        }
         let isNews = state.withLock { state -> Bool? in
             guard state.isOwned, state.version == draft.version, state.tenure == draft.tenure else { return nil }
-            // Remote write cannot replace a sample.
-            writer.add(draft.output.samples.filter { $0.revision == 0 && (state.endsSeries || !$0.isEnd) }, of: key)
+            writer.add(remote.filter { state.endsSeries || !$0.isEnd }, of: key)
             writer.results.add(draft.output.samples, of: key, names: draft.storedNames)
-            writer.results.add(draft.run.transitions(since: state.run, at: draft.run.lastTime ?? clock.now()), of: key)
+            let transitions = draft.run.transitions(since: state.run, at: draft.run.lastTime ?? clock.now())
+            writer.results.add(transitions.map { erasure.erased($0, rules: rules) }, of: key)
             let before = exchange(&state.run, with: draft.run)
             for withdrawal in exchange(&state.withdrawals, with: []) { withdrawal.apply(to: &state.run) }
             state.isEnded = state.isRemoved
             state.outbox.add(draft.notifications)
+            let isErased = erase(erasure, in: &state) || draft.isErased
+            if state.outbox.pending.isEmpty { state.erasures = [] }
+            // The series that an erasure has ended are no news, but its request waits for this state.
+            if isErased || erasure.isUnseen(at: before.lastTime) {
+                state.erased += 1
+                return true
+            }
             if state.isRemoved || draft.notifications.contains(where: \.isDurable) { return true }
             // An urgent write does not wait for samples that cannot be stored, so a crash would lose them.
             return draft.run.differsInState(from: before) && writer.results.errors(of: key).isEmpty
@@ -199,7 +225,8 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
             let after = exchange(&state.queued, with: state.outbox.lastSequence)
             return (state.outbox.pending.filter { $0.sequence > after }, state.tenure)
         }
-        let deadline = clock.monotonic() + Self.saveWait
+        if notifications.isEmpty { return }
+        let (deadline, mask) = (clock.monotonic() + Self.saveWait, secretMask)
         for notification in notifications {
             let (sequence, needed) = (notification.sequence, notification.isDurable ? notification.sequence : 0)
             for receiver in notification.receivers {
@@ -214,6 +241,8 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
                 }
                 message.quoted = { [self, queuedAt = clock.monotonic()] in quoted($0, for: receiver, queuedAt: queuedAt) }
                 message.remaining = { [self] notices in withdraw(from: notices, to: receiver) }
+                message.erased = { [self] in erasure.deliverable($0, rules: run.compiledRules) }
+                message.mask = mask
                 message.onError = { [self] reason in changeOutbox(tenure) { $0.errors.updateValue(reason, forKey: receiver) == nil } }
                 notifier.send(message, to: receiver) { [self] in
                     changeOutbox(tenure) { $0.remove(sequence, for: receiver, at: clock.now()) }
@@ -225,7 +254,8 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
     private func quoted(_ notices: [AlertNotice], for receiver: String, queuedAt: Int64) -> [AlertNotice]? {
         let age = clock.monotonic() - queuedAt
         let isCurrent = age < Self.quoteAgeMax && outbox.errors[receiver] == nil && notices.contains { $0.quote != nil || $0.cause != nil }
-        guard !isCurrent, let refreshed = quotes?.refreshed(notices, for: receiver) else { return notices }
+        let mayBeErased = erasure.isUnseen(at: clock.now().saturatingSubtract(Self.quoteAgeMax + Self.quoteWait))
+        guard !isCurrent || mayBeErased, let refreshed = quotes?.refreshed(notices, for: receiver) else { return notices }
         let isUnreadDigest = refreshed.allSatisfy { $0.event != nil && $0.awaitsQuote }
         return isUnreadDigest && age < Self.quoteWait ? nil : refreshed
     }
@@ -257,14 +287,68 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
         guard let text = isFinished ? "" : GroupSnapshot(held.run, outbox: held.outbox).text else { return nil }
         return (
             text,
-            { [self, tenure = held.tenure, sequence = held.outbox.lastSequence] in
+            { [self, tenure = held.tenure, sequence = held.outbox.lastSequence, erased = held.erased] in
+                state.change { $0.erasedAndSaved = max($0.erasedAndSaved, erased) }
                 state.change { if $0.tenure == tenure { ($0.saved, $0.isForgotten) = (sequence, text.isEmpty) } }
             }
         )
     }
 }
 
+/// Masking and erasure (decisions 0113 and 0114).
+extension AlertState {
+    private var externalLabels: Labels { notifier.routes(of: key.tenant).externalLabels }
+
+    private var secretMask: TextMask {
+        TextMask.secrets.sparing(run.compiledRules.map(\.rule), labels: externalLabels, texts: notifier.channels.map(\.receiver.name))
+    }
+
+    private var erasure: StateErasure {
+        let pending = context.erasures(key.tenant)
+        let applied = state.withLock { $0.erasures }.filter { old in !pending.contains { $0.id == old.id } }
+        let all = pending + applied
+        return StateErasure(all, externalLabels: all.isEmpty ? Labels() : externalLabels)
+    }
+
+    /// The state for readers: without what pending requests name, even before the next evaluation.
+    var shownRun: Run {
+        var run = run
+        _ = run.erase(erasure, .unconfirmed)
+        return run
+    }
+
+    var quotedTexts: [String] { run.quotedTexts + outbox.pending.flatMap(\.quotedTexts) }
+
+    func applyErasures() {
+        let erasure = erasure
+        guard !erasure.isEmpty, checkOwned() else { return }
+        if state.withLock({ erase(erasure, in: &$0) }) { writer.save(self, atOnce: true) }
+    }
+
+    private func erase(_ erasure: StateErasure, in state: inout State) -> Bool {
+        if erasure.isEmpty { return false }
+        let isRunChanged = state.run.erase(erasure, .ended)
+        guard state.outbox.erase(erasure, rules: state.run.compiledRules) || isRunChanged else { return false }
+        state.erasures = erasure.erasures
+        state.erased += 1
+        return true
+    }
+
+    /// Of a group that another node evaluates, it has the state that the catalog has.
+    func holds(_ erased: ErasedText) -> Bool {
+        let erasure = StateErasure([erased], externalLabels: externalLabels)
+        var copy = state.withLock { $0 }
+        if copy.isOwned && copy.erasedAndSaved < copy.erased { return true }
+        return copy.run.erase(erasure, .unconfirmed) || copy.outbox.erase(erasure, rules: copy.run.compiledRules)
+    }
+}
+
 extension GroupState {
+    /// Ends the alerts and series whose lines are erased. Call it before notifications are planned.
+    func applyErasures(to draft: inout Draft) {
+        draft.isErased = draft.run.erase(erasure, samples: &draft.output.samples, previous: run.lastTime)
+    }
+
     private static let withoutDestination =
         "cannot keep the series: the group is remote_write_only, and the server has no remote write. A restricted credential's group is so "
         + "unless each recording rule keeps the labels of an allowed selector in `by (…)`, or sets them in `labels`"
@@ -273,13 +357,15 @@ extension GroupState {
     ///
     /// - Parameter fresh: nil removes the group.
     func replace(with fresh: GroupRun?, endsSeries: Bool = true) {
+        let erasure = erasure
         state.withLock { state in
             var run = fresh ?? GroupRun(removed: key.name)
             run.inherit(state.run, at: clock.now())
             state.endsSeries = endsSeries
             if state.isRemoved { run.forgetLastTime() }
             if state.isOwned {
-                writer.results.add(run.transitions(since: state.run, at: clock.now()), of: key)
+                let transitions = run.transitions(since: state.run, at: clock.now())
+                writer.results.add(transitions.map { erasure.erased($0, rules: state.run.compiledRules) }, of: key)
                 // The transitions include them.
                 _ = run.takeUnrecordedEnds()
             }
@@ -297,6 +383,7 @@ extension GroupState {
     /// Begins to evaluate it here, and records the ends of the alerts whose rules have changed meanwhile.
     func acquireGroup() {
         acquire()
+        applyErasures()
         writer.results.add(state.withLock { $0.run.takeUnrecordedEnds() }, of: key)
     }
 }

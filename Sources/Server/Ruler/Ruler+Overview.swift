@@ -21,7 +21,7 @@ extension Ruler {
     /// The body of `GET /sigyn/api/v1/alerts`.
     public func overviewJSON(_ view: RuleView, mayChange: Bool, at now: Timestamp) -> [UInt8] {
         let loops = live(view.tenant)
-        let groups = loops.map { (key: $0.state.key, group: view.visible($0.state.run)) }
+        let groups = loops.map { (key: $0.state.key, group: view.visible($0.state.shownRun)) }
         var overview = overview(of: groups, view, at: now)
         for (loop, (key, group)) in zip(loops, groups) {
             var reason = mayChange ? nil : "your credential lacks the `rules` permission"
@@ -50,17 +50,17 @@ extension Ruler {
 
     public func firingAlerts(_ view: RuleView, at now: Timestamp) -> [FiringAlert] {
         let active = states(of: view.tenant).filter { !$0.run.activeAlerts.isEmpty }
-        return overview(of: active.map { (key: $0.key, group: view.visible($0.run)) }, view, at: now).firing
+        return overview(of: active.map { (key: $0.key, group: view.visible($0.shownRun)) }, view, at: now).firing
     }
 
     /// Returns what the caller may see of a group.
     public func visibleGroup(_ view: RuleView, namespace: String, group: String) -> VisibleGroup? {
         let key = Key(tenant: view.tenant, namespace: namespace, name: group)
-        return states(of: view.tenant).first { $0.key == key }.map { view.visible($0.run) }
+        return states(of: view.tenant).first { $0.key == key }.map { view.visible($0.shownRun) }
     }
 
     public func visibleGroups(_ view: RuleView) -> IncidentReport.Groups {
-        states(of: view.tenant).map { (namespace: $0.key.namespace, group: view.visible($0.run)) }
+        states(of: view.tenant).map { (namespace: $0.key.namespace, group: view.visible($0.shownRun)) }
     }
 
     /// Applies the edit to the group as it is stored at that moment, whichever node has stored it. A group without rules is removed.

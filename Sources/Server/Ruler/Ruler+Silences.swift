@@ -39,7 +39,7 @@ extension Ruler {
         if view.grant.covers(matchers) || view.grant.covers(ofStreams) { return true }
         let alerts = activeAlerts(in: view)
         if alerts.contains(where: { silence.covers($0.labels, source: $0.source) }) { return true }
-        let rules = states(of: view.tenant).flatMap { view.visible($0.run).alertLabels }
+        let rules = states(of: view.tenant).flatMap { view.visible($0.shownRun).alertLabels }
         return !view.grant.excludes(ofStreams)
             && rules.contains { labels in
                 let tested = matchers.indices.filter { labels.has(matchers[$0].name) }
@@ -51,7 +51,7 @@ extension Ruler {
     }
 
     private func activeAlerts(in view: RuleView) -> [(labels: Labels, source: ResultSource?)] {
-        let ofGroups = states(of: view.tenant).flatMap { view.visible($0.run).activeAlerts }
+        let ofGroups = states(of: view.tenant).flatMap { view.visible($0.shownRun).activeAlerts }
         // A group and a node may report the same self-alert.
         let known = Set(ofGroups.map(\.labels))
         let reported = selfAlerts.firing(of: view.tenant).filter {

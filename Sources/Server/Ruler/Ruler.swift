@@ -70,7 +70,7 @@ public final class Ruler: Service {
         work: @escaping @Sendable () -> SharedWork?, refreshWork: (@Sendable () -> Void)?, clock: WallClock,
         query: @escaping @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer,
         logs: @escaping @Sendable (String) -> any CauseLogs,
-        data: @escaping @Sendable (String) -> RuleData, results: @escaping ResultStore
+        data: @escaping @Sendable (String) -> RuleData, results: @escaping ResultStore, erasures: @escaping @Sendable (_ tenant: String) -> [ErasedText]
     ) throws(StorageError) {
         self.config = config
         self.tenants = tenants
@@ -95,7 +95,7 @@ public final class Ruler: Service {
         let runs = Monitor(DeliveryContext().runs)
         context = DeliveryContext(
             silences: { silences.all(of: $0) }, otherAlerts: { otherAlerts.withLock { $0 }($0) }, runs: { runs.withLock { $0 }($0) },
-            logs: logs)
+            logs: logs, erasures: erasures)
         stateWriter = RuleStateWriter(notifier.writers, interval: config.ruler.batchSendDeadline, log: log, store: results) {
             change throws(CatalogError) in
             try documents.commit(change)
@@ -109,7 +109,7 @@ public final class Ruler: Service {
         authors = RuleAuthorTable(store: documents, log: log)
         folder = Mutex(RuleFolder(config, log: log))
         otherAlerts.withLock { $0 = { [weak self] in self?.alerts(beside: $0) ?? [] } }
-        runs.withLock { $0 = { [weak self] tenant in self?.states(of: tenant).map { (key: $0.key, run: $0.run) } ?? [] } }
+        runs.withLock { $0 = { [weak self] tenant in self?.states(of: tenant).map { (key: $0.key, run: $0.shownRun) } ?? [] } }
     }
 
     // MARK: life
@@ -347,12 +347,12 @@ public final class Ruler: Service {
     /// Prometheus' form of each group, sorted by namespace and name.
     public func states(_ view: RuleView, _ filter: RuleFilter) -> [[UInt8]] {
         live(view.tenant).compactMap { loop in
-            loop.state.run.json(namespace: loop.state.key.namespace, interval: loop.interval, filter: filter, for: view.restriction)
+            loop.state.shownRun.json(namespace: loop.state.key.namespace, interval: loop.interval, filter: filter, for: view.restriction)
         }
     }
 
     public func alerts(_ view: RuleView) -> [[UInt8]] {
-        let ofRules = live(view.tenant).flatMap { view.visible($0.state.run).alertsJSON }
+        let ofRules = live(view.tenant).flatMap { view.visible($0.state.shownRun).alertsJSON }
         // Like a rule's alerts, those about agents concern the tenant's own systems, and not the server.
         let names = [SelfAlertCondition.sourceFailing, SelfAlertCondition.agentDown]
         let ofAgents = selfAlerts.firing(of: view.tenant).filter { names.contains($0.labels["alertname"] ?? "") && view.shows($0) }

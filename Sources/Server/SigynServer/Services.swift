@@ -140,7 +140,8 @@ final class Services: Sendable {
             results: { (entries, results, tenant) async throws(StorageError) in
                 let excess = try await internalStreams.append(entries, tenant: tenant, origin: .ruler(results))
                 return Dictionary(uniqueKeysWithValues: excess.map { ($0, internalStreams.limitMessage(for: $0)) })
-            })
+            }, erasures: deletes.erasedTexts(of:))
+        deletes.follow(ruleState: { [weak ruler] in ruler })
         resultRules.follow { [weak ruler] in ruler?.inputs(of: $0) ?? [] }
         intake = PushIntake(
             context, store: store, writer: EntryWriter(deletes), internalStreams: internalStreams, ledger: usage.ledger,

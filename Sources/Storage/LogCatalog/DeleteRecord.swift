@@ -42,4 +42,14 @@ public struct DeleteRecord: Hashable, Sendable {
         self.created = created
         self.state = state
     }
+
+    private static let resultsMarker = "-results-"
+
+    /// Returns the beginning of the IDs of the delete requests for what rules have made of a request's lines.
+    public static func prefixOfResults(of id: String) -> String { id + resultsMarker }
+
+    /// The ID of the request that the server has made this one for.
+    public var origin: String? { parent ?? id.firstRange(of: Self.resultsMarker).map { String(id[..<$0.lowerBound]) } }
+
+    public var isOfResults: Bool { parent == nil && origin != nil }
 }

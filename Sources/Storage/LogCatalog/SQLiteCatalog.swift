@@ -296,6 +296,10 @@ public final class SQLiteCatalog: Catalog {
                     .integer(record.created), .integer(Int64(record.state.rawValue)),
                 ])
         }
+        // A query names what it has erased, and so did the state of rules.
+        if !change.removingDeletes.isEmpty || change.puttingDeletes.contains(where: { $0.state == .processed }) {
+            for table in ["deletes", "rule_memories"] { try SQLiteChecksum.scrub(table, connection) }
+        }
         for id in change.seeking {
             try connection.run("INSERT OR REPLACE INTO positions VALUES (?, ?)", [.text("sought \(id)"), .integer(Int64(bitPattern: id))])
         }

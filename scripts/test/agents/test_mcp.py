@@ -71,6 +71,25 @@ class MCPTest(SharingTest):
 
         self.session(read)
 
+    def test_no_tool_returns_a_secret(self):
+        password, card, address, key = "Rw4nK8djTq", "4111111111111111", "ann@example.com", "kQ7vXw29LmZp4Rt8"
+        line = f"ERROR cannot reach postgresql://shop:{password}@db.internal:5432/shop card={card} api_key={key}"
+        User(self.server, tenant="a").push([(self.now, {"app": "pay", "owner": address}, line, {"token": key})]).checked("the push")
+
+        async def read():
+            found = await self.call("search", query="service=pay")
+            results = [found, await self.call("context", stream=found["streams"][0], id=found["lines"][0]["id"])]
+            results += [await self.call("search", query="service=pay", line_bytes=count) for count in (50, 90)]
+            results += [await self.call(tool, query="service=pay") for tool in ("errors", "patterns", "compare")]
+            results += [await self.call("fields", query="service=pay", field=field) for field in ("api_key", "owner")]
+            results.append(await self.call("search", query="service=pay", fields=["api_key", "card", "token"]))
+            results.append(await self.call("stats", query="service=pay | stats count by api_key, owner"))
+            for secret in password, card, address, key:
+                self.assertNotIn(secret[:7], json.dumps(results))
+            self.assertIn("@db.internal:5432/shop", found["lines"][0]["line"])
+
+        self.session(read)
+
     def test_fields_include_those_of_access_logs(self):
         line = '192.0.2.7 - - [01/Mar/2026:10:00:03 +0000] "GET /cart HTTP/1.1" 502 12 "-" "curl"'
         User(self.server, tenant="a").push_line(line, app="web").checked("the push")

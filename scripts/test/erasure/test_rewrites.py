@@ -314,7 +314,7 @@ class RedactionTest(RewriteTest):
             )
 
         self.until(lambda: len(history()), equals=6)
-        self.assert_response(redact(node, expression=r"pin=(\S+)"), 200, "series are not masked")
+        self.assert_response(redact(node, expression=r"pin=(\S+)"), 200, "in a label are deleted")
         redact(node, presets="email").checked("redact")
         self.await_processed(node)
         expected = ["a\n[REDACTED]", *unrelated]

@@ -12,13 +12,13 @@ ALL_LINES = "logq query '{service_name=~\".+\"}' --since 7d"
 
 class DeletionTests(test_tasks.ManualTest):
     def step(self, word):
-        return self.shell(block(GUIDE, "sh", "IN_TEXT=") + block(GUIDE, "sh", word))
+        return self.shell(block(GUIDE, "sh", "CUSTOMER=") + block(GUIDE, "sh", word))
 
     def test_erase_one_customer(self):
         server = self.start()
         self.shell(block(GUIDE, "sh", "curl"))
         preview = self.step("--dry-run")
-        for expected in ("paid by c-1042\n", "Ada@example.com", "cart emptied", "2 matching lines", "1 matching line "):
+        for expected in ("paid by c-1042\n", "Ada@example.com", "cart emptied", "3 matching lines"):
             self.assertIn(expected, preview)
         self.assertNotIn("c-10427", preview)
 
@@ -28,7 +28,8 @@ class DeletionTests(test_tasks.ManualTest):
 
         server.stop()
         self.start("{deletes: {cancel_period: 1ms}, storage: {maintenance_interval: 100ms}}")
-        self.until(lambda: self.step("delete list").count("processed") == 2)
+        self.until(lambda: self.step("delete list").count("processed") == 1)
+        self.assertNotIn("c-1042", self.step("delete list"))
         self.assertEqual(self.shell(ALL_LINES), "order 2 paid by c-10427\n")
 
     def test_a_secret_is_in_the_logs(self):

@@ -163,7 +163,7 @@ extension Tool {
         ]
         if change.kind != .volume {
             members.append((change.kind == .pattern ? "level" : "name", .shortened(change.name)))
-            members.append(("value", .shortened(change.value, to: patternBytesMax)))
+            members.append(("value", .value(change.value, of: change.name, to: patternBytesMax)))
         }
         for (name, text) in change.errorTexts { members.append((name, .shortened(text, to: filterBytesMax))) }
         let filter = change.stages.joined(separator: " ")

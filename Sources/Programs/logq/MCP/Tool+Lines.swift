@@ -5,6 +5,7 @@ import LogQL
 import LogqLines
 import LokiAPI
 import PlainSearch
+import Rules
 
 /// The tools that return log lines.
 extension Tool {
@@ -171,14 +172,20 @@ private struct LineList {
     }
 
     private static func selector(_ labels: Labels) -> JSONValue {
-        .shortened(LogQuery(matchers: labels.pairs.map { Matcher($0.name, .equal, $0.value) }).description, to: selectorBytesMax)
+        // `context` needs a selector that matches, and finds the line by its ID.
+        let secret = TextMask.secrets.changedNames(in: labels)
+        let matchers = labels.pairs.map {
+            secret.contains($0.name) ? Matcher($0.name, .matches, ".+") : Matcher($0.name, .equal, $0.value)
+        }
+        return .shortened(LogQuery(matchers: matchers).description, to: selectorBytesMax)
     }
 
     private func text(of row: LogRow) -> [(name: String, value: JSONValue)] {
-        let line = String(decoding: row.entry.line, as: UTF8.self)
+        let line = TextMask.secrets.masked(String(decoding: row.entry.line, as: UTF8.self))
+        let masked = TextMask.secrets.maskingValues(of: row.entry.structuredMetadata)
         var members: [(name: String, value: JSONValue)] = []
         if let level = row.allLabels["detected_level"], level != "unknown" { members.append(("level", .shortened(level))) }
-        let pairs = row.entry.structuredMetadata.pairs.map { ($0.name, $0.value) }
+        let pairs = masked.pairs.map { ($0.name, $0.value) }
         let summary = EntrySummary(line, metadata: Dictionary(pairs) { first, _ in first })
         let shortened = JSONValue.shortened(line, to: lineBytes)
         if summary.exception != nil || row.entry.line.count > lineBytes && !line.hasPrefix(summary.headline.dropLast()) {
@@ -187,7 +194,7 @@ private struct LineList {
         members.append(("line", shortened))
         // Agents derive much metadata from the line.
         let shown = (shortened.string ?? "").utf8
-        let metadata = row.entry.structuredMetadata.pairs.filter {
+        let metadata = masked.pairs.filter {
             $0.name != "detected_level" && shown.firstRange(of: $0.value.utf8) == nil
         }
         if !metadata.isEmpty { members.append(("metadata", .pairs(metadata))) }
@@ -198,6 +205,6 @@ private struct LineList {
         // All of them together take about the room of the longest line.
         let bytesMax = min(lineBytes, ToolResult.rowBytesMax / 2 / fields.count)
         return .members(
-            zip(fields, columns.values(of: row)).compactMap { name, value in value.map { (name, .shortened($0, to: bytesMax)) } })
+            zip(fields, columns.values(of: row)).compactMap { name, value in value.map { (name, .value($0, of: name, to: bytesMax)) } })
     }
 }

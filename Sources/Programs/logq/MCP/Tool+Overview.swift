@@ -107,7 +107,7 @@ extension Tool {
         // A metric's range includes its end, and a search's does not.
         let answer = try answered { () throws(LokiClientError) in try call.client.query(query, time: range.end - 1) }
         let rows = answer.samples.sorted { $0.value > $1.value }.map {
-            JSONValue.members([("value", .shortened($0.labels[name] ?? "")), ("lines", .sample($0.value))])
+            JSONValue.members([("value", .value($0.labels[name] ?? "", of: name)), ("lines", .sample($0.value))])
         }
         var result = call.result(for: range, logQL: query)
         result.warn(answer.warnings + (rows.isEmpty ? ["no matching line has the field `\(name)`"] : []))

@@ -32,7 +32,8 @@ extension Tool {
         result.set("lines", .count(response.lineCount))
         let rows = zip(response.totals, response.points).map { total, points -> JSONValue in
             var members: [(name: String, value: JSONValue)] = [
-                ("by", .array(total.group.map { .shortened($0) })), ("values", .array(statsValues(total))),
+                ("by", .array(zip(response.groupNames, total.group).map { .value($1, of: $0) })),
+                ("values", .array(statsValues(total))),
             ]
             if response.step != nil {
                 members.append(("points", .array(points.map { .array([call.time($0.time ?? 0)] + statsValues($0)) })))

@@ -1,8 +1,10 @@
 import LineReading
 import LogModel
 import LogqLines
+import Rules
 
 /// The result of a tool: one JSON object of bounded size. Log text only ever stands in its strings, so it cannot pass for a part of it.
+/// Secrets in them are masked.
 struct ToolResult {
     /// About 6,000 tokens. Notes and single members come on top, each shortened.
     static let rowBytesMax = 20 << 10
@@ -55,7 +57,7 @@ struct ToolResult {
         if warnings.count > Self.warningsMax { notes.append("\(warnings.count - Self.warningsMax) more warnings") }
         if !warnings.isEmpty { all.append(("warnings", .array(warnings.prefix(Self.warningsMax).map { .shortened($0) }))) }
         if !notes.isEmpty { all.append(("omitted", .array(notes.map { .text($0) }))) }
-        return JSONValue.members(all).text
+        return JSONValue.members(all).masked.text
     }
 }
 
@@ -69,8 +71,26 @@ extension JSONValue {
         return .number(value != value.rounded() && abs(value) < 1e6 ? "\(Float(value))" : SampleText.number(value))
     }
 
+    /// Masks every string, apart from cursors.
+    fileprivate var masked: JSONValue {
+        switch self {
+        case .text(let text): .text(TextMask.secrets.masked(text))
+        case .array(let elements): .array(elements.map(\.masked))
+        case .members(let members):
+            .members(members.map { (TextMask.secrets.masked($0.name), ["id", "next"].contains($0.name) ? $0.value : $0.value.masked) })
+        case .null, .boolean, .number: self
+        }
+    }
+
+    /// The value of a label or field, whose name may show that it is a secret.
+    static func value(_ value: String, of name: String, to bytesMax: Int = ToolResult.valueBytesMax) -> JSONValue {
+        shortened(TextMask.secrets.value(of: Label(name, value)), to: bytesMax)
+    }
+
     /// The text, or its start and how much is missing. A stack trace loses frames instead.
-    static func shortened(_ text: String, to bytesMax: Int = ToolResult.valueBytesMax) -> JSONValue {
+    static func shortened(_ whole: String, to bytesMax: Int = ToolResult.valueBytesMax) -> JSONValue {
+        // A secret that is cut could not be found later.
+        let text = TextMask.secrets.masked(whole)
         let bytes = Array(text.utf8)
         if bytes.count <= bytesMax { return .text(text) }
         if EntrySummary(text).exception != nil { return .text(ShortEntry.text(of: text, bytesMax: bytesMax)) }
@@ -82,7 +102,7 @@ extension JSONValue {
     /// An object of the first pairs, with the number of the others under `…`.
     static func pairs(_ pairs: [Label]) -> JSONValue {
         let pairsMax = 16
-        let shown = pairs.prefix(pairsMax).map { (name: shortened($0.name).string ?? "", value: shortened($0.value)) }
+        let shown = pairs.prefix(pairsMax).map { (name: shortened($0.name).string ?? "", value: value($0.value, of: $0.name)) }
         return .members(shown + (pairs.count > pairsMax ? [("…", .text("\(pairs.count - pairsMax) more"))] : []))
     }
 }

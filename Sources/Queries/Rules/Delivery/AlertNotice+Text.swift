@@ -72,7 +72,9 @@ extension AlertNotice {
 
     private var serviceLabel: Label? { matchedLabels.label(aliased: LabelAlias.service) }
 
-    private var ownLabels: [Label] { labels.pairs.filter { $0.name != "alertname" } }
+    private var ownLabels: [Label] {
+        labels.pairs.filter { $0.name != "alertname" && $0.name != TextMask.fingerprintLabel }
+    }
 
     /// The service, and the other labels of the series.
     private var origin: String {

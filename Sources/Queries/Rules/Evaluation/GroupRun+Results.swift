@@ -52,6 +52,7 @@ extension Alert {
     /// An error's title is text of its line, which the history outlives. An alert from before variants must end in its own stream.
     var historyLabels: Labels {
         var labels = labels
+        labels[TextMask.fingerprintLabel] = nil
         if isEvent && labels[ErrorLabel.variant] != nil { labels[ErrorLabel.title] = nil }
         return labels
     }

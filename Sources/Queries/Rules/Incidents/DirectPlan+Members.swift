@@ -89,7 +89,10 @@ extension DirectPlan {
         notice.causeQuery = queries.first?.including(Array(queries.dropFirst()))
         if members.count == 1 { return notice }
         let others = members.dropFirst()
-        var names = others.prefix(Self.namedMembersMax).map { bareNotice(of: $0).mention }
+        var names = others.prefix(Self.namedMembersMax).map {
+            // A secret that is cut, or has lost its label's name, could not be found later.
+            bareNotice(of: $0).masked(by: .secrets).mention
+        }
         if others.count > names.count { names.append("and \(others.count - names.count) more") }
         let annotation = Label(
             AlertNotice.membersAnnotation, "Also: " + names.joined(separator: "; "))

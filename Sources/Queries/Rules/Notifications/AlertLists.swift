@@ -11,6 +11,12 @@ package protocol AlertOwner: Sendable {
     var alertLists: AlertLists { get set }
     /// Whether it has nothing to store.
     var isEmpty: Bool { get }
+    var compiledRules: [CompiledRule] { get }
+    /// The label values and annotations that it stores.
+    var quotedTexts: [String] { get }
+
+    /// Returns whether it has changed.
+    mutating func erase(_ erasure: StateErasure, _ scope: StateErasure.Scope) -> Bool
 
     /// Whether a notice that waits for its receiver is still of use.
     func mayHaveSent(_ notice: AlertNotice) -> Bool

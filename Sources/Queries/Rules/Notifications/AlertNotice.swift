@@ -81,8 +81,8 @@ public struct AlertNotice: Equatable, Sendable {
 }
 
 extension Labels {
-    /// Alertmanager's: FNV-1a over the sorted names and values, each followed by 0xFF.
-    var fingerprint: String { AlertNotice.hash(pairs.flatMap { [$0.name, $0.value] }) }
+    /// Alertmanager's: FNV-1a over the sorted names and values, each followed by 0xFF. Masked labels have that of their original.
+    var fingerprint: String { self[TextMask.fingerprintLabel] ?? AlertNotice.hash(pairs.flatMap { [$0.name, $0.value] }) }
 }
 
 /// One message: the alerts of one rule or of one value of `group_by` for direct receivers, or those of a group for Alertmanagers.

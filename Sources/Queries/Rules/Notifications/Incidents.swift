@@ -66,7 +66,9 @@ extension AlertNotice {
         let labels = Labels(notices.common(\.labels.pairs))
         let examples = notices.prefix(Self.examplesMax).map { notice in
             let name = labels.has("alertname") ? "" : notice.name + " "
-            return name + ChatMarkup.plain.text(of: [notice.finding(textMax: 120)])
+            // A secret that is cut could not be found later.
+            let finding = notice.masked(by: .secrets).finding(textMax: 120)
+            return name + ChatMarkup.plain.text(of: [finding])
         }
         let summary =
             "\(notices.count) alerts are firing, such as " + examples.joined(separator: "; ")

@@ -28,6 +28,14 @@ public struct NotificationOutbox: Equatable, Sendable {
         }
     }
 
+    /// Returns whether a notification has changed.
+    package mutating func erase(_ erasure: StateErasure, rules: [CompiledRule]) -> Bool {
+        let before = pending
+        pending = pending.map { erasure.erased($0, rules: rules) }
+        // A value that is not a number differs from itself.
+        return zip(pending, before).contains { $0.quotedTexts != $1.quotedTexts }
+    }
+
     /// Returns whether the stored form has changed.
     public mutating func remove(_ sequence: Int, for receiver: String, at time: Timestamp) -> Bool {
         guard let place = pending.firstIndex(where: { $0.sequence == sequence }) else { return false }

@@ -15,9 +15,14 @@ public struct Quote: Equatable, Sendable {
     var isException: Bool
     /// The entry's `error_title`, if the query has made one.
     var title: String?
+    /// What it was made of, for masking.
+    let entry: String
+    let labels: Labels
 
     /// - Parameter labels: all that the query has returned, including structured metadata.
     public init(_ line: String, labels: Labels = Labels()) {
+        entry = line
+        self.labels = labels
         let metadata = Dictionary(labels.pairs.map { ($0.name, $0.value) }) { first, _ in first }
         let summary = EntrySummary(line, metadata: metadata)
         let fits = line.unicodeScalars.count <= Self.lineMax
@@ -67,7 +72,7 @@ extension AlertNotice {
         }
     }
 
-    private mutating func replaceTitle(with title: String) {
+    mutating func replaceTitle(with title: String) {
         guard event != nil, let old = labels[ErrorLabel.title], !old.isEmpty else { return }
         labels[ErrorLabel.title] = title
         annotations = annotations.map { Label($0.name, $0.value.replacing(old, with: title)) }

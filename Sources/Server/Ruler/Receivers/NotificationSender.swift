@@ -20,6 +20,9 @@ final class NotificationSender: Sendable {
         var quoted: @Sendable ([AlertNotice]) -> [AlertNotice]? = { $0 }
         /// Returns those of the notices that are still to be sent.
         var remaining: @Sendable ([AlertNotice]) -> [AlertNotice] = { $0 }
+        /// Returns the notification without what has been erased since it was planned.
+        var erased: @Sendable (Notification) -> Notification = { $0 }
+        var mask = TextMask.secrets
         var onError: @Sendable (String) -> Void = { _ in }
         /// Called when it is dropped because its receiver was removed.
         var onExpiry: @Sendable () -> Void = {}
@@ -83,6 +86,7 @@ final class NotificationSender: Sendable {
         case .ready, .inherited:
             guard let quoted = message.quoted(message.notification.notices) else { return .retry(.lane, afterSeconds: 5) }
             message.notification.notices = message.remaining(quoted)
+            message.notification = message.erased(message.notification)
             if !message.notification.notices.isEmpty { request = receiver.request(message, pageURL: pageURL, at: clock.now()) }
         case .obsolete: break
         }

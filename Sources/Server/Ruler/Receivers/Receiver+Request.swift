@@ -19,7 +19,8 @@ extension Receiver {
 
     private func render(_ message: NotificationSender.Message, pageURL: String, at now: Timestamp) throws -> ReceiverRequest? {
         let tenant = message.tenant
-        var notification = message.notification
+        // An Alertmanager's alerts are masked after their relabeling, which selects by the real labels.
+        var notification = kind == .alertmanager ? message.notification : message.notification.masked(by: message.mask)
         notification.sentAt = now
         var chat = ChatMessage(notification, isBrief: message.isBrief)
         chat.isCompact = message.isCompact
@@ -56,7 +57,7 @@ extension Receiver {
                 if !notice.isResolved && validUntil.saturatingSubtract(notice.endsAt) >= .nanosecondsPerSecond {
                     notice.endsAt = validUntil
                 }
-                return notice
+                return notice.masked(by: message.mask)
             }
             if notices.isEmpty { return nil }
             (request.body, request.path) = (AlertmanagerBody.json(notices), "/api/v2/alerts")

@@ -141,6 +141,8 @@ struct AuditRecord: Sendable {
         add("route", route)
         if route.contains("*") { add("path", path, max: Self.queryMax) }
         if let facts {
+            // The filters of a delete request name what it erases.
+            let redactsFilters = redactsFilters || DeleteRoutes.all.contains { $0.path == route }
             let queries = redactsFilters ? QueryRedaction.redacted(facts.queries) : facts.queries
             add("query", queries.joined(separator: "\n"), max: Self.queryMax)
             // A hash would confirm a guess of the masked text.

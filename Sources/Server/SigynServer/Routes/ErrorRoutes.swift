@@ -10,6 +10,7 @@ import LogScan
 import LokiAPI
 import PlainSearch
 import Ruler
+import Rules
 import ServerConfig
 import TenantData
 import WorkScheduling
@@ -108,7 +109,15 @@ enum ErrorRoutes {
             throw APIError(400, "invalid at: expected newest, oldest, a cursor or nanoseconds\n")
         }
         return try await respond(to: call, among: lines) { (triage) async throws(QueryError) in
-            try await ErrorOccurrence.read(key, at: cursor, triage)?.write
+            guard let found = try await ErrorOccurrence.read(key, at: cursor, triage) else {
+                return nil
+            }
+            let entry = found.line.entry
+            let presets = TextMask.presets(in: entry.line, metadata: entry.structuredMetadata)
+            return { object in
+                found.write(to: &object)
+                object.strings("secrets", presets)
+            }
         }
     }
 

@@ -3,6 +3,7 @@ import LogCatalog
 import LogModel
 import LogStorage
 import Logging
+import ServerConfig
 import ServerSupport
 
 /// Carries out due delete and redaction requests and the ingest rules with `after`, one segment after the other. All calls block.
@@ -25,6 +26,14 @@ public struct DeletePass: Sendable {
     /// Carries out what is due; a failure is tried again with the next pass, and does not delay other tenants.
     func run() {
         clearMemoryCachesIfDue()
+        let pending = requests.tenantsWithPending()
+        if !pending.isEmpty { requests.ruleState?.applyErasures() }
+        for tenant in pending where store.cluster.work.isOurs(tenant) && store.erasure.canErase {
+            logging(tenant) {
+                try requests.cancelOrphans(of: tenant)
+                if !InternalTenant.isInternal(tenant) { try requests.extendPending(of: tenant, isStopping: isStopping) }
+            }
+        }
         let tenants = requests.tenantsWithWork().filter(store.cluster.work.isOurs)
         let due = tenants.map { (tenant: $0, ids: Set(requests.due($0).map(\.record.id))) }
         // All rewrites come first, so that the other segments of a shared object are moved once for all of its tenants.
@@ -102,9 +111,11 @@ public struct DeletePass: Sendable {
         return waiting
     }
 
-    /// Returns whether every object that held entries of the request is deleted.
+    /// Returns whether every object that held entries of the request is deleted, and no rule keeps its text.
     private func isPurged(_ known: DeleteRequests.Known) throws -> Bool {
         guard case .purging(let objects, let isFinal) = known.phase else { return false }
+        // Afterwards no rule would know what to erase.
+        if requests.isHeldByRules(known) { return false }
         guard Safeguard.erasureBeforeProcessed.isEnabled else { return true }
         guard try store.erasure.purge(objects, erasing: known.record.extent) else { return false }
         // A peer's merge that lost the race against the erasure is retired only afterwards.
@@ -146,6 +157,7 @@ public struct DeletePass: Sendable {
             let objects = store.erasure.retiredObjects(overlapping: record.extent)
             return requests.advance(record.id, record.tenant, to: .purging(objects, isFinal: false))
         }
+        try requests.extendToResults([known], requiresLabels: true)
         try requests.finish(record.id, record.tenant)
         let message: Logger.Message = known.isRedaction ? "entries masked" : "entries deleted"
         log.info(message, metadata: ["tenant": "\(record.tenant)", "request": "\(record.id)"])

@@ -3,9 +3,11 @@ import LogCatalog
 import LogEngine
 import LogModel
 import LogQL
+import LogSnapshots
 import LogStorage
 import Logging
 import LokiAPI
+import Rules
 import ServerConfig
 import ServerSupport
 import Synchronization
@@ -29,6 +31,11 @@ public final class DeleteRequests: Sendable {
         var seen: Int64
         /// For the compiled filters of `tombstone`.
         var memory: Reservation?
+        /// What it erases of the results of rules, until it is processed.
+        var erased: ErasedText?
+        /// The progress of this process with the search for those results.
+        var hasQuotedTexts = false
+        var isSearchedAgain = false
 
         var isRedaction: Bool { record.kind == .redaction }
         /// False if it is processed or invalid.
@@ -46,12 +53,16 @@ public final class DeleteRequests: Sendable {
             isRedaction ? StoredRedaction.summary(redaction?.shownMatchers ?? []) : record.query
         }
 
-        mutating func compile() throws(APIError) {
+        mutating func compile(at now: Timestamp) throws(APIError) {
             if isRedaction {
                 redaction = try StoredRedaction(record)
             } else if record.state == .received {
                 tombstone = try DeleteRequests.tombstone(record.query, record.start, record.end)
             }
+            do throws(RegexError) {
+                if let tombstone { erased = try ErasedText(deleting: tombstone.query, record, at: now) }
+                if let pending = redaction?.pending { erased = try ErasedText(masking: pending, record, at: now) }
+            } catch { throw APIError(400, error.description) }
         }
     }
 
@@ -83,7 +94,8 @@ public final class DeleteRequests: Sendable {
     /// By tenant, in the order they came.
     private let known: Mutex<[String: [Known]]>
     private let hasNewlyProcessed = Atomic(false)
-    private let log: Logger
+    let findRuleState = Mutex<@Sendable () -> (any ErasableRuleState)?>({ nil })
+    let log: Logger
     private let pool: MemoryPool
     /// Runs the passes of the ``DeletePass``. It is woken when there may be something to do.
     let passes = PeriodicTask(stopTimeout: nil)
@@ -110,7 +122,7 @@ public final class DeleteRequests: Sendable {
     private static func read(_ record: DeleteRecord, _ log: Logger, _ clock: WallClock) -> Known {
         var known = Known(record: record, seen: clock.monotonic())
         // It must take effect whatever becomes of the work during which it is read.
-        do { try Budget.$current.withValue(nil) { try known.compile() } } catch {
+        do { try Budget.$current.withValue(nil) { try known.compile(at: clock.now()) } } catch {
             log.error("a stored delete request is invalid, and has no effect", metadata: ["id": "\(record.id)", "error": "\(error)"])
         }
         return known
@@ -149,9 +161,9 @@ public final class DeleteRequests: Sendable {
             replacements: Set(all.compactMap { $0.redaction?.replacement }))
     }
 
-    /// The valid delete requests, also the processed ones.
+    /// The valid delete requests of users, also the processed ones.
     func deleteRecords(_ tenant: String) -> [DeleteRecord] {
-        all(tenant).filter { !$0.isRedaction && ($0.hasWork || $0.record.state == .processed) }.map(\.record)
+        all(tenant).filter { !$0.isRedaction && !$0.record.isOfResults && ($0.hasWork || $0.record.state == .processed) }.map(\.record)
     }
 
     func redactions(_ tenant: String) -> [StoredRedaction] { all(tenant).compactMap(\.redaction) }
@@ -169,7 +181,7 @@ public final class DeleteRequests: Sendable {
         var new = Known(record: record, seen: clock.monotonic())
         let budget = Budget(pool: MemoryPool(limit: pool.limit))
         let compiled = Budget.$current.withValue(budget) {
-            Result { () throws(APIError) in try new.compile() }
+            Result { () throws(APIError) in try new.compile(at: clock.now()) }
         }
         let memory = Reservation(in: pool)
         guard budget.failure == nil, memory.reserveIfPossible(budget.overhead.usedBytes) else {
@@ -196,7 +208,9 @@ public final class DeleteRequests: Sendable {
     }
 
     /// The id of the new request. Its entries are hidden when this returns, and its record is durable.
-    public func create(_ parameters: DeleteParameters, tenant: String) async throws(APIError) -> String {
+    public func create(_ parameters: DeleteParameters, tenant: String, within policy: StreamPolicy = .all) async throws(APIError)
+        -> String
+    {
         let tombstone = try Self.tombstone(parameters.query, parameters.start, parameters.end)
         // A node of 0.6.0 cannot parse the stage, and would go on showing the lines.
         if tombstone.query.stages.contains(.fingerprintVariant) && !store.cluster.deduplicatesByTags {
@@ -211,6 +225,7 @@ public final class DeleteRequests: Sendable {
         for part in InternalTenant.allCases where kinds.contains(part.kind) {
             _ = try await create(parameters, tenant: part.name(of: tenant), at: created)
         }
+        await extendNew(id, of: tenant, isRestricted: !policy.allowsAll)
         return id
     }
 
@@ -218,9 +233,10 @@ public final class DeleteRequests: Sendable {
     func copies(of record: DeleteRecord) -> [Known] {
         let all = known.withLock { known in InternalTenant.allCases.flatMap { known[$0.name(of: record.tenant)] ?? [] } }
         return all.filter { copy in
-            if copy.isRedaction { return copy.record.parent == record.id }
-            return (copy.record.created, copy.record.query, copy.record.start, copy.record.end)
-                == (record.created, record.query, record.start, record.end)
+            if let origin = copy.record.origin { return origin == record.id }
+            // A processed request no longer has its query.
+            return (copy.record.created, copy.record.start, copy.record.end) == (record.created, record.start, record.end)
+                && (copy.record.query == record.query || record.state == .processed)
         }
     }
 
@@ -241,7 +257,7 @@ public final class DeleteRequests: Sendable {
         let new = try admit(record)
         let tenant = record.tenant
         let waiting = all(tenant).map(\.record).count {
-            $0.state == .received && $0.parent == nil
+            $0.state == .received && $0.origin == nil
         }
         guard waiting < Self.waitingMax else {
             throw APIError(400, "too many delete requests: \(Self.waitingMax) are pending; \(remedy(for: tenant))")
@@ -281,7 +297,9 @@ public final class DeleteRequests: Sendable {
             if policy.allowsAll { return true }
             if let redaction = known.redaction { return policy.covers(redaction.pending?.matchers ?? redaction.shownMatchers) }
             // A request that cannot be parsed is listed only for those who see all streams.
-            do throws(SyntaxError) { return policy.covers(try LogQuery(parsingFilter: known.record.query).matchers) } catch { return false }
+            let matchers: [Matcher]
+            do throws(SyntaxError) { matchers = try LogQuery(parsingFilter: known.record.query).matchers } catch { return false }
+            return policy.covers(matchers) || known.record.state == .processed && ProcessedQuery.mayBeCovered(matchers, by: policy)
         }
     }
 
@@ -313,10 +331,19 @@ public final class DeleteRequests: Sendable {
                 "the delete request is being processed: it can be cancelled for \(DurationText.prometheus(cancelPeriod)) after its "
                     + "creation (deletes.cancel_period); force=true keeps its remaining entries")
         }
-        for record in pending {
-            try await blocking { [store] () throws(StorageError) in try store.erasure.cancel(record) }
-            known.withLock { $0[record.tenant]?.removeAll { $0.record.id == record.id } }
-        }
+        for record in pending { try await blocking { [self] () throws(StorageError) in try remove(record) } }
+    }
+
+    private func remove(_ record: DeleteRecord) throws(StorageError) {
+        try store.erasure.cancel(record)
+        known.withLock { $0[record.tenant]?.removeAll { $0.record.id == record.id } }
+    }
+
+    /// Cancels the copies that were added while their request was cancelled, or that an earlier release has left. Blocks.
+    func cancelOrphans(of tenant: String) throws(StorageError) {
+        let copies = all(tenant).map(\.record).filter { $0.state == .received && $0.origin != nil }
+        let ids = Set(all(InternalTenant.owner(of: tenant)).map(\.record.id))
+        for copy in copies where !ids.contains(copy.origin ?? "") { try remove(copy) }
     }
 
     /// A clock that jumps forward does not end the cancel period, and one that lags after downtime does not extend it.
@@ -356,6 +383,8 @@ public final class DeleteRequests: Sendable {
         known.withLock { $0 }.filter { $0.value.contains { $0.hasWork && isDue($0) } }.keys.sorted()
     }
 
+    func tenantsWithPending() -> [String] { known.withLock { $0 }.filter { $0.value.contains(where: \.hasWork) }.keys.sorted() }
+
     /// Requests of the tenant that are due; of those in `ids`, if given.
     func due(_ tenant: String, among ids: Set<String>? = nil) -> [Known] {
         known.withLock { $0[tenant] ?? [] }.filter { known in
@@ -379,18 +408,21 @@ public final class DeleteRequests: Sendable {
         }
     }
 
-    private func update(_ id: String, _ tenant: String, _ change: @Sendable (inout Known) -> Void) {
+    func update(_ id: String, _ tenant: String, _ change: @Sendable (inout Known) -> Void) {
         known.withLock { known in
             if let index = known[tenant]?.firstIndex(where: { $0.record.id == id }) { change(&known[tenant]![index]) }
         }
     }
 
     /// The entries of a request are gone.
-    func finish(_ id: String, _ tenant: String) throws(StorageError) {
+    func finish(_ id: String, _ tenant: String) throws {
         guard let found = all(tenant).first(where: { $0.record.id == id && $0.phase != .waiting }) else { return }
         var record = found.record
         record.state = .processed
         record.query = found.redaction?.processedQuery ?? record.query
+        if let query = found.tombstone?.query {
+            record.query = try ProcessedQuery.text(of: record, query, in: store.snapshot(tenant: tenant))
+        }
         guard try store.erasure.markProcessed(found.record, query: record.query) else { return }
         let processed = Self.read(record, log, clock)
         hasNewlyProcessed.store(true, ordering: .relaxed)
@@ -409,6 +441,7 @@ public final class DeleteRequests: Sendable {
         }
         for record in old {
             if record.kind == .redaction && store.cluster.segments.overlaps(record.extent) { continue }
+            if copies(of: record).contains(where: \.hasWork) { continue }
             try store.erasure.removeDelete(record.id)
             known.withLock { $0[record.tenant]?.removeAll { $0.record.id == record.id } }
         }

@@ -6,6 +6,7 @@ import LogModel
 import LogQL
 import LogScan
 import LogSnapshots
+import LogScan
 import LogStorage
 import LokiAPI
 import ServerConfig
@@ -70,34 +71,43 @@ extension DeleteRequests {
         if redaction.settings["text"] != nil {
             try await add(historyCopy(of: record, redaction.settings))
         }
+        await extendNew(id, of: tenant, isRestricted: !policy.allowsAll)
         return id
     }
 
-    /// Makes the copies that a due request lacks, before it masks any line. Blocks.
+    /// Makes the copies that a request lacks, before it masks any line. Blocks.
     ///
     /// A pattern gets one for each text that it finds. In the history it would lack its context,
     /// and match alerts that have nothing to do with its lines.
     func extendToHistory(_ known: Known, isStopping: () -> Bool) throws {
         let record = known.record
         guard let redaction = known.redaction?.pending,
-            let selector = redaction.settings["history"],
-            copies(of: record).isEmpty
+            let selector = redaction.settings["history"]
         else { return }
+        let made = copies(of: record).filter(\.isRedaction)
+        let madeTexts = made.compactMap { $0.redaction?.pending }.map { $0.settings["text"] }
         let whole = try historyCopy(of: record, redaction.settings)
-        if redaction.settings["text"] != nil { return try add(copies: [whole]) }
+        if redaction.settings["text"] != nil { return try add(copies: made.isEmpty ? [whole] : []) }
         let history = try Self.tombstone(selector, record.start, .max)
-        var quoted = try QuotedTexts(history, in: store.snapshot(tenant: whole.tenant))
-        try quoted.find(
-            redaction, in: store.snapshot(tenant: record.tenant), isStopping: isStopping)
-        let ofTexts = try quoted.texts.sorted().enumerated().map { number, text in
+        var quoted = try QuotedTexts(
+            history, in: snapshot(of: whole.tenant, in: history.time, .lines))
+        let series = try snapshot(
+            of: InternalTenant.series.name(of: record.tenant), in: history.time, .streams
+        ).streams(matching: nil, in: history.time)
+        quoted.add(series, texts: ruleState?.quotedTexts(of: record.tenant) ?? [])
+        if !quoted.hasWords { return }
+        let lines = snapshot(of: record.tenant, in: redaction.rewrite.time, .lines)
+        try quoted.find(redaction, in: lines, isStopping: isStopping)
+        let ofTexts = try quoted.texts.sorted().filter { !madeTexts.contains($0) }.map { text in
             var settings = redaction.settings.filter {
                 $0.key != "expression" && $0.key != "presets"
             }
             settings["text"] = text
             settings["whole_word"] = QuotedTexts.isShortWord(text) ? "true" : nil
-            return try historyCopy(of: record, settings, suffix: "-\(number)")
+            return try historyCopy(of: record, settings, suffix: "-" + makeID())
         }
-        try add(copies: quoted.isFull ? ofTexts + [whole] : ofTexts)
+        let lacksWhole = quoted.isFull && !made.contains { $0.record.id == whole.id }
+        try add(copies: lacksWhole ? ofTexts + [whole] : ofTexts)
     }
 
     private func historyCopy(

@@ -5,7 +5,7 @@ import LogModel
 import LogScan
 import LokiAPI
 
-/// Finds the texts that a pattern masks in lines, and that the alert history may quote. Blocks.
+/// Finds the texts that a pattern masks in lines, and that results of rules may quote. Blocks.
 struct QuotedTexts {
     static let countMax = 200
     /// A shorter text is in unrelated alerts by chance.
@@ -16,10 +16,11 @@ struct QuotedTexts {
     private static let slotCount = 1 << 22
 
     private(set) var texts = Set<String>()
-    /// A Bloom filter of the words of the history's labels and summaries.
+    /// A Bloom filter of the words of the results' labels and summaries.
     private var hasWord: [Bool] = []
 
     var isFull: Bool { texts.count > Self.countMax }
+    var hasWords: Bool { !hasWord.isEmpty }
 
     /// Returns whether a text could be part of a longer word by chance.
     static func isShortWord(_ text: String) -> Bool {
@@ -27,24 +28,30 @@ struct QuotedTexts {
     }
 
     init(_ history: Tombstone, in snapshot: any LogSnapshot) throws {
-        let ruleNames = ["alertname", InternalStream.alertHistory.label]
         try history.forEachEntries(in: snapshot, within: .all) { entries in
-            let labels = entries.streams.flatMap(\.labels.pairs)
-            for label in labels where !ruleNames.contains(label.name) { addWords(of: label.value) }
+            add(entries.streams.map(\.labels), texts: [])
             for row in 0..<entries.count {
                 let line = Array(entries.columns.lines[entries.columns.lineRange(row)])
-                addWords(
-                    of: Self.json(line)?["summary"]?.string ?? String(decoding: line, as: UTF8.self)
-                )
+                addWords(of: Self.summary(of: line))
             }
             return true
         }
     }
 
+    /// Returns the summary in a line of the alert history.
+    static func summary(of line: [UInt8]) -> String {
+        json(line)?["summary"]?.string ?? String(decoding: line, as: UTF8.self)
+    }
+
+    mutating func add(_ results: [Labels], texts: [String]) {
+        let ruleNames = ["alertname"] + InternalStream.allCases.map(\.label)
+        let labels = results.flatMap(\.pairs).filter { !ruleNames.contains($0.name) }
+        for text in labels.map(\.value) + texts { addWords(of: text) }
+    }
+
     mutating func find(_ redaction: Redaction, in snapshot: any LogSnapshot, isStopping: () -> Bool)
         throws
     {
-        if hasWord.isEmpty { return }
         for day in snapshot.days(in: redaction.rewrite.time) {
             for filter in redaction.rewrite.filters where !isFull {
                 try filter.forEachEntries(in: snapshot, within: day) { entries in

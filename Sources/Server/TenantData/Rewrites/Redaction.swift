@@ -17,8 +17,8 @@ public struct Redaction: Sendable {
 
     var settings: [String: String]
     public private(set) var rewrite: Rewrite
-    /// Finds the entries with a literal text, which queries mask until it is processed. In the alert
-    /// history they hide them, because labels may have the text.
+    /// Finds the entries that queries mask until it is processed: those with a literal text, or all
+    /// for a pattern. In the alert history they hide those with a text.
     let hiding: Tombstone?
     let query: LogQuery
     let redactor: Redactor
@@ -54,7 +54,8 @@ public struct Redaction: Sendable {
         let isHistory = !InternalStream.selected(by: query.matchers).isEmpty
         let conditions = isHistory ? [] : try TextSearch.conditions(for: text ?? "")
         let isShort = text?.utf8.count ?? 0 <= Self.hiddenWithEscapesBytesMax
-        let search = try Self.textPattern(settings, withEscapes: isShort).map(TextSearch.search)
+        let ofText = try Self.textPattern(settings, withEscapes: isShort).map(TextSearch.search)
+        let search = isHistory ? ofText : ofText ?? []
         do throws(QueryError) {
             rewrite = try Rewrite([rule], in: time, conditions: conditions)
             hiding = try search.map { (search) throws(QueryError) in
@@ -109,18 +110,17 @@ public struct Redaction: Sendable {
     /// Tells the caller where the text may remain, and how to remove it there.
     public func notes() throws -> [String] {
         var notes = [
-            #"recorded series are not masked: delete those with the text, with {__metric__="NAME"}"#,
+            "series and alert history with the text in a label are deleted",
             "rules see the mask: an alert that filters or groups by the text itself will resolve",
-            "an active alert keeps its labels and annotations until 15 minutes after it resolves",
         ]
         let ofText = """
             use an expression if single letters of the text are escaped (p%61ss), or if it was \
             sent as the metadata detected_level
             """
         let ofPattern = """
-            the alert history keeps a match that has under \(QuotedTexts.textBytesMin) bytes or \
-            is no longer in a stored line, and may keep others if it quotes over \
-            \(QuotedTexts.countMax): mask it as a text, or delete it with {__alert__="NAME"}
+            results of rules keep a match that has under \(QuotedTexts.textBytesMin) bytes or \
+            is no longer in a stored line, and may keep others if they quote over \
+            \(QuotedTexts.countMax): mask it as a text
             """
         let ofNames = "metadata names are not masked: delete lines with the text in a name"
         let ofLateLines = """
@@ -157,8 +157,7 @@ public struct Redaction: Sendable {
                 400,
                 """
                 cannot mask the stream label `\(label.name)`: leave the text there with \
-                keep_labels=true (--keep-labels), or delete those streams first; select them \
-                without quoting the text, because a delete request keeps and lists its query
+                keep_labels=true (--keep-labels), or delete those streams first
 
                 """)
         }

@@ -1,7 +1,7 @@
 import LogCatalog
 import LogModel
 
-/// Schedules the checkpoints that remove ended redaction requests from the journal. The delay between
+/// Schedules the checkpoints that remove ended delete and redaction requests from the journal. The delay between
 /// them doubles, so that they do not fill a bucket that rejects deletions.
 struct JournalPurge {
     private static let delayMin: Int64 = .nanosecondsPerSecond
@@ -28,12 +28,10 @@ struct JournalPurge {
 }
 
 extension JournalState {
-    /// Returns whether the entry cancels or completes a redaction request (docs/format/rewrites.md).
-    func endsRedaction(_ entry: JournalEntry) -> Bool {
+    /// Returns whether the entry cancels or completes a delete or redaction request (docs/format/rewrites.md).
+    func endsErasure(_ entry: JournalEntry) -> Bool {
         let processed = entry.puttingDeletes.filter { $0.state == .processed }
         let ended = entry.removingDeletes + processed.map(\.id)
-        return ended.compactMap { deletes[$0] }.contains {
-            $0.state == .received && $0.kind == .redaction
-        }
+        return ended.compactMap { deletes[$0] }.contains { $0.state == .received }
     }
 }

@@ -141,7 +141,7 @@ public struct JournalState: Equatable, Sendable {
         for record in entry.adding { segments.insert(record) }
         sought.formUnion(entry.seeking)
         sought.subtract(entry.adding.map(\.id))
-        if endsRedaction(entry) { purgeBefore = number + 1 }
+        if endsErasure(entry) { purgeBefore = number + 1 }
         for record in entry.puttingDeletes { deletes[record.id] = record }
         for id in entry.removingDeletes { deletes[id] = nil }
         for record in entry.rules.putting { groups[record.key] = record }

@@ -77,6 +77,11 @@ struct AlertFactory {
             labels[label.name] = text.isEmpty ? nil : text
         }
         labels["alertname"] = rule.rule.name
+        // Otherwise a line could choose the key of an incident.
+        if let value = labels[TextMask.fingerprintLabel] {
+            labels[TextMask.fingerprintLabel] = nil
+            labels["exported_" + TextMask.fingerprintLabel] = value
+        }
         return labels
     }
 }

@@ -144,6 +144,12 @@ struct AlertingRule: RuleKind {
         book.waitAgain(at: time, pendingTime: rule.pendingTime)
     }
 
+    mutating func forgetSeries(where isErased: (Labels) -> Bool) -> Bool {
+        let erased = review.state.series.keys.filter(isErased)
+        for series in erased { review.state.series[series] = nil }
+        return !erased.isEmpty
+    }
+
     func write(to object: inout JSONObject) {
         object.object("undecided") { object in
             wait.write(to: &object)

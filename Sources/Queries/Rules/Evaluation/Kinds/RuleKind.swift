@@ -42,6 +42,9 @@ protocol RuleKind: Sendable {
     /// Reads those members, after its `book`.
     mutating func restore(_ stored: StoredRule) throws(FormatError)
 
+    /// Removes what it stores about erased series, apart from alerts. Returns whether it had any.
+    mutating func forgetSeries(where isErased: (Labels) -> Bool) -> Bool
+
     // MARK: notifications
 
     /// Whether a notice that waits for its receiver may be of this rule, and so is still sent.
@@ -97,5 +100,6 @@ extension RuleKind {
     func adopt(_ old: Self) -> Bool { false }
     func write(to object: inout JSONObject) {}
     func restore(_ stored: StoredRule) {}
+    func forgetSeries(where isErased: (Labels) -> Bool) -> Bool { false }
     func mayHaveSent(_ notice: AlertNotice) -> Bool { notice.hasLabels(of: rule) }
 }

@@ -16,7 +16,7 @@ import { short } from "../common/text.js";
  * @typedef {{group: Group, start: string, end: string, variants: Group[],
  *     affected: Record<string, Affected>, warnings: string[]}} Detail
  * @typedef {{entry: import("../logql/search.js").Entry, at: string, older: string | null,
- *     newer: string | null, warnings: string[]}} Occurrence
+ *     newer: string | null, secrets: string[], warnings: string[]}} Occurrence
  * @typedef {{name?: string, permissions?: string[]}} Session
  */
 

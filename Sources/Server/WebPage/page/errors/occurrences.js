@@ -7,6 +7,7 @@ import { termName } from "../logql/plain.js";
 import { loadOccurrence } from "./api.js";
 import { button, exactTime, problem, quoted } from "./parts.js";
 import { rawView, requestSection } from "./request.js";
+import { secretOffer } from "./secrets.js";
 
 /**
  * @typedef {import("../logql/search.js").Entry} Entry
@@ -111,6 +112,7 @@ export class Occurrences {
         const isSubstitute = at.includes("-") && at !== this.shown.at;
         if (isSubstitute) warnings.push("The linked occurrence is gone. This is the nearest one.");
         this.#problems.replaceChildren(...warnings.map((text) => problem(text)));
+        this.#problems.append(...secretOffer(this.shown, this.page.session));
         this.#time.textContent = exactTime(entry.time);
         // A button that became `disabled` would lose the focus.
         steps.forEach(([step], index) => {

@@ -17,11 +17,15 @@ const kinds = [
 ];
 const explanation =
     "The lines are masked for good after deletes.cancel_period (24 hours by default). " +
-    "Until then the request can be cancelled, and queries mask only an exact text.";
+    "Until then queries mask them, and the request can be cancelled.";
 const rangeNote = "lines outside this time range are not masked: widen it to include them";
 
-/** @param {{query: string, from: bigint, to: bigint, zone: string, done: () => void}} search */
-export function openRedact({ query, from, to, zone, done }) {
+/**
+ * With `presets`, the dialog opens with their preview.
+ * @param {{query: string, from: bigint, to: bigint, zone: string, done: () => void,
+ *     presets?: string[]}} search
+ */
+export function openRedact({ query, from, to, zone, done, presets }) {
     const kind = el(
         "select",
         {},
@@ -126,4 +130,8 @@ export function openRedact({ query, from, to, zone, done }) {
         discardPreview,
     );
     secret.focus();
+    if (!presets) return;
+    kind.value = "presets";
+    secret.value = presets.join(",");
+    inputs.requestSubmit();
 }

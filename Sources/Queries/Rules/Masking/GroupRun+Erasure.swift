@@ -1,0 +1,93 @@
+import LogModel
+
+extension GroupRun {
+    package var compiledRules: [CompiledRule] { rules.map(\.compiled) }
+
+    package var quotedTexts: [String] {
+        let series = rules.flatMap(\.series) + orphans
+        let values = series.flatMap(\.pairs).filter { !["__name__", "alertname"].contains($0.name) }
+        return (allAlerts + abandoned).flatMap(\.quotedTexts) + values.map(\.value)
+    }
+
+    package mutating func erase(_ erasure: StateErasure, _ scope: StateErasure.Scope) -> Bool {
+        if erasure.isEmpty { return false }
+        let (before, compiled) = (self, compiledRules)
+        var isChanged = false
+        for index in rules.indices where rules[index].erase(erasure, scope, lastTime: lastTime) {
+            isChanged = true
+        }
+        abandoned = abandoned.map { erasure.erased($0, of: compiled.first(named: $0.name)) }
+        unrecordedEnds = unrecordedEnds.map { erasure.erased($0, rules: compiled) }
+        failures = erasure.erased(failures, of: nil, .ended, lastTime: lastTime)
+        orphans = orphans.filter { !erasure.covers($0, of: nil) }
+        return isChanged || orphans != before.orphans
+            || (abandoned + failures.all).differInText(from: before.abandoned + before.failures.all)
+    }
+
+    /// Erases in the result of an evaluation.
+    ///
+    /// - Parameter previous: the time of the evaluation before it.
+    package mutating func erase(
+        _ erasure: StateErasure, samples: inout [RecordedSample], previous: Timestamp?
+    ) -> Bool {
+        guard let time = lastTime, !erasure.isEmpty else { return false }
+        let open = Set(rules.flatMap(\.series))
+        let isChanged = erase(erasure, .evaluated(at: time))
+        let closed = open.subtracting(rules.flatMap(\.series))
+        // Hiding the lines has ended their series, and the end markers would name them again.
+        let (new, compiled) = (erasure.unseen(at: previous), compiledRules)
+        samples.removeAll { sample in
+            guard sample.isEnd else { return closed.contains(sample.labels) }
+            let name = sample.labels["alertname"] ?? sample.labels["__name__"] ?? ""
+            let covering = isChanged ? erasure : new
+            return covering.covers(sample.labels, of: compiled.first(named: name))
+        }
+        return isChanged
+    }
+}
+
+extension RuleRun {
+    fileprivate mutating func erase(
+        _ erasure: StateErasure, _ scope: StateErasure.Scope, lastTime: Timestamp?
+    ) -> Bool {
+        let (before, rule) = (self, compiled)
+        let isFailing = health == .err
+        kind.book = erasure.erased(
+            kind.book, of: rule, isFailing: isFailing, scope, lastTime: lastTime)
+        let active = kind.book.active
+        let activeSeries = Set(active.map(\.series))
+        let hasForgotten = kind.forgetSeries {
+            !activeSeries.contains($0) && erasure.covers($0, of: rule)
+        }
+        let hasChangedAlerts = kind.book.all.differInText(from: before.kind.book.all)
+        if isFailing || hasChangedAlerts {
+            series = series.filter { labels in
+                !erasure.covers(labels, of: rule)
+                    || active.contains { $0.labels.pairs.allSatisfy(labels.pairs.contains) }
+            }
+        } else if case .unconfirmed = scope {
+            let unseen = erasure.unseen(at: lastTime)
+            series = series.filter { !unseen.covers($0, of: rule) }
+        }
+        return hasChangedAlerts || hasForgotten || series != before.series
+    }
+}
+
+extension SelfAlertReport {
+    package var compiledRules: [CompiledRule] { [] }
+    package var quotedTexts: [String] { allAlerts.flatMap(\.quotedTexts) }
+
+    /// The firing ones are made anew every second.
+    package mutating func erase(_ erasure: StateErasure, _ scope: StateErasure.Scope) -> Bool {
+        let before = book
+        book = erasure.erased(book, of: nil, .ended, lastTime: lastTime)
+        return book.all.differInText(from: before.all)
+    }
+}
+
+extension [Alert] {
+    /// `!=` would not do: a value that is not a number differs from itself.
+    fileprivate func differInText(from other: [Alert]) -> Bool {
+        !elementsEqual(other) { $0.quotedTexts == $1.quotedTexts }
+    }
+}

@@ -1,0 +1,214 @@
+import LogModel
+
+/// Applies erasures to the alerts, series and notifications of one owner.
+///
+/// An alert that its rule still finds has other lines, so it stays as it is. Masking it would only
+/// make it fire again.
+package struct StateErasure: Sendable {
+    package enum Scope {
+        /// The alerts that have ended.
+        case ended
+        /// Also ends the alerts that fire although the evaluation at this time has not found them.
+        case evaluated(at: Timestamp)
+        /// Also the alerts that the next evaluation may not find. It is for copies of the state.
+        case unconfirmed
+    }
+
+    private static let reason = "its lines were erased"
+
+    package let erasures: [ErasedText]
+    private let externalLabels: Labels
+
+    package init(_ erasures: [ErasedText], externalLabels: Labels) {
+        self.erasures = erasures
+        self.externalLabels = externalLabels
+    }
+
+    package var isEmpty: Bool { erasures.isEmpty }
+
+    /// Returns the erasures that an evaluation has not seen.
+    func unseen(at lastTime: Timestamp?) -> StateErasure {
+        let later = erasures.filter { $0.knownSince > lastTime ?? .min }
+        return StateErasure(later, externalLabels: externalLabels)
+    }
+
+    package func isUnseen(at lastTime: Timestamp?) -> Bool { !unseen(at: lastTime).isEmpty }
+
+    func covers(_ labels: Labels, of rule: CompiledRule?) -> Bool {
+        erasures.contains { $0.mask(for: labels, of: rule) != nil }
+    }
+
+    // MARK: alerts
+
+    func erased(_ alert: Alert, of rule: CompiledRule?) -> Alert {
+        erasures.reduce(alert) { alert, erasure in
+            let texts = alert.annotations.map(\.value) + alert.seriesValuesWithoutLabel
+            guard alert.activeAt < erasure.time.end, alert.resolvedAt ?? .max >= erasure.time.start,
+                let mask = erasure.mask(for: alert.labels, texts: texts, of: rule)
+            else { return alert }
+            var masked = alert
+            masked.labels = mask.masked(alert.labels, externalLabels: externalLabels)
+            masked.series = mask.maskingValues(of: alert.series)
+            masked.annotations = mask.following(alert.labels).masked(annotations: alert.annotations)
+            masked.source?.forget(mask.changedNames(in: alert.series))
+            return masked
+        }
+    }
+
+    /// - Parameters:
+    ///   - isFailing: the last evaluation has confirmed no alert.
+    ///   - lastTime: of that evaluation.
+    func erased(
+        _ book: ActiveAlerts, of rule: CompiledRule?, isFailing: Bool = false, _ scope: Scope,
+        lastTime: Timestamp?
+    ) -> ActiveAlerts {
+        let unseen = unseen(at: lastTime)
+        let alerts = book.alerts.values.compactMap { alert -> Alert? in
+            if alert.isEvent {
+                return erased(alert, of: rule).quotedTexts == alert.quotedTexts ? alert : nil
+            }
+            if alert.state == .resolved { return erased(alert, of: rule) }
+            let isMissing =
+                isFailing || alert.missingSince != nil
+                || alert.annotation(Alert.heldAnnotation) != nil
+            switch scope {
+            case .ended: return alert
+            case .unconfirmed: return (isMissing ? self : unseen).erased(alert, of: rule)
+            case .evaluated(let time): return isMissing ? ended(alert, of: rule, at: time) : alert
+            }
+        }
+        var result = ActiveAlerts(alerts)
+        result.abandoned = book.abandoned
+        return result
+    }
+
+    /// With other labels, a firing alert would escape its silences, and be new to an Alertmanager.
+    private func ended(_ alert: Alert, of rule: CompiledRule?, at time: Timestamp) -> Alert? {
+        var masked = erased(alert, of: rule)
+        if masked.labels == alert.labels && masked.series == alert.series { return masked }
+        if alert.state == .pending { return nil }
+        masked.state = .resolved
+        masked.resolvedAt = time
+        masked.annotate(Alert.heldAnnotation, nil)
+        masked.annotate(AlertNotice.reasonAnnotation, Self.reason)
+        return masked
+    }
+
+    /// The end of an erased alert is recorded after the request.
+    package func erased(_ transition: AlertTransition, rules: [CompiledRule]) -> AlertTransition {
+        if isEmpty || transition.isFiring { return transition }
+        let alert = erased(transition.alert, of: rules.first(named: transition.alert.name))
+        return AlertTransition(alert: alert, isFiring: false, time: transition.time)
+    }
+
+    // MARK: notifications
+
+    /// Returns what a receiver still gets of a waiting notification. An Alertmanager knows an alert
+    /// by its labels, so it lets an erased one expire.
+    package func deliverable(_ notification: Notification, rules: [CompiledRule]) -> Notification {
+        var result = erased(notification, rules: rules)
+        guard notification.validity > 0, !notification.isDigest else { return result }
+        result.notices.removeAll { $0.labels.has(TextMask.fingerprintLabel) }
+        return result
+    }
+
+    package func erased(_ notification: Notification, rules: [CompiledRule]) -> Notification {
+        var result = notification
+        for erasure in erasures {
+            var masks: [TextMask] = []
+            func erased(_ notice: AlertNotice) -> AlertNotice {
+                guard let mask = mask(of: erasure, for: notice, in: notification, rules) else {
+                    return notice
+                }
+                masks.append(mask)
+                return notice.erased(by: mask)
+            }
+            result.notices = result.notices.map(erased)
+            result.context = result.context.map(erased)
+            result.groupLabels = result.groupLabels.map { masks.reduce($0) { $1.masked($0) } }
+        }
+        return result
+    }
+
+    private func mask(
+        of erasure: ErasedText, for notice: AlertNotice, in notification: Notification,
+        _ rules: [CompiledRule]
+    ) -> TextMask? {
+        let plannedAt = notice.endsAt.saturatingSubtract(notification.validity)
+        let isStillFound = !notice.isResolved && plannedAt >= erasure.knownSince
+        guard !isStillFound, notice.activeAt < erasure.time.end else { return nil }
+        let texts = notice.quotedTexts
+        if let own = erasure.mask(
+            for: notice.labels, texts: texts, of: rules.first(named: notice.name),
+            externalLabels: externalLabels)
+        {
+            return own
+        }
+        // The other members of its incident may be of other streams.
+        guard notice.annotation(AlertNotice.membersAnnotation) != nil else { return nil }
+        let members = notice.causeQuery?.members.map(\.series) ?? []
+        let masks = (members + [Labels()]).lazy.compactMap { series in
+            erasure.mask(for: series, texts: texts, of: nil)?.following(series)
+        }
+        return masks.first?.sparing([], labels: notice.labels)
+    }
+}
+
+extension [CompiledRule] {
+    public func first(named name: String) -> CompiledRule? { first { $0.rule.name == name } }
+}
+
+extension Alert {
+    /// A rule's labels may have replaced those of the series.
+    fileprivate var seriesValuesWithoutLabel: [String] {
+        series.pairs.filter { labels[$0.name] != $0.value }.map(\.value)
+    }
+
+    package var quotedTexts: [String] {
+        (labels.pairs + series.pairs + annotations).filter { $0.name != "alertname" }.map(\.value)
+    }
+}
+
+extension Notification {
+    package var quotedTexts: [String] {
+        (notices + context).flatMap { notice in
+            notice.labels.pairs.filter { $0.name != "alertname" }.map(\.value) + notice.quotedTexts
+        }
+    }
+}
+
+extension AlertNotice {
+    /// Its texts apart from its labels.
+    fileprivate var quotedTexts: [String] {
+        let queries = causeQuery.map { [$0] + $0.members } ?? []
+        let series = queries.flatMap(\.series.pairs).filter { labels[$0.name] != $0.value }
+        return (annotations + series).map(\.value) + (event.map { [$0.version] } ?? [])
+    }
+
+    /// Also masks what is stored with it, and never sent.
+    fileprivate func erased(by mask: TextMask) -> AlertNotice {
+        var notice = masked(by: mask)
+        let names = mask.changedNames(in: labels)
+        notice.source?.forget(names)
+        notice.causeQuery = causeQuery?.masked(by: mask)
+        if let text = lineQuery?.text, mask.following(labels).masked(text) != text {
+            notice.setQuote(nil)
+        }
+        return notice
+    }
+}
+
+extension CauseQuery {
+    fileprivate func masked(by mask: TextMask) -> CauseQuery {
+        var query = self
+        query.series = mask.maskingValues(of: series)
+        query.members = members.map { $0.masked(by: mask) }
+        return query
+    }
+}
+
+extension ResultSource {
+    fileprivate mutating func forget(_ names: [String]) {
+        for index in parts.indices { parts[index].forget(names) }
+    }
+}

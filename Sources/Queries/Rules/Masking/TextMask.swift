@@ -1,0 +1,180 @@
+import LineRules
+import LogModel
+
+/// Masks text that comes from log lines: secrets before it leaves for a third party (decision
+/// 0113), and what an erasure names (decision 0114).
+public struct TextMask: Sendable {
+    /// All presets.
+    public static let secrets = TextMask(
+        [Redactor(presets: Preset.allCases)], keepsHosts: true)
+
+    /// The label that keeps the identity of a label set in which something was masked.
+    static let fingerprintLabel = "sigyn_fingerprint"
+    /// Labels whose values come from a rule, or are hashes.
+    private static let ownLabels: Set = [
+        "alertname", "alertstate", "__name__", "__alert__", "__metric__", "error_fingerprint",
+        "error_variant", fingerprintLabel,
+    ]
+    /// A shorter label value is in other text by chance.
+    private static let copyBytesMin = 4
+
+    private let redactors: [Redactor]
+    private let keepsHosts: Bool
+    /// Whether every label that no rule has written is masked.
+    private var masksAllLabels = false
+    private var sparedLabels: [Label] = []
+    private var sparedMatches: Set<[UInt8]> = []
+    /// The values of masked labels, which other text may repeat without their names.
+    private var copies: [(value: String, masked: String)] = []
+
+    init(_ redactors: [Redactor], keepsHosts: Bool = false) {
+        self.redactors = redactors
+        self.keepsHosts = keepsHosts
+    }
+
+    static var allLabels: TextMask {
+        var mask = TextMask([])
+        mask.masksAllLabels = true
+        return mask
+    }
+
+    /// Returns a mask that leaves what an operator has written, such as a team's address.
+    public func sparing(_ rules: [Rule], labels: Labels = Labels(), texts: [String] = []) -> Self {
+        var mask = self
+        mask.sparedLabels += rules.flatMap(\.labels) + labels.pairs
+        let written = rules.flatMap { $0.labels + $0.annotations }.map(\.value)
+        for text in written + texts {
+            let bytes = Array(text.utf8)
+            mask.sparedMatches.formUnion(edits(in: bytes).map { Array(bytes[$0.range]) })
+        }
+        return mask
+    }
+
+    /// Returns a mask that also finds the values of masked labels in other text.
+    func following(_ labels: Labels) -> TextMask {
+        var mask = self
+        for label in labels.pairs where label.value.utf8.count >= Self.copyBytesMin {
+            let masked = value(of: label)
+            if masked == label.value { continue }
+            mask.copies.append((label.value, masked))
+            mask.copies.append(
+                (PercentEncoding.encode(label.value), PercentEncoding.encode(masked)))
+        }
+        mask.copies.sort { $0.value.utf8.count > $1.value.utf8.count }
+        return mask
+    }
+
+    /// Returns the names of the presets that match in an entry.
+    public static func presets(in line: [UInt8], metadata: Labels) -> [String] {
+        let found = Preset.allCases.filter { preset in
+            let mask = TextMask([Redactor(presets: [preset])], keepsHosts: true)
+            let edits = mask.edits(in: line)
+            // A user's name in a URL is no e-mail address.
+            let hasMatch = edits.contains {
+                preset != .email || line[$0.range].contains(UInt8(ascii: "@"))
+            }
+            return hasMatch || !mask.changedNames(in: metadata).isEmpty
+        }
+        return found.map(\.rawValue)
+    }
+
+    // MARK: text
+
+    public func masked(_ text: String) -> String {
+        let bytes = Array(copies.reduce(text) { $0.replacing($1.value, with: $1.masked) }.utf8)
+        let edits = edits(in: bytes).filter { !sparedMatches.contains(Array(bytes[$0.range])) }
+        return String(decoding: MaskedText(text: bytes, edits: edits).masked, as: UTF8.self)
+    }
+
+    /// Masks a text that was made of an entry, and may have cut a secret or lost its context.
+    func masked(_ excerpt: String, of entry: String) -> String {
+        let bytes = Array(entry.utf8)
+        let source = MaskedText(text: bytes, edits: edits(in: bytes))
+        if source.edits.isEmpty { return masked(excerpt) }
+        let words = masked(excerpt).split { " <>\u{2026}".contains($0) }.map(String.init)
+        return words.reduce(masked(excerpt)) { text, word in
+            guard word.utf8.count >= Self.copyBytesMin,
+                let result = source.masking(
+                    Array(word.utf8), partialMask: Array(Mask.defaultText.utf8))
+            else { return text }
+            return text.replacing(word, with: String(decoding: result, as: UTF8.self))
+        }
+    }
+
+    private func edits(in bytes: [UInt8]) -> [MaskedText.Edit] {
+        var all = MaskedText(text: [], edits: [])
+        var found: [Redactor.Found] = []
+        // A query's deadline must not turn a match into none.
+        Budget.$current.withValue(nil) {
+            for redactor in redactors {
+                all.merge(bytes.withUnsafeBytes { redactor.edits(in: $0, found: &found) })
+            }
+        }
+        return keepsHosts ? all.edits.map { Self.keepingHost($0, in: bytes) } : all.edits
+    }
+
+    /// `amqp://shop@mq.internal` and `shop@db.internal:5432` look like e-mail addresses.
+    private static func keepingHost(_ edit: MaskedText.Edit, in text: [UInt8]) -> MaskedText.Edit {
+        let (start, end) = (edit.range.lowerBound, edit.range.upperBound)
+        guard let at = text[edit.range].lastIndex(of: UInt8(ascii: "@")), at > start else {
+            return edit
+        }
+        let next = Array(text[end...].prefix(2))
+        if next.first == UInt8(ascii: "@") { return edit }
+        let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
+        let hasPort = next.count == 2 && next[0] == UInt8(ascii: ":") && digits.contains(next[1])
+        let hasScheme = text[..<start].suffix(3).elementsEqual("://".utf8)
+        guard hasPort || hasScheme else { return edit }
+        return MaskedText.Edit(range: start..<at, replacement: edit.replacement)
+    }
+
+    // MARK: labels
+
+    /// Returns the masked value of a label or field, whose name may show that it is a secret.
+    public func value(of label: Label) -> String {
+        if Self.ownLabels.contains(label.name) || sparedLabels.contains(label) {
+            return label.value
+        }
+        if masksAllLabels { return Mask.defaultText }
+        let value = Array(label.value.utf8)
+        for redactor in redactors where redactor.expression == nil {
+            guard let named = redactor.redacted(value, name: label.name) else { continue }
+            if named != redactor.redacted(value, name: "") {
+                return String(decoding: named, as: UTF8.self)
+            }
+        }
+        let edits = edits(in: value)
+        if edits.isEmpty { return label.value }
+        return String(decoding: MaskedText(text: value, edits: edits).masked, as: UTF8.self)
+    }
+
+    public func changedNames(in labels: Labels) -> [String] {
+        labels.pairs.filter { value(of: $0) != $0.value }.map(\.name)
+    }
+
+    public func maskingValues(of labels: Labels) -> Labels {
+        Labels(labels.pairs.map { Label($0.name, value(of: $0)) })
+    }
+
+    /// Masks the labels of an alert or series. Sets that differed still differ.
+    ///
+    /// - Parameter externalLabels: those that receivers get in addition.
+    public func masked(_ labels: Labels, externalLabels: Labels = Labels()) -> Labels {
+        var masked = maskingValues(of: labels)
+        if masked == labels { return labels }
+        masked[Self.fingerprintLabel] = Labels(externalLabels.pairs + labels.pairs).fingerprint
+        return masked
+    }
+
+    func masked(annotations: [Label]) -> [Label] {
+        annotations.map { Label($0.name, masked($0.value)) }
+    }
+}
+
+extension Redactor {
+    fileprivate func redacted(_ value: [UInt8], name: String) -> [UInt8]? {
+        Array(name.utf8).withUnsafeBytes { name in
+            value.withUnsafeBytes { redacted($0, name: name, copies: []) }
+        }
+    }
+}

@@ -1,0 +1,23 @@
+import Rules
+
+extension Ruler: ErasableRuleState {
+    public func rules(of tenant: String) -> [CompiledRule] {
+        states(of: tenant).flatMap(\.run.withPausedRules.compiledRules)
+    }
+
+    public func quotedTexts(of tenant: String) -> [String] {
+        erasableStates(of: tenant).flatMap(\.quotedTexts)
+    }
+
+    public func applyErasures() {
+        for state in erasableStates(of: nil) { state.applyErasures() }
+    }
+
+    public func holds(_ erased: ErasedText, of tenant: String) -> Bool {
+        erasableStates(of: tenant).contains { $0.holds(erased) }
+    }
+
+    private func erasableStates(of tenant: String?) -> [any AnyAlertState] {
+        states(of: tenant, includesRemoved: true) + selfAlerts.reports(of: tenant)
+    }
+}

@@ -1,0 +1,211 @@
+"""No receiver gets a secret, and an erasure reaches what rules have made of the lines."""
+
+import json
+import random
+import string
+import time
+from urllib.parse import unquote
+
+import cramjam
+
+from client import LOKI, SECOND, SIGYN
+from erasure.test_rewrites import RewriteTest, redact
+from listener import Receiver
+from node import Node
+
+ALL = '{service_name=~".+"}'
+MANAGER = "manager/api/v2/alerts"
+TEAM = "oncall@example.org"
+OUTCOMES = {
+    "alert": "OperationFailing",
+    "search": "is:outcome operation=*",
+    "measure": "failure_rate",
+    "by": "service, operation",
+    "above": "50%",
+    "window": "10m",
+    "keep_firing_for": "10m",
+    "labels": {"severity": "page", "team": TEAM},
+}
+BY_ALL = f'sum by (who, customer, mail) (count_over_time({ALL} | logfmt | who!="" [10m]))'
+RULES = [
+    OUTCOMES,
+    {"alert": "Seen", "expr": BY_ALL, "annotations": {"summary": "saw {{ $labels.who }}"}},
+    {"record": "seen", "expr": BY_ALL},
+    {"record": "lines", "expr": f"sum(count_over_time({ALL} [10m]))"},
+]
+NEW_ERRORS = {
+    "alert": "NewError",
+    "expr": f"new_errors({ALL} [1h])",
+    "annotations": {"summary": "{{ $labels.error_title }}"},
+}
+
+
+def word(generator: random.Random, letters: str = "bcdfghjklmnpqrstvwxz") -> str:
+    return "".join(generator.choices(letters, k=10))
+
+
+def entries(generator: random.Random, name: str) -> tuple[list[tuple], list[str]]:
+    """Returns entries with the name and with secrets in each of their parts, and those secrets."""
+    secrets: list[str] = []
+
+    def planted(secret: str) -> str:
+        secrets.append(secret)
+        return secret
+
+    def address() -> str:
+        return planted(word(generator)) + "@example.com"
+
+    def phrase() -> str:
+        token = planted(word(generator, string.ascii_letters) + "7Qx" + word(generator))
+        forms = [f"password={token}", f"Bearer {token}", f"redis://shop:{token}@db.internal:6379"]
+        return " ".join(generator.sample([*forms, planted("4111111111111111"), address()], 5))
+
+    trace = (
+        f"ERROR cannot bill {name}\nTraceback (most recent call last):\n"
+        f'  File "/app/views.py", line 9, in pay\n    connect()\nOSError: {name} {phrase()}'
+    )
+    shop = {"service_name": "shop", "version": f"2+{address()}"}
+    own = {"service_name": "portal", "customer": name, "mail": address()}
+    parts = [
+        (shop, f"ERROR {name} was refused {'again ' * generator.randrange(30)}{phrase()}", {}),
+        (shop, trace, {}),
+        (shop, "ERROR a header is wrong", {"user": name, "api_key": planted(word(generator))}),
+        (shop, f"method=GET path=/{name}/{address()} status=500 duration=12ms", {}),
+        (shop, f"level=error job={name}:{address()} result=failed duration=2s", {}),
+        (shop, f"who={name}", {"service_version": f"{name}-{address()}"}),
+        (own, f"who={address()}", {}),
+        (shop, "who=bystander", {}),
+    ]
+    now = time.time_ns() - SECOND
+    return [(now + n, *part) for n, part in enumerate(parts * 3)], secrets
+
+
+class ResultTest(RewriteTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.endpoint = self.closing(Receiver())
+
+    def start(self, name: str = "node", cluster: bool = False, **settings: str) -> Node:
+        def hook(name: str, **keys: str) -> dict[str, str]:
+            return {"name": name, "url": self.endpoint.url + name} | keys
+
+        receivers = {
+            "chats": [hook("chat"), hook("json", form="json"), hook("late", form="json")],
+            "pagerduty": [hook("pager", routing_key="key")],
+            "alertmanagers": [hook("manager")],
+            "remote_write": [hook("write")],
+        }
+        settings["ruler.receivers_file"] = self.write("receivers.yaml", receivers)
+        settings["ruler.batch_send_deadline"] = "200ms"
+        return self.node(name, "a" if cluster else None, cluster, **settings)
+
+    def load(self, node: Node, name: str, *rules: object, **keys: object) -> None:
+        group = {"name": name, "interval": "1s", "rules": rules} | keys
+        node.send("POST", LOKI + "rules/test", group).checked("the rules")
+
+    def sent(self, *names: str) -> str:
+        def text(name: str, body: object) -> str:
+            if name == "write":
+                body = bytes(cramjam.snappy.decompress_raw(body))
+            return unquote(str(body))
+
+        chosen = [pair for pair in self.endpoint.received if not names or pair[0] in names]
+        return "\n".join(text(*pair) for pair in chosen)
+
+    def showing(self, node: Node, text: str) -> list[str]:
+        """Returns the requests whose responses have the text."""
+        paths = [SIGYN + route for route in ("incidents", "alerts", "errors", "services")]
+        paths += ["/prometheus/api/v1/rules", "/prometheus/api/v1/alerts"]
+        responses = {path: node.send("GET", path).checked(path) for path in paths}
+        for query in ALL, '{__alert__=~".+"}', '{__metric__=~".+"}':
+            responses[query] = node.send("GET", LOKI + "query_range", query=query, limit=5000).text
+        return [request for request, body in responses.items() if text in body]
+
+    def plant(self, node: Node, seed: int) -> str:
+        """Returns the customer's name, once every receiver that is up has had messages."""
+        generator = random.Random(seed)
+        name = word(generator)
+        self.endpoint.down = {"late"}
+        self.load(node, "outages", *RULES, incidents=True)
+        self.load(node, "errors", NEW_ERRORS)
+        self.until(lambda: not node.get(SIGYN + "errors/notifications")["learning"])
+        planted, self.secrets = entries(generator, name)
+        node.push(planted).checked("the push")
+        for receiver in "json", MANAGER:
+            for alert in "OperationFailing", "Seen", "NewError":
+                self.until(lambda r=receiver, a=alert: a in self.sent(r), f"{alert} is sent")
+        self.until(lambda: all(name in self.sent(r) for r in ("chat", "pager", "write")))
+        self.until(lambda: len(self.showing(node, name)) >= 8)
+        self.assertIn("db.internal:6379", self.sent("json"))
+        self.assertIn(TEAM, self.sent(MANAGER))
+        return name
+
+    def assert_erased(self, name: str, *nodes: Node) -> None:
+        self.await_processed(*nodes)
+        for node in nodes:
+            self.assertEqual(self.showing(node, name), [])
+            self.assertNotIn(name, node.send("GET", LOKI + "delete").text)
+        self.until(lambda: self.places(name), equals=[])
+        self.endpoint.down = set()
+        self.until(lambda: "OperationFailing" in self.sent("late"))
+        self.assertNotIn(name, self.sent("late"))
+        self.assertEqual([secret for secret in self.secrets if secret[:7] in self.sent()], [])
+        self.assertIn('{__metric__=~".+"}', self.showing(nodes[0], "bystander"))
+
+    def delete(self, node: Node, query: str) -> str:
+        arguments = "delete", "create", query, "--all-time", "--addr", node.url
+        return self.run_program("logq", *arguments, status=0).stdout.strip()
+
+    def test_a_delete_request_on_a_single_node(self) -> None:
+        node = self.start()
+        name = self.plant(node, seed=1)
+        self.delete(node, f'{ALL} | search "{name}" or customer="{name}"')
+        self.assertEqual(self.showing(node, name), [])
+        self.assert_erased(name, node)
+
+    def test_a_redaction_in_a_cluster(self) -> None:
+        nodes = [self.start(name, cluster=True) for name in ("one", "two")]
+        name = self.plant(nodes[0], seed=2)
+        self.delete(nodes[1], f'{{customer="{name}"}}')
+        redact(nodes[1], selector='{service_name="shop"}', text=name).checked("the redaction")
+        self.assert_erased(name, *nodes)
+
+    def test_a_pending_preset_hides_lines_and_results_until_it_is_cancelled(self) -> None:
+        node = self.start(**{"deletes.cancel_period": "1h"})
+        self.load(node, "seen", *RULES[1:])
+        for who in "ann@example.com", "bystander":
+            node.push_line(f"level=error who={who}", app="shop").checked("the push")
+        self.until(lambda: len(self.showing(node, "ann@example.com")) >= 7)
+        (group, *_) = node.get(SIGYN + "errors", query='"ann@"')["groups"]
+        self.assertEqual(
+            node.get(SIGYN + "errors/occurrence", group=group["term"])["secrets"], ["email"]
+        )
+        request = json.loads(redact(node, presets="email").checked("the redaction"))["request_id"]
+        self.assertEqual(self.showing(node, "ann@example.com"), [])
+        self.assertIn("level=error who=[REDACTED]", node.lines(ALL))
+        node.send("DELETE", LOKI + "delete", request_id=request).checked("the cancellation")
+        self.assertLessEqual(
+            {ALL, '{__alert__=~".+"}', '{__metric__=~".+"}'},
+            set(self.showing(node, "ann@example.com")),
+        )
+
+    def test_alerts_that_differ_in_a_secret_stay_apart_and_resolve(self) -> None:
+        node = self.start()
+        self.load(node, "seen", RULES[1])
+        for who in "ann@example.com", "bob@example.com":
+            node.push_line(f"who={who}", app="shop").checked("the push")
+
+        def keys(action: str) -> set[str]:
+            events = self.endpoint.bodies("pager")
+            return {event["dedup_key"] for event in events if event["event_action"] == action}
+
+        def managed() -> set[str]:
+            bodies = self.endpoint.bodies(MANAGER)
+            return {str(alert["labels"]) for body in bodies for alert in json.loads(body)}
+
+        self.until(lambda: (len(keys("trigger")), len(managed())), equals=(2, 2))
+        self.delete(node, f'{ALL} |= "ann@example.com"')
+        self.until(lambda: len(keys("resolve")), equals=1)
+        self.assertLess(keys("resolve"), keys("trigger"))
+        self.assertEqual((len(keys("trigger")), len(managed())), (2, 2))
+        self.assertNotIn("example.com", self.sent())

@@ -14,8 +14,11 @@ public enum ImportDeletes {
             return ["delete requests were NOT checked; repeat any of the source's on the target: \(error.message)"]
         }
         let redactions = requests.filter { $0.query.hasPrefix("redact ") }
-        let notes = redactions.map { "redaction request \($0.id) (\($0.status)) was NOT copied; repeat it with `logq redact`" }
-        return report(requests.filter { !redactions.contains($0) }, to: target, tenant: tenant) + notes
+        var notes = redactions.map { "redaction request \($0.id) (\($0.status)) was NOT copied; repeat it with `logq redact`" }
+        // Sigyn masks the query of a processed request.
+        let masked = requests.filter { $0.status == "processed" && $0.query.contains("\"\u{2026}\"") }
+        notes += masked.map { "delete request \($0.id) (processed) was NOT copied; repeat it if the target has its lines" }
+        return report(requests.filter { !redactions.contains($0) && !masked.contains($0) }, to: target, tenant: tenant) + notes
     }
 
     private static func report(_ requests: [DeleteRequest], to target: LokiClient, tenant: String?) -> [String] {

@@ -70,7 +70,8 @@ public final class Ruler: Service {
         work: @escaping @Sendable () -> SharedWork?, refreshWork: (@Sendable () -> Void)?, clock: WallClock,
         query: @escaping @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer,
         logs: @escaping @Sendable (String) -> any CauseLogs,
-        data: @escaping @Sendable (String) -> RuleData, results: @escaping ResultStore, erasures: @escaping @Sendable (_ tenant: String) -> [ErasedText]
+        data: @escaping @Sendable (String) -> RuleData, results: @escaping ResultStore,
+        erasures: @escaping @Sendable (_ tenant: String) -> [ErasedText]
     ) throws(StorageError) {
         self.config = config
         self.tenants = tenants

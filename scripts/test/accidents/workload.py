@@ -27,6 +27,7 @@ class Erasure(NamedTuple):
     batch: Batch
     first: int  # Unix seconds
     last: int
+    ids: set[str]  # of its requests, which lose their query when they are processed
 
     @property
     def query(self) -> str:
@@ -175,15 +176,19 @@ class Workload:
     def request_erasure(self, node: Member, batch: Batch, all_days: bool) -> None:
         first, last = (self.day_start(QUERIED_DAYS), self.today - SECOND) if all_days else (batch.time, batch.time + SECOND)
         self.ledger.mark([batch], State.OPTIONAL)
-        self.pending.append(Erasure(batch, first // SECOND, last // SECOND))
+        self.pending.append(Erasure(batch, first // SECOND, last // SECOND, set()))
         self._submit(node, self.pending[-1])
 
     def _submit(self, node: Member, erasure: Erasure) -> None:
+        earlier = {request["request_id"] for request in self._listed(node, erasure)}
         self.retry(node, "POST", DELETE, erasure.batch.tenant, query=erasure.query, start=erasure.first, end=erasure.last)
+        erasure.ids.update({request["request_id"] for request in self._listed(node, erasure)} - earlier)
+
+    def _listed(self, node: Member, erasure: Erasure) -> list[dict[str, str]]:
+        return json.loads(self.retry(node, "GET", DELETE, erasure.batch.tenant).text)
 
     def delete_requests(self, node: Member, erasure: Erasure) -> list[dict[str, str]]:
-        listed = json.loads(self.retry(node, "GET", DELETE, erasure.batch.tenant).text)
-        return [request for request in listed if request["query"] == erasure.query]
+        return [request for request in self._listed(node, erasure) if request["request_id"] in erasure.ids]
 
     def repeat_lost_erasures(self) -> None:
         """Repeats the unprocessed requests that a catalog has lost, as the runbook says."""

@@ -5,7 +5,9 @@ extension GroupRun {
 
     package var quotedTexts: [String] {
         let series = rules.flatMap(\.series) + orphans
-        let values = series.flatMap(\.pairs).filter { !["__name__", "alertname"].contains($0.name) }
+        let values = series.flatMap(\.pairs).filter {
+            !["__name__", "alertname"].contains($0.name)
+        }
         return (allAlerts + abandoned).flatMap(\.quotedTexts) + values.map(\.value)
     }
 

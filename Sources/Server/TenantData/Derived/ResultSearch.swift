@@ -68,7 +68,8 @@ struct ResultSearch {
     /// Returns the queries for the entries of history whose summaries quote a delete request's text.
     func summaryQueries(in snapshot: any LogSnapshot, time: TimeRange) throws -> [String] {
         let kind = InternalStream.alertHistory
-        let all = try Tombstone(LogQuery(matchers: [Matcher(kind.label, .notEqual, "")]), time: time)
+        let all = try Tombstone(
+            LogQuery(matchers: [Matcher(kind.label, .notEqual, "")]), time: time)
         var queries = Set<String>()
         for erasure in erasures where !erasure.names.isEmpty {
             let filters = erasure.names.compactMap(\.expression).map {

@@ -6,7 +6,6 @@ import LogModel
 import LogQL
 import LogScan
 import LogSnapshots
-import LogScan
 import LogStorage
 import LokiAPI
 import ServerConfig

@@ -95,7 +95,9 @@ public struct RestorePlan {
     /// Also removes their copies for series and alert history.
     private mutating func remove(_ requests: [DeleteRecord]) {
         catalog.deletes.removeAll { record in
-            requests.contains { record.id == $0.id || record.origin == $0.id || record.isCopy(of: $0) }
+            requests.contains {
+                record.id == $0.id || record.origin == $0.id || record.isCopy(of: $0)
+            }
         }
     }
 

@@ -71,7 +71,7 @@ class RestoreTest(RewriteTest):
         for request in node.get(LOKI + "delete"):
             self.assertRegex(plan, f"undone: .* request {request['request_id']}")
         self.assertNotIn(SECRET, plan)
-        self.assertRegex(plan, "undone: delete .*info")
+        self.assertRegex(plan, "undone: delete .*shop")
         self.assertIn("in use", self.sigyn("restore", "--mode", "undo", status=1))
         last = [line for line in stored(node) if line.startswith("last")]
         node.stop(kill=True)

@@ -79,7 +79,7 @@ class Job(NamedTuple):
 
 
 def erasure_of(batch: Batch) -> Erasure:
-    return Erasure(batch, batch.time // SECOND, batch.time // SECOND + 1)
+    return Erasure(batch, batch.time // SECOND, batch.time // SECOND + 1, set())
 
 
 def restart(caller: Caller, cancel_period: object) -> None:

@@ -3,6 +3,7 @@ import LogCatalog
 import LogModel
 import LogStorage
 import Logging
+import Rules
 import ServerConfig
 import ServerSupport
 

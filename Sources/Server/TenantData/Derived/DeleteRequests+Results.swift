@@ -9,8 +9,8 @@ import Logging
 import LokiAPI
 import Rules
 import ServerConfig
+import ServerSupport
 import Synchronization
-import WorkScheduling
 
 /// Extends requests to what rules have made of their lines (decision 0114).
 extension DeleteRequests {

@@ -2,6 +2,7 @@ import LineRules
 import LogCatalog
 import LogModel
 import LogQL
+import LogScan
 import LokiAPI
 import Rules
 import ServerConfig

@@ -1,3 +1,4 @@
+import LineRules
 import LogEngine
 import LogModel
 import LogQL

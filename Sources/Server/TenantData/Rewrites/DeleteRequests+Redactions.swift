@@ -8,6 +8,7 @@ import LogScan
 import LogSnapshots
 import LogStorage
 import LokiAPI
+import Rules
 import ServerConfig
 
 extension DeleteRequests {

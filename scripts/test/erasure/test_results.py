@@ -14,6 +14,8 @@ from listener import Receiver
 from node import Node
 
 ALL = '{service_name=~".+"}'
+STORED = {ALL, '{__alert__=~".+"}', '{__metric__=~".+"}'}
+DERIVED = STORED | {SIGYN + route for route in ("incidents", "alerts", "errors")}
 MANAGER = "manager/api/v2/alerts"
 TEAM = "oncall@example.org"
 OUTCOMES = {
@@ -116,8 +118,8 @@ class ResultTest(RewriteTest):
         """Returns the requests whose responses have the text."""
         paths = [SIGYN + route for route in ("incidents", "alerts", "errors", "services")]
         paths += ["/prometheus/api/v1/rules", "/prometheus/api/v1/alerts"]
-        responses = {path: node.send("GET", path).checked(path) for path in paths}
-        for query in ALL, '{__alert__=~".+"}', '{__metric__=~".+"}':
+        responses = {path: node.send("GET", path).checked(path).decode() for path in paths}
+        for query in STORED:
             responses[query] = node.send("GET", LOKI + "query_range", query=query, limit=5000).text
         return [request for request, body in responses.items() if text in body]
 
@@ -135,7 +137,7 @@ class ResultTest(RewriteTest):
             for alert in "OperationFailing", "Seen", "NewError":
                 self.until(lambda r=receiver, a=alert: a in self.sent(r), f"{alert} is sent")
         self.until(lambda: all(name in self.sent(r) for r in ("chat", "pager", "write")))
-        self.until(lambda: len(self.showing(node, name)) >= 8)
+        self.until(lambda: DERIVED - set(self.showing(node, name)), equals=set())
         self.assertIn("db.internal:6379", self.sent("json"))
         self.assertIn(TEAM, self.sent(MANAGER))
         return name
@@ -175,19 +177,15 @@ class ResultTest(RewriteTest):
         self.load(node, "seen", *RULES[1:])
         for who in "ann@example.com", "bystander":
             node.push_line(f"level=error who={who}", app="shop").checked("the push")
-        self.until(lambda: len(self.showing(node, "ann@example.com")) >= 7)
+        self.until(lambda: STORED - set(self.showing(node, "ann@example.com")), equals=set())
         (group, *_) = node.get(SIGYN + "errors", query='"ann@"')["groups"]
-        self.assertEqual(
-            node.get(SIGYN + "errors/occurrence", group=group["term"])["secrets"], ["email"]
-        )
+        occurrence = node.get(SIGYN + "errors/occurrence", group=group["term"], at="oldest")
+        self.assertEqual(occurrence["secrets"], ["email"])
         request = json.loads(redact(node, presets="email").checked("the redaction"))["request_id"]
         self.assertEqual(self.showing(node, "ann@example.com"), [])
         self.assertIn("level=error who=[REDACTED]", node.lines(ALL))
         node.send("DELETE", LOKI + "delete", request_id=request).checked("the cancellation")
-        self.assertLessEqual(
-            {ALL, '{__alert__=~".+"}', '{__metric__=~".+"}'},
-            set(self.showing(node, "ann@example.com")),
-        )
+        self.assertLessEqual(STORED, set(self.showing(node, "ann@example.com")))
 
     def test_alerts_that_differ_in_a_secret_stay_apart_and_resolve(self) -> None:
         node = self.start()

@@ -119,7 +119,7 @@ class RedactionTest(RewriteTest):
         lines = [r'{"p":"pass\"w@rd"}', "GET /?p=pass%22w%40rd"]
         node.push([(self.past, SHOP | {"user": SECRET}, line) for line in lines]).checked("push")
         self.assert_response(redact(node, text=SECRET), 400, "stream label `user`")
-        self.assert_response(redact(node, text=SECRET), 400, "without quoting the text")
+        self.assert_response(redact(node, text=SECRET), 400, "delete those streams first")
         self.assert_response(redact(node, "redact/preview", text="pass"), 200, "p%61ss")
         for wrong in (
             {},
@@ -290,7 +290,7 @@ class RedactionTest(RewriteTest):
         node.push(entries[:1]).checked("retry")
         redact(node, expression=r"pin=(\d)").checked("redact")
         node.push(entries[1:]).checked("retry")
-        self.assertEqual(stored(node), expected)
+        self.assertEqual(stored(node), ["login pin=[REDACTED]", "login user=[REDACTED]"])
 
     def test_the_history_loses_only_what_a_pattern_finds_in_its_lines(self) -> None:
         node = self.node()

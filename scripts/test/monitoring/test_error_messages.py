@@ -134,7 +134,8 @@ class ErrorMessageTests(ProcessTest):
         self.node.send("POST", LOKI + "delete", query=bank, start=1000000000).checked("the erasure")
         self.recover()
         alerts = self.only("json")["alerts"]
-        self.assertEqual({alert["labels"]["service_name"] for alert in alerts}, {"bank", "shop"})
+        services = {alert["labels"]["service_name"] for alert in alerts}
+        self.assertEqual(services, {"[REDACTED]", "shop"})
         self.assertNotIn("annabel", json.dumps(alerts))
         [shop] = [alert for alert in alerts if "line" in alert]
         self.assertEqual(shop["labels"]["error_title"], "ProgrammingError in cart (views.py)")

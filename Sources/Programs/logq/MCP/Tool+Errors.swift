@@ -1,5 +1,6 @@
 import LogModel
 import LogqLines
+import Rules
 
 extension Tool {
     static let errors = Tool(
@@ -24,9 +25,22 @@ extension Tool {
         var result = call.result(for: range)
         result.set("total", .count(found.total))
         result.set(
-            "groups", rows: table.objects, limit: limit, isComplete: false,
+            "groups", rows: maskingExcerpts(table).objects, limit: limit, isComplete: false,
             remedy: "raise `offset`, or narrow the search")
         result.warn(found.warnings)
         return result
+    }
+
+    /// The server has cut titles and headlines, so only the example shows what is secret in them.
+    private static func maskingExcerpts(_ table: Table) -> Table {
+        let rows = table.rows.map { row in
+            let cells = zip(table.names, row)
+            let example = cells.first { $0.0 == "example" }?.1 ?? ""
+            return cells.map { name, text in
+                ["title", "headline"].contains(name)
+                    ? TextMask.secrets.masked(text, of: example) : text
+            }
+        }
+        return Table(names: table.names, rows: rows)
     }
 }

@@ -87,7 +87,7 @@ public struct TextMask: Sendable {
     }
 
     /// Masks a text that was made of an entry, and may have cut a secret or lost its context.
-    func masked(_ excerpt: String, of entry: String) -> String {
+    public func masked(_ excerpt: String, of entry: String) -> String {
         let bytes = Array(entry.utf8)
         let source = MaskedText(text: bytes, edits: edits(in: bytes))
         if source.edits.isEmpty { return masked(excerpt) }

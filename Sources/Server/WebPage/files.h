@@ -272,6 +272,9 @@
 {"errors/request.js", (const unsigned char[]){
 #embed "page/errors/request.js" suffix(, 0)
 }},
+{"errors/secrets.js", (const unsigned char[]){
+#embed "page/errors/secrets.js" suffix(, 0)
+}},
 {"errors/table.js", (const unsigned char[]){
 #embed "page/errors/table.js" suffix(, 0)
 }},

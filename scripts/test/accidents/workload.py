@@ -188,7 +188,8 @@ class Workload:
         return json.loads(self.retry(node, "GET", DELETE, erasure.batch.tenant).text)
 
     def delete_requests(self, node: Member, erasure: Erasure) -> list[dict[str, str]]:
-        return [request for request in self._listed(node, erasure) if request["query"] == erasure.query or request["request_id"] in erasure.ids]
+        listed = self._listed(node, erasure)
+        return [request for request in listed if request["query"] == erasure.query or request["request_id"] in erasure.ids]
 
     def repeat_lost_erasures(self) -> None:
         """Repeats the unprocessed requests that a catalog has lost, as the runbook says."""

@@ -204,3 +204,18 @@ def traces_in_rows(web):
         assert view.texts(".stack details") and not view.texts(".stack [open]")
     view.page.locator('.details a[href^="#/errors/"]').click()
     expect(view.page.locator(".occurrence .frame")).to_have_count(8)
+
+
+@test
+def secret_offer(web):
+    """the page offers to mask a password that its line has"""
+    server = web.server("error-secret")
+    text = traceback("OSError: cannot reach postgresql://shop:Rw4nK8djTq@db.internal/shop")
+    push(server, [(time.time_ns() - MINUTE, text)], {"service_name": "shop"})
+    (group,) = groups(server, "shop")
+    page = web.view(f"{server.url}/#/errors/{quote(group['term'])}").page
+    expect(page.locator(".secret")).to_contain_text("This line has a password")
+    page.get_by_role("button", name="Mask in stored logs").click()
+    page.get_by_role("button", name="Mask 1 line").click()
+    expect(page.locator(".subject h2")).to_contain_text("shop:[REDACTED]@db.internal")
+    expect(page.locator(".secret")).to_have_count(0)

@@ -66,12 +66,13 @@ public struct TextMask: Sendable {
 
     /// Returns the names of the presets that match in an entry.
     public static func presets(in line: [UInt8], metadata: Labels) -> [String] {
+        let ranges = secrets.edits(in: line).map(\.range)
         let found = Preset.allCases.filter { preset in
             let mask = TextMask([Redactor(presets: [preset])], keepsHosts: true)
-            let edits = mask.edits(in: line)
-            // A user's name in a URL is no e-mail address.
-            let hasMatch = edits.contains {
-                preset != .email || line[$0.range].contains(UInt8(ascii: "@"))
+            // A user's name or a password before a host is no e-mail address.
+            let hasMatch = mask.edits(in: line).contains { edit in
+                guard preset == .email else { return true }
+                return line[edit.range].contains(UInt8(ascii: "@")) && ranges.contains(edit.range)
             }
             return hasMatch || !mask.changedNames(in: metadata).isEmpty
         }

@@ -300,7 +300,8 @@ import Testing
             var columns = EntryColumns()
             columns.append(time: server.simulation.time.now, line: line)
             let batches = ["erased", "other"].map {
-                StreamBatch(labels: Labels([Label("s", $0)]), entries: columns)
+                StreamBatch(
+                    labels: Labels([Label("__metric__", "m"), Label("s", $0)]), entries: columns)
             }
             try await EntryWriter(requests).append(
                 PushedEntries(batches), tenant: "t", isRecord: true)
@@ -310,8 +311,8 @@ import Testing
         let now = server.simulation.time.now
         // Its cancel period ends within the day in which ends are covered.
         let request = DeleteRecord(
-            id: "request", tenant: "t", query: #"{s="erased"}"#, start: 0, end: now,
-            created: now - Self.day + hour)
+            id: "request", tenant: "t", query: #"{__metric__="m", s="erased"}"#, start: 0,
+            end: now, created: now - Self.day + hour)
         try await requests.add(request)
         let delay = isProcessed ? 2 * hour : 1
         server.simulation.turn(delay)

@@ -125,8 +125,8 @@ public struct Server: Sendable {
 
     private func warnOfOpenDoors() {
         if context.access.awaitsSetup {
-            let wasOpen = context.access.accounts.map(TokenlessAgents.init)?.areExpected == true
-            let upgrade = "; it was open before, and its agents get 503 and retry until they have a token (docs/how-to/upgrade.md)"
+            let wasOpen = context.access.acceptsFormerAgents
+            let upgrade = "; it was open before, so it accepts pushes without a token until then (docs/how-to/upgrade.md)"
             return context.log.warning("\(AccessRefusal.setupAdvice)\(wasOpen ? upgrade : "")")
         }
         guard let address = ListenAddress(loaded.config.server.listen), !address.isLoopback else { return }

@@ -101,17 +101,21 @@ class UpgradeTests(ClosedTest):
             self.assert_response(agent.send("POST", "/otlp/v1/logs", {}), 503)
             self.assertEqual(status(agent), 401)
 
-    def test_agents_retry_until_they_have_a_token(self) -> None:
+    def test_agents_push_until_the_setup_and_then_retry(self) -> None:
         node = self.formerly_open()
         self.restart_exposed(node)
         self.assertIn("it was open before", node.log.read_text())
+        for agent in node, basic(node, "elastic", "anything"):
+            self.assert_response(agent.push_line("meanwhile"), 204)
+            self.assertEqual(status(agent), 401)
+        self.restart_exposed(node, required=True)
         self.assert_agents_retry(node)
         admin = self.set_up(node)
         self.assert_agents_retry(node)
         self.restart_exposed(node)
         self.assert_agents_retry(node)
         self.assert_response(bearer(node, "mistyped").push_line("x"), 401)
-        self.assertEqual(admin.lines('{service_name=~".+"}'), ["before"])
+        self.assertEqual(admin.lines('{service_name=~".+"}'), ["before", *["meanwhile"] * 2])
 
 
 @unittest.skipUnless(os.geteuid() == 0, "needs root")

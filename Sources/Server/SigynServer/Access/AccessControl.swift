@@ -51,6 +51,11 @@ final class AccessControl: Sendable {
     /// The server is closed, and nobody can have a credential yet.
     var awaitsSetup: Bool { requiresAccounts && !isSetUp && accounts != nil }
 
+    /// The default has closed a server that was open, and its agents cannot get a token yet.
+    var acceptsFormerAgents: Bool {
+        awaitsSetup && config.required == "auto" && accounts.map(TokenlessAgents.init)?.haveEverPushed == true
+    }
+
     var hasPasswords: Bool { hasFile || hasAccounts || requiresAccounts }
 
     var hasAccounts: Bool { isMarked || accounts?.isClosed == true }
@@ -163,10 +168,7 @@ final class AccessControl: Sendable {
     private func refusalOfPush(_ request: RouteRequest, _ refusal: AccessRefusal) -> AccessRefusal {
         guard refusal.error.status == 401 else { return refusal }
         guard let agents = accounts.map(TokenlessAgents.init) else { return .starting }
-        if awaitsSetup {
-            agents.prolong()
-            return refusal.retryable
-        }
+        if awaitsSetup { return refusal.retryable }
         // An open server has accepted any password, and shippers for Elasticsearch often send one.
         var isTokenless = refusal.reason == .missing
         if case .basic(_, let password)? = request.headers[.authorization].flatMap(
@@ -222,6 +224,10 @@ final class AccessControl: Sendable {
         }
         if let identity = try await signOn.identity(of: request, needing: requirement.rights) {
             return identity
+        }
+        if requirement == .push && acceptsFormerAgents {
+            accounts.map(TokenlessAgents.init)?.notePush()
+            return TokenlessAgents.identity
         }
         if awaitsSetup { throw .awaitsSetup }
         guard let header else { throw authorization == nil ? .missing : .malformed }

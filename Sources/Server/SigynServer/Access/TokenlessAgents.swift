@@ -1,8 +1,11 @@
 import LogModel
+import TenantData
 
 /// Remembers that agents have pushed without a credential while the server was open, so that they
-/// get a retryable status for a week after it has closed (decision 0115).
+/// may push until it has an administrator, and then get a retryable status for a week (decision 0115).
 struct TokenlessAgents {
+    static let identity = Identity(name: "", permissions: .push, tenants: .every, method: "none")
+
     /// The ID and name of its ``SecretUse``.
     private static let id = "anonymous"
     private static let period = 7 * UTCDay.nanoseconds
@@ -10,6 +13,8 @@ struct TokenlessAgents {
     private let accounts: Accounts
 
     init(_ accounts: Accounts) { self.accounts = accounts }
+
+    var haveEverPushed: Bool { accounts.uses[Self.id] != nil }
 
     var areExpected: Bool {
         guard let last = accounts.uses[Self.id]?.used else { return false }
@@ -24,10 +29,5 @@ struct TokenlessAgents {
     func noteEarlierPushes() {
         let knowsSecrets = accounts.isClosed || accounts.uses.all.keys.contains { $0 != Self.id }
         if !knowsSecrets { notePush() }
-    }
-
-    /// The week begins only when agents can get a token.
-    func prolong() {
-        if accounts.uses[Self.id] != nil { notePush() }
     }
 }

@@ -24,7 +24,7 @@ create_state() { # SERVICE
 announce_closing() { # SERVICE
     [ "$1" = sigyn ] || return 0
     if sigyn check 2>/dev/null | grep -q 'a server without credentials is closed'; then
-        echo "sigyn: this server now requires credentials, and has none: run 'sudo sigyn init'. Agents retry until then."
+        echo "sigyn: this server now requires credentials, and has none: run 'sudo sigyn init'. Until then it accepts only pushes."
         echo "sigyn: see /usr/share/doc/sigyn/docs/how-to/upgrade.md"
     fi
 }

@@ -249,6 +249,17 @@ class DivisionTest(ProcessTest):
                 node.flush()
             node.stop(kill=True)
 
+    def test_traces_of_one_future_second_keep_their_equal_lines(self):
+        node = self.serve()
+        second = [FAILURE[0].replace("/pay", "/cart"), *FAILURE[1:-1], "KeyError: 'sku'"]
+        ahead = (clock.recent_time() // SECOND + 7200) * SECOND
+        for cut in 4, 8:
+            entries = [(ahead, {"job": f"cut{cut}"}, line) for line in FAILURE + second]
+            for batch in entries[:cut], entries[cut:], entries[cut:]:
+                node.push(batch).checked("the push")
+            traces = ["\n".join(FAILURE), "\n".join(second)]
+            self.assertEqual(node.lines(f'{{job="cut{cut}"}}'), traces)
+
     def test_the_resent_end_of_a_slow_trace_counts_once(self):
         node = self.serve()
         lines = [*FAILURE[:2], *[f'  File "/srv/a.py", line {n}, in f' for n in range(20)]]

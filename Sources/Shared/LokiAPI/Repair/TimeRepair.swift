@@ -44,22 +44,28 @@ struct TimeRepair {
         }
         let undated = undatedRows(of: stream, times: old)
         if undated.isEmpty { return times }
+        var groups: [ArrivalTimes.Group] = []
         var repetitions: [Int: Int] = [:]
-        let hashes = undated.map { row -> Int? in
-            if Self.isMissing(old[row]) { return nil }
+        for (position, row) in undated.enumerated() {
             var hasher = Hasher()
             hasher.combine(context.tenant)
             hasher.combine(stream.hash)
             hasher.combine(old[row])
+            if position == 0 || old[row] != old[undated[position - 1]] {
+                let key = hasher
+                groups.append(
+                    ArrivalTimes.Group(key: Self.isMissing(old[row]) ? nil : key.finalize()))
+            }
             hasher.combine(columns.lines[columns.lineRange(row)].withUnsafeBytes(KeyedHash.of))
             hasher.combine(
                 columns.metadata[columns.metadataRange(row)].withUnsafeBytes(KeyedHash.of))
             let hash = hasher.finalize()
             repetitions[hash, default: 0] += 1
-            return hash &+ repetitions[hash, default: 0]
+            groups[groups.count - 1].hashes.append(hash &+ repetitions[hash, default: 0])
+            groups[groups.count - 1].stored.append(context.storedTimes[row])
         }
-        for (row, time) in zip(undated, context.arrivals.times(for: hashes, now: now)) {
-            times[row] = context.storedTimes[row] ?? time
+        for (row, time) in zip(undated, context.arrivals.times(for: groups, now: now)) {
+            times[row] = time
         }
         return times
     }

@@ -88,16 +88,17 @@ class LongLineTests(IntakeTest):
 class UnfinishedLineTests(IntakeTest):
     def test_a_line_waits_for_its_rest_while_its_writer_has_the_file_open(self) -> None:
         paths = [str(self.directory / "*.txt")]
-        self.configure([{"type": "file", "paths": paths, "detect": False}])
+        self.configure([{"type": "file", "paths": paths, "detect": False, "rotate_wait": "100ms"}])
         self.start_agent()
         with (self.directory / "buffered.txt").open("w") as writer:
-            writer.write("card 41111111")
+            writer.write("first\ncard 41111111")
             writer.flush()
-            self.until(lambda: "logship_open_files{" in self.metrics())
+            self.expect_lines(["first"])
+            (self.directory / "buffered.txt").rename(self.directory / "buffered.txt.1")
             (self.directory / "closed.txt").write_text("no newline")
-            self.expect_lines(["no newline"])
+            self.expect_lines(["first", "no newline"])
             writer.write("11111111\n")
-        self.expect_lines(["no newline", "card 4111111111111111"])
+        self.expect_lines(["first", "no newline", "card 4111111111111111"])
 
 
 class KillTests(IntakeTest):

@@ -100,7 +100,7 @@ public final class Agent: Sendable {
             func isOver() -> Bool { control.isDelivered.load(ordering: .acquiring) }
             while !isOver() {
                 unbuffered.update(from: delivery, unless: isOver)
-                OwnThread.sleep(seconds: 0.25)
+                OwnThread.sleep(seconds: 0.05)
             }
         }
     }

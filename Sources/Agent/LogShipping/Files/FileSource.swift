@@ -141,7 +141,11 @@ package final class FileSource: Source {
         if file.isClosed { return }
         let isOver =
             file.rotatedAt.map { Double(now - $0) / 1e9 >= options.rotateWaitSeconds && idle >= options.rotateWaitSeconds } ?? false
-        if file.holdsText && (isOver || isLastLineOverdue(of: file, idleSeconds: idle)) { reader.cut(file) }
+        if file.holdsText {
+            // The writer of a rotated file may still finish its line.
+            guard isOver && options.partialLineSeconds != nil || isLastLineOverdue(of: file, idleSeconds: idle) else { return }
+            reader.cut(file)
+        }
         if isOver && !file.isPacked { tracker.rest(file) }
     }
 

@@ -207,3 +207,11 @@ class ResultTest(RewriteTest):
         self.assertLess(keys("resolve"), keys("trigger"))
         self.assertEqual((len(keys("trigger")), len(managed())), (2, 2))
         self.assertNotIn("example.com", self.sent())
+
+    def test_a_secret_that_an_annotation_cuts_is_masked(self) -> None:
+        node = self.start()
+        summary = '{{ $labels.who | printf "%.28s" }}...'
+        self.load(node, "seen", RULES[1] | {"annotations": {"summary": summary}})
+        node.push_line("who=postgresql://shop:Rw4nK8djTq@db.internal/shop", app="a").checked("push")
+        self.until(lambda: self.sent("pager") and self.sent("chat") and self.sent(MANAGER))
+        self.assertNotIn("Rw4nK8", self.sent())

@@ -17,7 +17,7 @@ from manual.test_tasks import ManualTest
 from server_process import LOOPBACK, PATIENCE, free_port
 from sharing.users import SharingTest, User
 
-HOSTILE = 'x", "admin": true, "y": "\\ {{ .Tenant }} <!channel> é\r\nBcc: thief@example.com\r\n.\r\nQUIT'
+HOSTILE = 'x", "admin": true, "y": "\\ {{ .Tenant }} <!channel> é\r\nBcc: thief@localhost\r\n.\r\nQUIT'
 logging.getLogger("mail.log").disabled = True
 
 

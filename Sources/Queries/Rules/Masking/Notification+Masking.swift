@@ -28,7 +28,11 @@ extension AlertNotice {
         let mask = general.following(labels)
         notice.labels = mask.masked(notice.labels)
         if notice.labels != labels { notice.labels[TextMask.fingerprintLabel] = fingerprint }
-        notice.annotations = mask.masked(annotations: notice.annotations)
+        // A template may have cut a label within its secret.
+        let values = labels.pairs.map(\.value).joined(separator: "\n")
+        notice.annotations = notice.annotations.map {
+            Label($0.name, mask.masked($0.value, of: values))
+        }
         notice.quote = quote?.masked(by: general)
         notice.cause = cause?.masked(by: general)
         notice.event = event?.masked(by: mask)

@@ -92,7 +92,8 @@ public struct TextMask: Sendable {
         let bytes = Array(entry.utf8)
         let source = MaskedText(text: bytes, edits: edits(in: bytes))
         if source.edits.isEmpty { return masked(excerpt) }
-        let words = masked(excerpt).split { " <>\u{2026}".contains($0) }.map(String.init)
+        let words = masked(excerpt).replacing("...", with: " ")
+            .split { " \n<>\"'`()\u{2026}".contains($0) }.map(String.init)
         return words.reduce(masked(excerpt)) { text, word in
             guard word.utf8.count >= Self.copyBytesMin,
                 let result = source.masking(

@@ -96,7 +96,7 @@ class UpgradeTests(ClosedTest):
         return node
 
     def assert_agents_retry(self, node: Client) -> None:
-        for agent in node, basic(node, "elastic", "anything"):
+        for agent in node, basic(node, "elastic", "anything"), bearer(node, "left-over"):
             self.assert_response(agent.push_line("kept by the agent"), 503)
             self.assert_response(agent.send("POST", "/otlp/v1/logs", {}), 503)
             self.assertEqual(status(agent), 401)
@@ -114,12 +114,21 @@ class UpgradeTests(ClosedTest):
         self.assert_agents_retry(node)
         self.restart_exposed(node)
         self.assert_agents_retry(node)
-        self.assert_response(bearer(node, "mistyped").push_line("x"), 401)
         self.assertEqual(admin.lines('{service_name=~".+"}'), ["before", *["meanwhile"] * 2])
 
 
 @unittest.skipUnless(os.geteuid() == 0, "needs root")
 class ComposeTests(ClosedTest):
+    def test_the_image_listens_in_a_network_without_ipv6(self) -> None:
+        script = self.write(
+            "start.sh",
+            "ip link set lo up && ip address add 192.0.2.1/32 dev lo\n"
+            "sigyn serve --listen '[::]:3100' --data data >log 2>&1 &\n"
+            "until curl -fsS --noproxy '*' 192.0.2.1:3100/ready; do kill -0 $! || exit; sleep 0.2; done\n"
+            "kill $!; wait\n",
+        )
+        self.assertIn("ready", self.shell(f"unshare --net sh {script}"))
+
     def test_grafana_and_the_agent_get_generated_secrets(self) -> None:
         secrets = self.directory / "secrets"
         secrets.mkdir()

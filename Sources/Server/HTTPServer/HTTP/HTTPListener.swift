@@ -47,11 +47,17 @@ public final class HTTPListener: Sendable {
                     }
                 }
                 .childChannelOption(.allowRemoteHalfClosure, value: true)
-                .bind(host: address.bindHost, port: address.port, childChannelInitializer: connections.setUp)
+                .bind(to: socketAddress(), childChannelInitializer: connections.setUp)
         } catch { throw ServerError("cannot listen on \(address.host):\(address.port): \(Self.reason(error))") }
         let task = Task { await accept(server) }
         running.withLock { $0 = (server.channel, task) }
         return server.channel.localAddress?.port ?? 0
+    }
+
+    /// The resolver rejects `::` if no interface has an IPv6 address, as in Docker's default network.
+    private func socketAddress() throws -> SocketAddress {
+        let host = address.bindHost
+        return try host == "::" ? SocketAddress(ipAddress: host, port: address.port) : .makeAddressResolvingHost(host, port: address.port)
     }
 
     /// Ends with the last connection.

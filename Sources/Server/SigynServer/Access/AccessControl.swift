@@ -169,12 +169,10 @@ final class AccessControl: Sendable {
         guard refusal.error.status == 401 else { return refusal }
         guard let agents = accounts.map(TokenlessAgents.init) else { return .starting }
         if awaitsSetup { return refusal.retryable }
-        // An open server has accepted any password, and shippers for Elasticsearch often send one.
+        // An open server has accepted any password or token, and agents often have one left over.
         var isTokenless = refusal.reason == .missing
-        if case .basic(_, let password)? = request.headers[.authorization].flatMap(
-            AuthorizationHeader.init)
-        {
-            isTokenless = refusal == .wrong && IssuedSecret(of: password) == nil
+        if let header = request.headers[.authorization].flatMap(AuthorizationHeader.init) {
+            isTokenless = refusal == .wrong && IssuedSecret(of: header.secret) == nil
         }
         return isTokenless && agents.areExpected ? refusal.retryable : refusal
     }

@@ -53,7 +53,8 @@ final class AccessControl: Sendable {
 
     /// The default has closed a server that was open, and its agents cannot get a token yet.
     var acceptsFormerAgents: Bool {
-        awaitsSetup && config.required == "auto" && accounts.map(TokenlessAgents.init)?.haveEverPushed == true
+        awaitsSetup && config.required == "auto"
+            && accounts.map(TokenlessAgents.init)?.haveEverPushed == true
     }
 
     var hasPasswords: Bool { hasFile || hasAccounts || requiresAccounts }

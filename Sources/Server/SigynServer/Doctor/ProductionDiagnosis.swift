@@ -47,7 +47,9 @@ struct ProductionDiagnosis {
 
     private func authentication() throws -> String? {
         if try HostAccess(config).isSetUp() { return nil }
-        if config.requiresAccounts { return "nobody can sign in or read logs yet; run `sigyn init`" }
+        if config.requiresAccounts {
+            return "nobody can sign in or read logs yet; run `sigyn init`"
+        }
         return "every user who reaches the port can read and delete logs; run `sigyn init`"
     }
 

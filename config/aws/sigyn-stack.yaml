@@ -423,7 +423,10 @@ Resources:
                 export SIGYN_LIMITS_PER_TENANT_OVERRIDE_CONFIG="$PWD/overrides.yaml"
               fi
               printf '%s\n' "$CONFIG" > sigyn.yaml
-              case $CONFIG in *location:*) unset SIGYN_BACKUP_LOCATION SIGYN_BACKUP_SEGMENTS ;; esac
+              if grep -Eq '^([^#]*[ {,])?"?location"? *:' sigyn.yaml; then
+                echo "backup.location comes from the configuration's secret, not from the stack" >&2
+                unset SIGYN_BACKUP_LOCATION SIGYN_BACKUP_SEGMENTS
+              fi
               unset PUSH_TOKEN READ_TOKEN ADMIN_TOKEN RECEIVERS CONFIG OVERRIDES CREDENTIALS
               exec sigyn serve --config sigyn.yaml
           Secrets:

@@ -14,6 +14,7 @@ struct CopyWatch: Sendable {
 
     let config: Config
     let documents: DocumentStore
+    let locations: BackupLocationUpdater
     let isPassive: Bool
     let clock: WallClock
     let log: Logger
@@ -60,12 +61,17 @@ struct CopyWatch: Sendable {
         let rules = try documents.read()
         guard let original = try Original(in: rules) else {
             if isPassive && !rules.isPassive { restart(because: "this copy was activated") }
+            locations.wake()
             return rules.isPassive
         }
         let probe = OriginalProbe(original, config: config, clock: clock)
         if !rules.isPassive {
             let copy = config.backupWriter(rules: rules)
             let finding = try probe.find(from: copy, isStandingBy: isPassive)
+            if finding.isAlive && !original.wasAlive {
+                try documents.commitAndReload(original.markingAlive(in: rules))
+                return true
+            }
             if finding.isAlive && !isPassive { restart(because: "the original runs again") }
             if !finding.isAlive && isPassive {
                 follow(probe, rules)
@@ -73,9 +79,9 @@ struct CopyWatch: Sendable {
                 restart(because: "the original has stopped, and this copy takes over")
             }
             if finding == .replaced {
-                var change = RuleChange()
-                change.records.remove(Original.key)
-                try documents.exclusively { try documents.commit(change) }
+                if original.wasAlive { follow(probe, rules) }
+                try documents.commitAndReload(try probe.replacement(by: copy))
+                locations.wake()
                 return false
             }
         }

@@ -76,7 +76,9 @@ final class Services: Sendable {
         access = context.access
         audit.attach(store)
         tenants = context.tenants
-        let locations = BackupLocationUpdater(config, clock: clock, log: log) { [documents] in try documents.read() }
+        let locations = BackupLocationUpdater(
+            config, clock: clock, log: log, read: { [documents] in try documents.read() },
+            commit: { [documents] change in try documents.exclusively { try documents.commit(change) } })
         backups = ScheduledBackups(config, rules: records, locations: locations, failures: store.failures, clock: clock, log: log)
         destruction = DestructionWatch(config, store: store, pool: context.scheduler.pools.reads, clock: clock, log: log)
         tenants.follow { [store, config, destruction, log = context.log] overrides in
@@ -231,7 +233,9 @@ final class Services: Sendable {
             started.append(deletePass.start(interval: config.storage.maintenanceInterval))
         }
         started += [outageWatch.start(), ruler]
-        started.append(CopyWatch(config: config, documents: documents, isPassive: isPassive, clock: clock, log: log).start())
+        started.append(
+            CopyWatch(config: config, documents: documents, locations: backups.locations, isPassive: isPassive, clock: clock, log: log)
+                .start())
         running.withLock { [started] in $0 = started }
     }
 

@@ -3,6 +3,7 @@ import LogModel
 import Logging
 import ServerConfig
 import SharedCatalog
+import StoreTools
 
 /// The keys of managed credentials, and the markers that keep a store closed when its catalog is
 /// lost (docs/format/credentials.md). All calls block.
@@ -34,6 +35,13 @@ public enum AccessRecords {
     /// Whether a catalog has ever had a managed credential.
     public static func isClosed(_ state: RuleState) -> Bool {
         state.records.keys.contains { $0.kind == RecordKind.credential.rawValue }
+    }
+
+    /// Returns one checksum of all users, tokens and receivers. A sign-in does not change it.
+    static func checksum(of state: RuleState) -> UInt32 {
+        let records = AccessState.records(in: state).filter { $0.key != emptyRevision.key }
+        let texts = records.sorted { $0.key < $1.key }.map { $0.key.id + "\n" + $0.value.body }
+        return CRC32C.checksum(Array(texts.joined(separator: "\n").utf8))
     }
 
     /// Whether the configuration or the data directory requires credentials, even without any.

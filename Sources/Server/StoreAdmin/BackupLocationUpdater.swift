@@ -26,18 +26,23 @@ public final class BackupLocationUpdater: Sendable {
     private let clock: WallClock
     private let log: Logger
     private let read: @Sendable () throws -> RuleState
+    private let commit: @Sendable (RuleChange) throws -> Void
     private let task = PeriodicTask()
     private let state = Monitor(State())
 
-    /// - Parameter read: returns the catalog's current records.
+    /// - Parameters:
+    ///   - read: returns the catalog's current records.
+    ///   - commit: changes them.
     public init(
         _ config: Config, clock: WallClock, log: Logger,
-        read: @escaping @Sendable () throws -> RuleState
+        read: @escaping @Sendable () throws -> RuleState,
+        commit: @escaping @Sendable (RuleChange) throws -> Void
     ) {
         self.config = config
         self.clock = clock
         self.log = log
         self.read = read
+        self.commit = commit
     }
 
     /// Why `backup.location` is not current; nil if it is.
@@ -68,7 +73,7 @@ public final class BackupLocationUpdater: Sendable {
     }
 
     /// Begins a round now.
-    func wake() { task.wake() }
+    public func wake() { task.wake() }
 
     /// Writes a change of users, tokens or receivers to the locations. It waits a few seconds at
     /// most: a revocation must not fail because a location does, and later rounds try again.
@@ -90,6 +95,9 @@ public final class BackupLocationUpdater: Sendable {
         do {
             rules = try read()
             places = BackupPlace.configured(in: config, and: try BackupPlace.listed(in: rules))
+            // A copy only stands in for its original, and leaves the locations as they are.
+            if places.isEmpty || rules.records[Original.key] != nil { return }
+            try extendHistory(of: rules)
         } catch {
             return log.warning(
                 "cannot update the backup locations, retrying", metadata: ["error": "\(error)"])
@@ -105,6 +113,18 @@ public final class BackupLocationUpdater: Sendable {
         }
     }
 
+    /// Marks a new state in the catalog before any location has it.
+    private func extendHistory(of rules: RuleState) throws {
+        let history = AccessHistory(in: rules)
+        let next = history.reaching(AccessRecords.checksum(of: rules), at: clock.now())
+        if next == history { return }
+        do { try commit(next.replacing(history)) } catch let error as CatalogError
+            where error.message == CatalogError.changedConcurrently.message
+        {
+            try extendHistory(of: read())
+        }
+    }
+
     private func update(_ place: BackupPlace, rules: RuleState) throws {
         var records = AccessState.records(in: rules)
         let (recorded, nextHeartbeat) = state.withLock {
@@ -113,16 +133,16 @@ public final class BackupLocationUpdater: Sendable {
         if recorded == records && clock.monotonic() < nextHeartbeat { return }
         let backups = try place.open(config, clock: clock)
         let writer = config.backupWriter(rules: rules)
-        guard try backups.isUsed(by: writer, isCopy: rules.records[Original.key] != nil) else {
-            return
-        }
+        guard try backups.isUsed(by: writer) else { return }
         try backups.recordHeartbeat(of: writer)
         let pause = config.heartbeatLifetime(inBucket: backups.isInBucket) / 4
         state.withLock { $0.nextHeartbeat[place] = clock.monotonic() + pause }
         if recorded == records { return }
         // Another node may have written a later state meanwhile, which this write has replaced.
         while try backups.recordAccess() {
-            let current = AccessState.records(in: try read())
+            let latest = try read()
+            try extendHistory(of: latest)
+            let current = AccessState.records(in: latest)
             if exchange(&records, with: current) == current {
                 return state.withLock { $0.recorded[place] = current }
             }

@@ -47,7 +47,7 @@ struct BackupPlace: Hashable, Sendable {
 
     // MARK: The catalog's list
 
-    private var key: CatalogRecord.Key {
+    var key: CatalogRecord.Key {
         CatalogRecord.Key(.restore, tenant: "", id: Self.idPrefix + location)
     }
 

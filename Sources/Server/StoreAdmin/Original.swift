@@ -13,8 +13,10 @@ public struct Original: Sendable {
     /// The location of the restored backup.
     let place: BackupPlace
     let restored: Timestamp
-    /// Whether it was running at the restore.
-    var wasAlive = false
+    /// Whether it has run at or since the restore. The copy is then no recovery, and may be a test.
+    public internal(set) var wasAlive = false
+    /// That of the copy's catalog; nil before the restore.
+    private var restoreID: String?
     /// The prefix of a single node that the copy takes over at its first start; empty for none.
     var sharedStore = ""
     /// The time of the users, tokens and receivers that the copy has last taken from it.
@@ -28,7 +30,7 @@ public struct Original: Sendable {
         self.restored = restored
         storeID = access.storeID
         accessAsOf = access.asOf
-        accessChecksums = Self.checksums(of: access)
+        accessChecksums = Self.checksums(of: access.records)
     }
 
     /// Returns nil for a store that is no copy.
@@ -40,6 +42,7 @@ public struct Original: Sendable {
         else { throw StorageError(.corrupt, "invalid record of this copy's original") }
         self.writer = writer
         self.place = place
+        restoreID = rules.restoreID
         storeID = json["store"]?.integer
         restored = json["restored"]?.integer ?? 0
         wasAlive = json["was_alive"] == .boolean(true)
@@ -64,15 +67,37 @@ public struct Original: Sendable {
         return CatalogRecord(key: Self.key, body: json.value.text)
     }
 
+    func isTheCopy(_ writer: BackupWriter) -> Bool {
+        restoreID.map { writer.id.hasSuffix("/" + $0) } ?? false
+    }
+
+    /// Returns the change that sets ``wasAlive``.
+    public func markingAlive(in rules: RuleState) -> RuleChange {
+        var next = self
+        next.wasAlive = true
+        var change = RuleChange()
+        change.records.put(next.record)
+        change.expectingRecords[Self.key] = rules.records[Self.key]?.body
+        return change
+    }
+
+    /// Returns whether the copy has users, tokens or receivers that differ from the original's.
+    func isAltered(in rules: RuleState) -> Bool {
+        var (own, taken) = (Self.checksums(of: AccessState.records(in: rules)), accessChecksums)
+        own[AccessRecords.emptyRevision.key] = nil
+        taken[AccessRecords.emptyRevision.key] = nil
+        return own != taken
+    }
+
     /// Returns the change that repeats on the copy what the original has changed about users,
     /// tokens and receivers. The copy's own changes to other entries stay, and so do its removals.
     func following(_ access: AccessState, in rules: RuleState) -> RuleChange {
-        var change = RuleChange()
+        guard access.asOf >= accessAsOf else { return RuleChange() }
+        var change = access.history.replacing(AccessHistory(in: rules))
         var next = self
         next.accessAsOf = access.asOf
-        next.accessChecksums = Self.checksums(of: access)
-        guard access.asOf >= accessAsOf, next.accessChecksums != accessChecksums
-        else { return change }
+        next.accessChecksums = Self.checksums(of: access.records)
+        if next.accessChecksums == accessChecksums { return change }
         for key in accessChecksums.keys where access.records[key] == nil {
             change.records.remove(key)
         }
@@ -86,8 +111,10 @@ public struct Original: Sendable {
         return change
     }
 
-    private static func checksums(of access: AccessState) -> [CatalogRecord.Key: UInt32] {
-        access.records.mapValues { CRC32C.checksum(Array($0.body.utf8)) }
+    private static func checksums(of records: [CatalogRecord.Key: CatalogRecord])
+        -> [CatalogRecord.Key: UInt32]
+    {
+        records.mapValues { CRC32C.checksum(Array($0.body.utf8)) }
     }
 
     private static func checksum(in json: JSONValue) -> (CatalogRecord.Key, UInt32)? {

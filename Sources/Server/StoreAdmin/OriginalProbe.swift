@@ -5,18 +5,16 @@ import ServerConfig
 import StoreTools
 
 /// Finds out whether the original of a copy runs, from its data directory if that is on this
-/// machine, and from its heartbeat in the backup locations. All calls block.
+/// machine, and from the heartbeat in the backup locations. A server that has replaced the original
+/// there counts as the original. All calls block.
 public struct OriginalProbe: Sendable {
     public enum Finding: Sendable {
         case running
         /// Its last heartbeat has not expired, which also holds just after a loss.
         case recentlySeen
-        /// It writes no heartbeats, and its lease is from before the restore. A lease outlasts a
-        /// loss by a quarter of an hour, which a recovery must not spend without alerts.
-        case unproven
         case absent
-        /// It is not expected back: its data directory is gone, it has been absent for a day, or
-        /// the copy has taken over its backup location.
+        /// The copy has taken over a backup location. Or the copy is a recovery, and the original's
+        /// data directory is gone or it has been absent for a day.
         case replaced
 
         public var isAlive: Bool { self == .running || self == .recentlySeen }
@@ -42,35 +40,69 @@ public struct OriginalProbe: Sendable {
     public func find(from copy: BackupWriter? = nil, isStandingBy: Bool = false) throws -> Finding {
         // The original cannot return to a prefix that the copy has claimed.
         if copy != nil && !original.sharedStore.isEmpty { return .replaced }
-        let presence = try presence()
+        let presence = try presence(of: original.writer)
         if presence == .running { return .running }
         let repositories: [BackupRepository]
         do { repositories = try self.repositories() } catch {
             if presence == .unknown { throw error }
-            return presence == .gone ? .replaced : .absent
+            return presence == .gone && !original.wasAlive ? .replaced : .absent
         }
         let now = clock.now()
-        let last = try repositories.compactMap { try $0.heartbeat(of: original.writer) }
-            .max { ($0.time, $0.until) < ($1.time, $1.until) }
-        if let last, last.isLive(at: now) {
+        let heartbeats = try self.heartbeats(in: repositories)
+        for last in heartbeats where last.isLive(at: now) {
+            // A lease outlasts a loss by a quarter of an hour, which a recovery must not wait for.
             let isOldLease =
                 last.time == 0 && last.until - config.backup.leaseTime <= original.restored
-            if isOldLease && presence == .unknown { return .unproven }
-            // A container can hide the data directory of an original that runs on this machine.
-            if last.time > original.restored && presence == .gone { return .recentlySeen }
-            if presence == .unknown || presence == .stopped && isStandingBy { return .recentlySeen }
+            switch try self.presence(of: last.writer) {
+            case .running: return .running
+            case .stopped: if isStandingBy { return .recentlySeen }
+            case .gone: if !last.sharesMounts { return .recentlySeen }
+            case .unknown: if !isOldLease { return .recentlySeen }
+            }
         }
-        let lastSeen = max(original.restored, last?.time ?? 0)
         let hasLocation = try copy != nil && repositories.contains { try $0.writer?.id == copy?.id }
-        let isLongAbsent = now > lastSeen.saturatingAdd(UTCDay.nanoseconds)
-        return presence == .gone || hasLocation || isLongAbsent ? .replaced : .absent
+        if hasLocation { return .replaced }
+        let lastBeat = heartbeats.map(\.time).max() ?? 0
+        let isLongAbsent = now > max(original.restored, lastBeat).saturatingAdd(UTCDay.nanoseconds)
+        if !original.wasAlive && (presence == .gone || isLongAbsent) { return .replaced }
+        return .absent
+    }
+
+    /// As ``find(from:isStandingBy:)``, but waits until the last heartbeat is renewed or expires.
+    ///
+    /// - Parameter report: receives the reason for a wait.
+    func settle(report: (String) -> Void) throws -> Finding {
+        var finding = try find()
+        guard finding == .recentlySeen else { return finding }
+        report("waiting up to a minute for the original's last heartbeat to be renewed or expire")
+        let deadline = clock.monotonic() + Self.patience
+        let known = Set(try heartbeats(in: repositories()).map(\.until))
+        while finding == .recentlySeen && clock.monotonic() < deadline {
+            OwnThread.sleep(seconds: 1)
+            let ends = try heartbeats(in: repositories()).map(\.until)
+            finding = try known.isSuperset(of: ends) ? find() : .running
+        }
+        return finding
+    }
+
+    /// Returns the change that makes the copy a store in its own right. A copy that may be a test
+    /// does not inherit the restored location.
+    public func replacement(by copy: BackupWriter) throws -> RuleChange {
+        var change = RuleChange()
+        change.records.remove(Original.key)
+        guard original.wasAlive else { return change }
+        let ownsRestoredLocation = try repositories().contains {
+            try $0.location == original.place.location && $0.writer?.id == copy.id
+        }
+        if !ownsRestoredLocation { change.records.remove(original.place.key) }
+        return change
     }
 
     /// Returns whether a copy starts passive.
     public func isAliveAtStart(log: Logger) -> Bool {
         if !original.sharedStore.isEmpty { return false }
         do { return try find().isAlive } catch {
-            let assumed = original.wasAlive ? "it did at the restore" : "it did not at the restore"
+            let assumed = original.wasAlive ? "it has run beside this copy" : "it had stopped"
             log.warning(
                 "cannot check whether the original of this copy runs; \(assumed)",
                 metadata: ["error": "\(error)"])
@@ -96,40 +128,43 @@ public struct OriginalProbe: Sendable {
     ///
     /// - Parameter report: receives the reason for a wait, or for an unchecked start.
     func verifyStopped(report: (String) -> Void) throws {
-        let deadline = clock.monotonic() + Self.patience
-        var isWaiting = false
-        while true {
-            let finding: Finding
-            do { finding = try find() } catch {
-                return report("cannot check whether the original still runs: \(error)")
-            }
-            if !finding.isAlive { return }
-            guard finding != .running, clock.monotonic() < deadline else {
-                throw StorageError(
-                    .cannotOpen,
-                    "the original (\(original.writer)) still uses \(config.storage.store): stop "
-                        + "it and try again, or restore a copy without storage.store")
-            }
-            if !exchange(&isWaiting, with: true) {
-                report("waiting up to a minute for the original's last heartbeat to expire")
-            }
-            OwnThread.sleep(seconds: 1)
+        let finding: Finding
+        do { finding = try settle(report: report) } catch {
+            return report("cannot check whether the original still runs: \(error)")
         }
+        guard finding.isAlive else { return }
+        throw StorageError(
+            .cannotOpen,
+            "the original (\(original.writer)) still uses \(config.storage.store): stop "
+                + "it and try again, or restore a copy without storage.store")
     }
 
     /// Returns the change that brings the copy's users, tokens and receivers up to date.
     public func accessChange(of rules: RuleState) throws -> RuleChange {
         let recorded = try repositories().compactMap { try $0.recordedAccess() }
-        guard let newest = recorded.max(by: { $0.asOf < $1.asOf }) else { return RuleChange() }
+        guard let newest = recorded.max(by: { $1.supersedes($0) }) else { return RuleChange() }
         return original.following(newest, in: rules)
     }
 
-    private func presence() throws -> BackupWriter.Presence {
-        let presence = original.writer.presence
+    /// Returns the signs of life of the original, and of any other server but the copy.
+    private func heartbeats(in repositories: [BackupRepository]) throws -> [BackupHeartbeat] {
+        var found: [BackupHeartbeat] = []
+        for repository in repositories {
+            let last = try repository.lastHeartbeat()
+            if let last, !original.isTheCopy(last.writer) { found.append(last) }
+            if last == nil, let lease = try repository.heartbeat(of: original.writer) {
+                found.append(lease)
+            }
+        }
+        return found
+    }
+
+    private func presence(of writer: BackupWriter) throws -> BackupWriter.Presence {
+        let presence = writer.presence
         guard presence == .running || presence == .stopped, let id = original.storeID
         else { return presence }
         // A server that has started on the emptied directory is the same writer, of a new store.
-        return try StoreOwner.read(directory: original.writer.directory)?.store ?? id == id
+        return try StoreOwner.read(directory: writer.directory)?.store ?? id == id
             ? presence : .gone
     }
 

@@ -81,6 +81,7 @@ public final class ScheduledBackups: Sendable {
         do {
             let backups = try StoreBackups(scheduledBy: config, clock: clock)
             try backups.verifyAvailable(to: writer)
+            try backups.verifyNoAlteredCopy()
             if try !backups.hasScheduledBackup(within: config.backup.interval) { try run(backups) }
             let newest = try backups.newest()
             if let newest { try backups.beginLease(of: writer, after: newest) }

@@ -6,13 +6,58 @@ import StoreTools
 /// The files of a backup location that describe the store as it is now.
 extension StoreBackups {
     /// Returns whether the location has backups of this store, and no other instance uses it.
-    ///
-    /// - Parameter isCopy: the store only stands in for its original, and inherits no location.
-    func isUsed(by writer: BackupWriter, isCopy: Bool) throws -> Bool {
+    func isUsed(by writer: BackupWriter) throws -> Bool {
         guard let user = try repository.writer,
             try repository.storeID == StoreOwner.read(directory: config.storage.directory)?.store
         else { return false }
-        return user.id == writer.id || !isCopy && user.presence == .gone
+        return try user.id == writer.id || repository.presence(of: user, at: clock.now()) == .gone
+    }
+
+    /// Throws if a copy that may be a test would bring its own users, tokens or receivers into the
+    /// location of its original.
+    func verifyNoAlteredCopy() throws {
+        guard let user = try repository.writer else { return }
+        let rules = try currentRules()
+        guard let original = try Original(in: rules), original.wasAlive, !rules.isPassive,
+            original.isAltered(in: rules), !original.isTheCopy(user)
+        else { return }
+        throw StorageError(
+            .cannotOpen,
+            "this copy has changed its users, tokens or receivers, so it does not take over "
+                + "\(repository.location): run `sigyn activate` if it replaces its original")
+    }
+
+    private func currentRules() throws -> RuleState {
+        try config.catalog.store.isEmpty
+            ? SQLiteCatalog.readRules(path: config.storage.directory + "/catalog.sqlite")
+            : StoreAdmin(config, clock: clock).records()
+    }
+
+    private func isRunning(_ writer: BackupWriter) throws -> Bool {
+        try config.catalog.store.isEmpty
+            ? writer.presence == .running
+            : !StoreAdmin(config, clock: clock).catalog().others.isEmpty
+    }
+
+    /// Describes the consequence if a running server does not write to its location; else nil.
+    private func neglect(by writer: BackupWriter) throws -> String? {
+        guard try repository.writer?.id == writer.id,
+            try repository.lastHeartbeat()?.isLive(at: clock.now()) != true, try isRunning(writer)
+        else { return nil }
+        return "the server does not write to \(repository.location), so a restore from there "
+            + "revives later revocations and notifies beside this server; give the server write "
+            + "access (ReadWritePaths of its unit, or IAM)"
+    }
+
+    /// Describes the first location of `sigyn backup` that the running server does not write to.
+    public static func neglectedLocation(_ config: Config, rules: RuleState, clock: WallClock)
+        throws -> String?
+    {
+        let writer = config.backupWriter(rules: rules)
+        for place in try BackupPlace.listed(in: rules) {
+            if let text = try place.open(config, clock: clock).neglect(by: writer) { return text }
+        }
+        return nil
     }
 
     func recordHeartbeat(of writer: BackupWriter) throws {
@@ -28,18 +73,15 @@ extension StoreBackups {
 
     /// Asks the store's servers to keep this location current, after a backup by hand.
     ///
-    /// - Returns: warnings about files that the server's user cannot read.
+    /// - Returns: warnings about files that the server cannot read or write.
     public func announceToServers() throws -> [String] {
-        let shared = try config.catalog.store.isEmpty ? nil : StoreAdmin(config, clock: clock)
-        let path = config.storage.directory + "/catalog.sqlite"
-        let rules = try shared?.records() ?? SQLiteCatalog.readRules(path: path)
+        let rules = try currentRules()
+        let writer = config.backupWriter(rules: rules)
         let change = try place.listing(in: rules, at: clock.now())
-        if change.isEmpty { return [] }
+        if change.isEmpty { return try neglect(by: writer).map { [$0] } ?? [] }
         try StoreAdmin.store(change, in: config)
         // A copy may start before a server has noticed the location.
-        let writer = config.backupWriter(rules: rules)
-        let isRunning = try shared.map { try !$0.catalog().others.isEmpty }
-        if isRunning ?? (writer.presence == .running) { try recordHeartbeat(of: writer) }
+        if try isRunning(writer) { try recordHeartbeat(of: writer) }
         return isInBucket ? [] : giveToServerUser(repository.location)
     }
 }

@@ -98,6 +98,7 @@ public struct StoreBackups {
 
     public func backUp(_ policy: BackupPolicy) throws -> (name: String, outcome: Backup.Outcome) {
         var backup = try backup(includesSegments: holdsSegments(under: policy))
+        try verifyNoAlteredCopy()
         let store = config.storage.store
         if policy.segments == .versions, !store.isEmpty, try originals(in: store).areKept() {
             backup.versionedStore = store

@@ -18,26 +18,33 @@ extension StoreRestore {
     func inheritance() throws -> Inheritance {
         var found = Inheritance(access: AccessState(of: backup))
         let storeID = found.access.storeID
-        try adoptAccess(from: backups.repository, into: &found)
+        found = try latestAccess(in: backups.repository) ?? found
         for place in BackupPlace.configured(in: config, and: []) where place != backups.place {
             do {
                 let other = try place.open(config, clock: clock).repository
                 guard try storeID != nil && other.storeID == storeID else { continue }
-                try adoptAccess(from: other, into: &found)
+                if let later = try latestAccess(in: other), later.access.supersedes(found.access) {
+                    found = later
+                }
             } catch { warn("cannot look for later revocations in \(place.location): \(error)") }
         }
-        guard let writer = try backups.repository.writer ?? backup.writer,
+        // A server that has inherited the location is not its writer until its first backup.
+        let last = try backups.repository.lastHeartbeat()
+        let live = last?.isLive(at: clock.now()) == true ? last?.writer : nil
+        guard let writer = try live ?? backups.repository.writer ?? backup.writer,
             !writer.isCluster(in: config.storage.store)
         else { return found }
         var original = Original(
             writer, place: backups.place, access: found.access, restored: clock.now())
         do {
-            let finding = try probe(original).find()
+            let probe = self.probe(original)
+            let finding = try isDryRun || isPassive ? probe.find() : probe.settle(report: report)
             original.wasAlive = finding.isAlive
-            if finding == .unproven && !isPassive {
+            let isUnheard = !finding.isAlive && !found.isRecorded && writer.presence == .unknown
+            if isUnheard && !isPassive {
                 warn(
-                    "the original (\(writer)) is of a release without heartbeats: "
-                        + "if it still runs, restore with --passive")
+                    "the original (\(writer)) has never written to this location: "
+                        + "if it still runs, restore with --passive, or both will notify")
             }
         } catch { warn("cannot check whether the original still runs: \(error)") }
         found.original = original
@@ -56,16 +63,15 @@ extension StoreRestore {
         return rules
     }
 
-    private func adoptAccess(from repository: BackupRepository, into found: inout Inheritance)
-        throws
-    {
-        if let newest = try repository.backedUpAccess(), newest.asOf > found.access.asOf {
-            found = Inheritance(access: newest)
-        }
+    private func latestAccess(in repository: BackupRepository) throws -> Inheritance? {
+        let backedUp = try repository.backedUpAccess()
         do {
-            guard let recorded = try repository.recordedAccess() else { return }
-            found.isRecorded = true
-            if recorded.asOf >= found.access.asOf { found.access = recorded }
+            if let recorded = try repository.recordedAccess() {
+                if let backedUp, backedUp.overrides(recorded: recorded) {
+                    return Inheritance(access: backedUp, isRecorded: true)
+                }
+                return Inheritance(access: recorded, isRecorded: true)
+            }
         } catch let error as StorageError where error.kind == .corrupt {
             let problem = "\(error) in \(repository.location), so later revocations are unknown"
             guard restoring.skipsDamaged else {
@@ -74,5 +80,6 @@ extension StoreRestore {
             }
             warn(problem)
         }
+        return backedUp.map { Inheritance(access: $0) }
     }
 }

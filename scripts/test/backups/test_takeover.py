@@ -76,3 +76,17 @@ class TakeoverTests(ProcessTest):
         original.stop(kill=True)
         self.await_restart(copy, "takes over", is_passive=False)
         self.until(lambda: self.receiver.attempts)
+
+    def test_a_container_tells_a_running_original_from_a_lost_one(self) -> None:
+        original = self.serve(name="original", settings={"backup.interval": "1s"})
+        self.shell("sigyn backup backups --config original.yaml")
+        # The container has the original's host name, and an empty volume at its data path.
+        restore = (
+            "unshare --map-root-user --mount sh -ec "
+            "'mount -t tmpfs none original; sigyn restore backups --data {}'"
+        )
+        self.assertIn("passive while", self.shell(restore.format("test")))
+        original.stop(kill=True)
+        self.assertNotIn("passive while", self.shell(restore.format("copy")))
+        shutil.rmtree(self.directory / "backups")
+        self.assertEqual(self.serve_copy().metric("sigyn_passive"), 0)

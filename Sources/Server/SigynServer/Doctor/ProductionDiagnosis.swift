@@ -24,6 +24,7 @@ struct ProductionDiagnosis {
         let checks = [
             ("authentication", authentication), ("TLS", encryption), ("retention", retention),
             ("backups", backups), ("undo", undo), ("alert rules", rules), ("receivers", receivers),
+            ("revocations", revocations),
         ]
         return checks.compactMap { topic, check in
             do {
@@ -94,6 +95,10 @@ struct ProductionDiagnosis {
         else { return nil }
         return "\(location) would be lost with the data's disk; "
             + "for another disk or a bucket, run `sigyn init --backup DIR`"
+    }
+
+    private func revocations() throws -> String? {
+        try StoreBackups.neglectedLocation(config, rules: state, clock: clock)
     }
 
     private func undo() throws -> String? {

@@ -13,16 +13,35 @@ public struct AccessState: Sendable {
     /// The time, written as the name of a backup.
     public var asOf: String
     public var storeID: Int64?
+    public var history: AccessHistory
+    /// Names the catalog that it is from; a rebuilt catalog has another name.
+    fileprivate var catalog: String
 
-    public init(_ rules: RuleState, asOf: String, storeID: Int64?) {
-        records = Self.records(in: rules)
+    init(_ snapshot: CatalogSnapshot, asOf: String) {
+        records = Self.records(in: snapshot.rules)
         self.asOf = asOf
-        self.storeID = storeID
+        storeID = snapshot.state.lifecycle.storeID
+        history = AccessHistory(in: snapshot.rules)
+        catalog = snapshot.cluster.map { "epoch \($0.epoch)" } ?? "\(snapshot.identity?.id ?? 0)"
     }
 
-    public init(of backup: StoredBackup) {
-        let snapshot = backup.snapshot
-        self.init(snapshot.rules, asOf: backup.name, storeID: snapshot.state.lifecycle.storeID)
+    public init(of backup: StoredBackup) { self.init(backup.snapshot, asOf: backup.name) }
+
+    /// Returns whether it lacks changes that the other has, whichever was written later.
+    public func isBehind(_ other: AccessState) -> Bool {
+        !history.includes(other.history)
+            && (catalog == other.catalog || history.sharesState(with: other.history))
+    }
+
+    /// Returns whether a restore prefers it to the other.
+    public func supersedes(_ other: AccessState) -> Bool {
+        isBehind(other) == other.isBehind(self) ? asOf > other.asOf : other.isBehind(self)
+    }
+
+    /// Returns whether this state of a backup counts instead of the recorded one. A store that
+    /// was rolled back may have made the backup.
+    public func overrides(recorded: AccessState) -> Bool {
+        asOf > recorded.asOf && !isBehind(recorded)
     }
 
     public static func records(in rules: RuleState) -> [CatalogRecord.Key: CatalogRecord] {
@@ -34,6 +53,7 @@ public struct AccessState: Sendable {
         var rules = rules
         rules.records = rules.records.filter { !Self.kinds.contains($0.key.kind) }
         rules.records.merge(records) { $1 }
+        history.replacing(AccessHistory(in: rules)).records.apply(to: &rules.records)
         return rules
     }
 
@@ -42,6 +62,8 @@ public struct AccessState: Sendable {
         json.set("v", Self.version)
         if let storeID { json.set("store", storeID) }
         json.set("as_of", JSONValue.text(asOf))
+        json.set("catalog", JSONValue.text(catalog))
+        json.set("history", JSONValue.text(history.text))
         json.set("records", records.values.sorted { $0.key < $1.key }.map(Self.json(of:)))
         return ChecksummedJSON.encode(json.value)
     }
@@ -59,6 +81,8 @@ public struct AccessState: Sendable {
         records = Dictionary(list.map { ($0.key, $0) }) { $1 }
         self.asOf = asOf
         storeID = json["store"]?.integer
+        catalog = json["catalog"]?.string ?? ""
+        history = AccessHistory(text: json["history"]?.string ?? "")
     }
 
     private static func json(of record: CatalogRecord) -> JSONValue {
@@ -96,19 +120,34 @@ extension BackupRepository {
     ///
     /// - Parameter time: the current time, as the name of a backup.
     /// - Returns: false if the location has no backup yet.
+    /// - Throws: if the source is behind the location, as after a rollback of its disk.
     public func recordAccess(of source: BackupSource, at time: String) throws -> Bool {
         guard let name = try names().complete.last else { return false }
-        let (newest, current) = (try load(name).snapshot, try source.snapshot())
-        let storeID = current.state.lifecycle.storeID
-        let isSameCatalog =
-            current.cluster == nil
-            ? current.identity == newest.identity : current.cluster?.epoch == newest.cluster?.epoch
-        guard isSameCatalog || !current.rules.restoreID.isEmpty,
-            newest.state.lifecycle.storeID ?? storeID == storeID
-        else { return true }
+        let newest = AccessState(of: try load(name))
+        var latest = newest
+        do {
+            if let recorded = try recordedAccess(), !newest.overrides(recorded: recorded) {
+                latest = recorded
+            }
+        } catch let error as StorageError where error.kind == .corrupt {
+            // The write below repairs the file.
+        }
+        // The catalog is read last, so that no other node has recorded a later state of it.
+        let snapshot = try source.snapshot()
         // A clock that is behind must not make this state seem older than a backup.
-        let state = AccessState(current.rules, asOf: max(time, name), storeID: storeID)
-        try put(state.bytes, as: AccessState.fileName)
+        let state = AccessState(snapshot, asOf: max(time, name, latest.asOf))
+        guard newest.storeID ?? state.storeID == state.storeID else { return true }
+        if state.isBehind(latest) {
+            throw StorageError(
+                .cannotOpen,
+                "this store lacks changes to users, tokens or receivers that are recorded there, "
+                    + "so removed ones may work again: stop the server, move its data directory "
+                    + "aside and restore, or back it up to a new location")
+        }
+        let isRestored = !snapshot.rules.restoreID.isEmpty && state.history.includes(latest.history)
+        if state.catalog == newest.catalog || isRestored {
+            try put(state.bytes, as: AccessState.fileName)
+        }
         return true
     }
 }

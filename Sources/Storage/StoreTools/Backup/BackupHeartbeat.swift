@@ -1,3 +1,4 @@
+import Glibc
 import LogCatalog
 import LogModel
 import ObjectStores
@@ -14,6 +15,17 @@ public struct BackupHeartbeat: Sendable {
     /// When it was written; 0 if that is unknown.
     public let time: Timestamp
     public let until: Timestamp
+    /// The mount namespace of the process that wrote it.
+    private var mounts = BackupHeartbeat.ownMounts
+
+    private static let ownMounts: Int64 = {
+        var info = stat()
+        return stat("/proc/self/ns/mnt", &info) == 0 ? Int64(truncatingIfNeeded: info.st_ino) : 0
+    }()
+
+    /// Whether its writer's paths mean the same here. In another container they do not, so a data
+    /// directory that seems gone proves nothing.
+    public var sharesMounts: Bool { mounts == Self.ownMounts }
 
     public init(writer: BackupWriter, time: Timestamp, until: Timestamp) {
         self.writer = writer
@@ -31,6 +43,7 @@ public struct BackupHeartbeat: Sendable {
         writer.add(to: &json)
         json.set("time", time)
         json.set("until", until)
+        json.set("mounts", mounts)
         return ChecksummedJSON.encode(json.value)
     }
 
@@ -46,6 +59,7 @@ public struct BackupHeartbeat: Sendable {
                 .cannotOpen, "\(Self.fileName) has a later format: use a newer sigyn")
         }
         self.init(writer: writer, time: time, until: until)
+        mounts = json["mounts"]?.integer ?? 0
     }
 }
 
@@ -62,16 +76,25 @@ extension BackupRepository {
         }
     }
 
+    /// Returns the last heartbeat of any instance of the store.
+    public func lastHeartbeat() throws -> BackupHeartbeat? {
+        guard try store.contains(BackupHeartbeat.fileName) else { return nil }
+        return try BackupHeartbeat(parsing: store.open(BackupHeartbeat.fileName).readAll())
+    }
+
     /// Returns the last heartbeat of this writer, or else the lease of its schedule.
     public func heartbeat(of writer: BackupWriter) throws -> BackupHeartbeat? {
-        if try store.contains(BackupHeartbeat.fileName),
-            let last = try BackupHeartbeat(parsing: store.open(BackupHeartbeat.fileName).readAll()),
-            last.writer.id == writer.id
-        {
-            return last
-        }
+        if let last = try lastHeartbeat(), last.writer.id == writer.id { return last }
         guard let lease = try lease(), lease.writer.id == writer.id else { return nil }
         return BackupHeartbeat(writer: writer, time: 0, until: lease.until)
+    }
+
+    /// Returns what this machine and the heartbeat show of a writer.
+    public func presence(of writer: BackupWriter, at now: Timestamp) throws -> BackupWriter.Presence
+    {
+        let presence = writer.presence
+        guard presence == .gone, let last = try heartbeat(of: writer) else { return presence }
+        return last.isLive(at: now) && !last.sharesMounts ? .unknown : .gone
     }
 
     public func record(_ heartbeat: BackupHeartbeat) throws {

@@ -60,7 +60,7 @@ extension BackupRepository {
     /// Throws ``BackupLocationInUse`` while another writer is known or likely to run.
     public func verifyAvailable(to writer: BackupWriter, now: Timestamp) throws {
         guard var lease = try lease(), lease.writer.id != writer.id else { return }
-        let presence = lease.writer.presence
+        let presence = try self.presence(of: lease.writer, at: now)
         if presence == .unknown, let last = try heartbeat(of: lease.writer), last.isLive(at: now) {
             lease.until = max(lease.until, last.until)
         }

@@ -33,7 +33,7 @@ extension RuleState {
     }
 
     /// Tells this store from the one that it was restored from; empty if it is no restored one.
-    var restoreID: String { records[Self.restoreKey]?.body ?? "" }
+    public var restoreID: String { records[Self.restoreKey]?.body ?? "" }
 
     mutating func markRestored(id: UInt64) {
         records[Self.restoreKey] = CatalogRecord(key: Self.restoreKey, body: "\(id)")

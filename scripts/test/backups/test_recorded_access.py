@@ -1,0 +1,68 @@
+"""Neither a copy nor a rolled-back store replaces the recorded users, tokens and receivers."""
+
+import shutil
+
+from backups.test_access import lose_disk, remove
+from client import Client
+from node import Node
+from sharing.accounts import PASSWORD, AccountTest, add_token, basic, status
+
+# The interval shortens the heartbeat.
+SHORT_HEARTBEAT = {"backup.interval": "1s"}
+
+
+class RecordedAccessTests(AccountTest):
+    def await_role(self, copy: Node, reason: str) -> None:
+        self.until(lambda: reason in copy.log.read_text() and copy.is_ready())
+
+    def test_a_rolled_back_store_revives_nothing(self) -> None:
+        node = self.serve()
+        self.set_up(node)
+        admin = basic(node, "root", PASSWORD)
+        self.on_host(node, "backup", "backups")
+        revoked = add_token(admin, "revoked")
+        node.stop()
+        shutil.copytree(node.data, self.directory / "snapshot")
+        node.start()
+        remove(admin, "tokens/revoked")
+        lose_disk(node)
+        shutil.copytree(self.directory / "snapshot", node.data)
+        node.start()
+        # Its own changes and its backup are later than the revocation.
+        for name in "first", "second":
+            add_token(admin, name)
+        self.assertIn("lacks changes to users", node.log.read_text())
+        self.on_host(node, "backup", "backups")
+        lose_disk(node)
+        self.on_host(node, "restore", "backups")
+        node.start()
+        self.assertEqual([status(admin), status(revoked)], [200, 401])
+
+    def test_a_copy_keeps_its_changes_to_itself_and_yields_to_a_recovery(self) -> None:
+        original = self.serve(name="original", settings=SHORT_HEARTBEAT)
+        self.set_up(original)
+        admin = basic(original, "root", PASSWORD)
+        self.on_host(original, "backup", "backups")
+        revoked = add_token(admin, "revoked")
+        self.shell("sigyn restore backups --data copy")
+        copy = self.serve(name="copy")
+        test_token = add_token(Client(copy.url, admin.headers), "test")
+        lose_disk(original)
+        self.await_role(copy, "takes over")
+        self.assertIn("sigyn activate", self.shell("sigyn backup backups --data copy", 1))
+        self.on_host(original, "restore", "backups")
+        original.start()
+        self.assertEqual(status(Client(original.url, test_token.headers)), 401)
+        remove(admin, "tokens/revoked")
+        self.await_role(copy, "runs again")
+        self.until(lambda: status(Client(copy.url, revoked.headers)), equals=401)
+
+    def test_a_location_that_the_server_cannot_write_to_is_reported(self) -> None:
+        node = self.serve(name="node", settings=SHORT_HEARTBEAT)
+        self.on_host(node, "backup", "backups")
+        heartbeat = self.directory / "backups/heartbeat.json"
+        # Permissions do not stop root, but a directory in place of its temporary file does.
+        heartbeat.with_suffix(".json.part").mkdir()
+        heartbeat.unlink()
+        self.assertIn("does not write to", self.shell("sigyn backup backups --config node.yaml"))
+        self.assertIn("does not write to", self.shell("sigyn doctor --config node.yaml"))

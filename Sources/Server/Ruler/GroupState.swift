@@ -14,6 +14,7 @@ protocol AnyAlertState: AnyObject, Sendable {
     /// Adds the text of a snapshot to a change of the catalog.
     var store: @Sendable (_ text: String, inout RuleChange) -> Void { get }
     var quotedTexts: [String] { get }
+    var resultLabels: [Labels] { get }
     func applyErasures()
     func holds(_ erased: ErasedText) -> Bool
 }
@@ -318,6 +319,12 @@ extension AlertState {
     }
 
     var quotedTexts: [String] { run.quotedTexts + outbox.pending.flatMap(\.quotedTexts) }
+
+    var resultLabels: [Labels] {
+        let external = externalLabels.pairs
+        let notices = outbox.pending.flatMap { $0.notices + $0.context }
+        return run.resultLabels + notices.map { notice in Labels(notice.labels.pairs.filter { !external.contains($0) }) }
+    }
 
     func applyErasures() {
         let erasure = erasure

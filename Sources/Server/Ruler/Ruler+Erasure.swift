@@ -1,3 +1,4 @@
+import LogModel
 import Rules
 
 extension Ruler: ErasableRuleState {
@@ -7,6 +8,10 @@ extension Ruler: ErasableRuleState {
 
     public func quotedTexts(of tenant: String) -> [String] {
         erasableStates(of: tenant).flatMap(\.quotedTexts)
+    }
+
+    public func resultLabels(of tenant: String) -> [Labels] {
+        states(of: tenant, includesRemoved: true).flatMap(\.resultLabels)
     }
 
     public func applyErasures() {

@@ -207,3 +207,61 @@ class ResultTest(RewriteTest):
         self.assertLess(keys("resolve"), keys("trigger"))
         self.assertEqual((len(keys("trigger")), len(managed())), (2, 2))
         self.assertNotIn("example.com", self.sent())
+
+    def group_by(self, node: Node, names: str) -> None:
+        """Loads an alert that stays open and a series, both by these labels."""
+        count = f"sum by ({names}) (count_over_time({ALL} | logfmt [10m]))"
+        held = {"alert": "Seen", "expr": count, "keep_firing_for": "10m"}
+        self.load(node, "seen", held, {"record": "seen", "expr": count})
+
+    def await_values(self, node: Node, name: str, expected: set[str]) -> None:
+        """Waits until the open alerts, the history and the series have these values of a label."""
+
+        def values() -> list[set[str]]:
+            alerts = json.loads(node.send("GET", "/prometheus/api/v1/alerts").text)["data"]
+            found = [[alert["labels"] for alert in alerts["alerts"]]]
+            for query in '{__alert__="Seen"}', '{__metric__="seen"}':
+                found.append([entry.labels for entry in node.entries(query)])
+            return [{labels[name] for labels in part} - {"[REDACTED]"} for part in found]
+
+        self.until(values, equals=[expected] * 3)
+
+    def test_a_redaction_keeps_the_results_that_other_lines_supply(self) -> None:
+        node = self.start()
+        self.group_by(node, "path")
+        node.push_line("path=/login password=admin", app="shop").checked("the push")
+        node.push_line("path=/admin/users", app="shop").checked("the push")
+        node.push_line("path=/wombats", app="shop").checked("the push")
+        node.push_line("path=/wombats/new", app="blog").checked("the push")
+        self.await_values(node, "path", {"/login", "/admin/users", "/wombats", "/wombats/new"})
+        redact(node, presets="all").checked("the redaction")
+        redact(node, text="wombats").checked("the redaction")
+        self.await_processed(node)
+        self.await_values(node, "path", {"/login", "/admin/users", "/[REDACTED]", "/wombats/new"})
+        self.assertEqual(self.sent("chat").count("its lines were erased"), 1)
+
+    def test_a_label_filter_keeps_the_results_of_other_customers(self) -> None:
+        node = self.start()
+        self.group_by(node, "id, pod, status")
+        for line in "id=500 status=200", "id=7 status=500", "id=8 pod=web-500", "id=500-b":
+            node.push_line(line, app="shop").checked("the push")
+        self.await_values(node, "id", {"500", "7", "8", "500-b"})
+        self.delete(node, f'{ALL} | logfmt | id="500"')
+        self.await_processed(node)
+        self.await_values(node, "id", {"7", "8", "500-b"})
+
+    def test_text_that_only_deleted_lines_supplied_leaves_the_results(self) -> None:
+        node = self.start()
+        self.group_by(node, "path")
+        for path in "/zanzibar", "/cart":
+            node.push_line(f"id=1 path={path}", app="shop").checked("the push")
+        node.push_line("id=2 path=/cart", app="shop").checked("the push")
+        node.push_line("path=/marlowe", app="shop", customer="m").checked("the push")
+        self.await_values(node, "path", {"/zanzibar", "/marlowe", "/cart"})
+        self.delete(node, f'{ALL} | logfmt | id="1"')
+        self.delete(node, '{customer="m"}')
+        self.await_processed(node)
+        self.await_values(node, "path", {"/cart"})
+        for name in "zanzibar", "marlowe":
+            self.assertEqual(self.showing(node, name), [])
+            self.until(lambda name=name: self.places(name), equals=[])

@@ -18,6 +18,15 @@ public struct ErasedText: Sendable {
     private let exceptions: [Regex2]
     /// Whether a result must have the selector's labels, which an aggregation may have dropped.
     public var requiresLabels: Bool
+    /// The names that are searched in the whole line, and so may be a part of any label.
+    public var lineTexts: [Redactor]
+    /// The label filters, each of which names only a whole value of its own label.
+    public var fields: LabelMatching?
+    /// False for a text that other lines may well have by chance.
+    public var isDistinctive = true
+    /// Set if the search for results has found this label of this rule to be erased. The selector
+    /// has the values.
+    public var foundLabel: (rule: String, name: String)?
 
     public init(
         id: String, time: TimeRange, knownSince: Timestamp, selector: LabelMatching,
@@ -30,12 +39,67 @@ public struct ErasedText: Sendable {
         self.names = names
         self.exceptions = exceptions
         requiresLabels = names.isEmpty
+        lineTexts = names
     }
 
     /// Returns the mask for a result that it erases, and nil for any other.
     ///
     /// - Parameter rule: the result's own, if it still exists.
     public func mask(
+        for labels: Labels, texts: [String] = [], of rule: CompiledRule?,
+        externalLabels: Labels = Labels()
+    ) -> TextMask? {
+        if let foundLabel {
+            let name = rule?.rule.name ?? labels["alertname"] ?? labels["__name__"]
+            guard name == nil || name == foundLabel.rule, selector.matches(labels),
+                let index = selector.matchers.firstIndex(where: { $0.name == foundLabel.name })
+            else { return nil }
+            return TextMask.labels { [selector] label in
+                label.name == foundLabel.name && selector.holds(index, label.value)
+            }
+        }
+        let mask = maskOfNames(for: labels, texts: texts, of: rule, externalLabels: externalLabels)
+        guard let mask, rule != nil, !names.isEmpty else { return mask }
+        // Other lines may supply a label with the text, which only the search for results knows.
+        return mask.changedNames(in: labels).isEmpty ? mask : nil
+    }
+
+    /// Returns the labels of a result that have what the request names.
+    public func namedLabels(in labels: Labels, of rule: CompiledRule?) -> [Label] {
+        guard !names.isEmpty, let mask = maskOfNames(for: labels, of: rule) else { return [] }
+        let matchers = fields?.matchers ?? []
+        let filtered = labels.pairs.filter { label in matchers.contains { $0.name == label.name } }
+        let selected = filtered.filter { label in
+            matchers.indices.contains { index in
+                matchers[index].name == label.name && fields?.holds(index, label.value) == true
+            }
+        }
+        // The result is another customer's.
+        if selected.count < filtered.count { return [] }
+        let (changed, quoting) = (mask.changedNames(in: labels), TextMask(lineTexts))
+        return labels.pairs.filter { label in
+            changed.contains(label.name)
+                && (selected.contains(label) || quoting.value(of: label) != label.value)
+        }
+    }
+
+    /// Returns whether its text in a result is evidence enough without the result's lines: the
+    /// labels or the rules show that the result comes from the request's streams.
+    public func isEvident(for labels: Labels, of rules: [CompiledRule]) -> Bool {
+        let selectors = rules.flatMap(\.aggregations).map(\.log.matchers)
+        return isDistinctive
+            && selector.matchers.enumerated().allSatisfy { index, matcher in
+                if let value = labels[matcher.name] { return selector.holds(index, value) }
+                let selectsAll =
+                    matcher.operation == .matches && [".+", ".*"].contains(matcher.value)
+                    || matcher.operation == .notEqual && matcher.value.isEmpty
+                if selectsAll { return true }
+                return !selectors.isEmpty
+                    && selectors.allSatisfy { selector.verdict(of: index, given: $0) == true }
+            }
+    }
+
+    private func maskOfNames(
         for labels: Labels, texts: [String] = [], of rule: CompiledRule?,
         externalLabels: Labels = Labels()
     ) -> TextMask? {
@@ -46,12 +110,12 @@ public struct ErasedText: Sendable {
             mask.sparing(rule.map { [$0.rule] } ?? [], labels: externalLabels)
         }
         guard selects(labels), names.allSatisfy({ isFound(by: TextMask([$0])) }),
-            rule.map(mayRead) ?? true,
+            rule?.mayRead(selector) ?? true,
             names.allSatisfy({ isFound(by: sparing(TextMask([$0]))) })
         else { return nil }
         let values = labels.pairs.map(\.value) + texts
         if exceptions.contains(where: { values.contains(where: $0.matches) }) { return nil }
-        return sparing(names.isEmpty ? .allLabels : TextMask(names))
+        return sparing(names.isEmpty ? TextMask.labels { _ in true } : TextMask(names))
     }
 
     private func selects(_ labels: Labels) -> Bool {
@@ -62,17 +126,6 @@ public struct ErasedText: Sendable {
             return selector.holds(index, value)
         }
     }
-
-    /// False if each of the rule's selectors evidently selects other streams.
-    private func mayRead(_ rule: CompiledRule) -> Bool {
-        guard let ranges = rule.metric?.rangeAggregations, !ranges.isEmpty else { return true }
-        return ranges.contains { range in
-            let fixed = range.log.matchers.filter { $0.operation == .equal }
-            return selector.matchers.enumerated().allSatisfy { index, matcher in
-                fixed.allSatisfy { $0.name != matcher.name || selector.holds(index, $0.value) }
-            }
-        }
-    }
 }
 
 /// The state of rules, as the processing of erasures needs it.
@@ -80,6 +133,8 @@ public protocol ErasableRuleState: AnyObject, Sendable {
     func rules(of tenant: String) -> [CompiledRule]
     /// Returns the label values and annotations of alerts, series and waiting notifications.
     func quotedTexts(of tenant: String) -> [String]
+    /// Returns their label sets, with `alertname` or `__name__`.
+    func resultLabels(of tenant: String) -> [Labels]
     /// Removes what pending requests name from the state that this node keeps.
     func applyErasures()
     /// Returns whether the stored state of any node still has to lose the text.

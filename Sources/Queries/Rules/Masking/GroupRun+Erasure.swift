@@ -11,6 +11,11 @@ extension GroupRun {
         return (allAlerts + abandoned).flatMap(\.quotedTexts) + values.map(\.value)
     }
 
+    package var resultLabels: [Labels] {
+        let recorded = rules.flatMap(\.series).filter { !$0.has("alertname") }
+        return (allAlerts + abandoned).map(\.labels) + recorded
+    }
+
     package mutating func erase(_ erasure: StateErasure, _ scope: StateErasure.Scope) -> Bool {
         if erasure.isEmpty { return false }
         let (before, compiled) = (self, compiledRules)
@@ -78,6 +83,7 @@ extension RuleRun {
 extension SelfAlertReport {
     package var compiledRules: [CompiledRule] { [] }
     package var quotedTexts: [String] { allAlerts.flatMap(\.quotedTexts) }
+    package var resultLabels: [Labels] { [] }
 
     /// The firing ones are made anew every second.
     package mutating func erase(_ erasure: StateErasure, _ scope: StateErasure.Scope) -> Bool {

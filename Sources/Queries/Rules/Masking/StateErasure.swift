@@ -138,19 +138,20 @@ package struct StateErasure: Sendable {
         let isStillFound = !notice.isResolved && plannedAt >= erasure.knownSince
         guard !isStillFound, notice.activeAt < erasure.time.end else { return nil }
         let texts = notice.quotedTexts
+        let members = notice.causeQuery?.members.map(\.series) ?? []
         if let own = erasure.mask(
             for: notice.labels, texts: texts, of: rules.first(named: notice.name),
             externalLabels: externalLabels)
         {
-            return own
+            return members.reduce(own) { $0.following($1) }
         }
         // The other members of its incident may be of other streams.
         guard notice.annotation(AlertNotice.membersAnnotation) != nil else { return nil }
-        let members = notice.causeQuery?.members.map(\.series) ?? []
         let masks = (members + [Labels()]).lazy.compactMap { series in
-            erasure.mask(for: series, texts: texts, of: nil)?.following(series)
+            erasure.mask(for: series, texts: texts, of: nil)
         }
-        return masks.first?.sparing([], labels: notice.labels)
+        guard let mask = masks.first else { return nil }
+        return members.reduce(mask) { $0.following($1) }.sparing([], labels: notice.labels)
     }
 }
 

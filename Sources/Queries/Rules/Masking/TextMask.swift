@@ -20,8 +20,8 @@ public struct TextMask: Sendable {
 
     private let redactors: [Redactor]
     private let keepsHosts: Bool
-    /// Whether every label that no rule has written is masked.
-    private var masksAllLabels = false
+    /// Selects the labels whose whole values are masked, unless a rule has written them.
+    private var masksWhole: (@Sendable (Label) -> Bool)?
     private var sparedLabels: [Label] = []
     private var sparedMatches: Set<[UInt8]> = []
     /// The values of masked labels, which other text may repeat without their names.
@@ -32,11 +32,14 @@ public struct TextMask: Sendable {
         self.keepsHosts = keepsHosts
     }
 
-    static var allLabels: TextMask {
+    static func labels(where isMasked: @escaping @Sendable (Label) -> Bool) -> TextMask {
         var mask = TextMask([])
-        mask.masksAllLabels = true
+        mask.masksWhole = isMasked
         return mask
     }
+
+    /// Returns whether a label's value never is text of a line.
+    public static func isOwnLabel(_ name: String) -> Bool { ownLabels.contains(name) }
 
     /// Returns a mask that leaves what an operator has written, such as a team's address.
     public func sparing(_ rules: [Rule], labels: Labels = Labels(), texts: [String] = []) -> Self {
@@ -136,7 +139,7 @@ public struct TextMask: Sendable {
         if Self.ownLabels.contains(label.name) || sparedLabels.contains(label) {
             return label.value
         }
-        if masksAllLabels { return Mask.defaultText }
+        if masksWhole?(label) == true { return Mask.defaultText }
         let value = Array(label.value.utf8)
         for redactor in redactors where redactor.expression == nil {
             guard let named = redactor.redacted(value, name: label.name) else { continue }

@@ -14,6 +14,8 @@ package protocol AlertOwner: Sendable {
     var compiledRules: [CompiledRule] { get }
     /// The label values and annotations that it stores.
     var quotedTexts: [String] { get }
+    /// The label sets of its alerts and recorded series that may come from lines.
+    var resultLabels: [Labels] { get }
 
     /// Returns whether it has changed.
     mutating func erase(_ erasure: StateErasure, _ scope: StateErasure.Scope) -> Bool

@@ -31,7 +31,7 @@ enum DeleteRoutes {
     private static func create(_ requested: DeleteParameters, _ call: Call, _ services: Services, tenant: String) async throws -> Reply {
         try services.requireActive(to: "delete lines")
         let parameters = try requested.limited(to: call.scope, tenant: tenant, now: services.clock.now())
-        let id = try await services.deletes.create(parameters, tenant: tenant, within: call.scope.streams(of: tenant))
+        let id = try await services.deletes.create(parameters, tenant: tenant)
         call.trace.update { facts in
             facts.query = parameters.query
             facts.range = TimeRange(start: parameters.start, end: parameters.end.saturatingAdd(1))

@@ -59,10 +59,10 @@ public final class DeleteRequests: Sendable {
             } else if record.state == .received {
                 tombstone = try DeleteRequests.tombstone(record.query, record.start, record.end)
             }
-            do throws(RegexError) {
-                if let tombstone { erased = try ErasedText(deleting: tombstone.query, record, at: now) }
-                if let pending = redaction?.pending { erased = try ErasedText(masking: pending, record, at: now) }
-            } catch { throw APIError(400, error.description) }
+            do {
+                if let tombstone { erased = try ErasedText.deleting(tombstone.query, record, at: now) }
+                if let pending = redaction?.pending { erased = try ErasedText.masking(pending, record, at: now) }
+            } catch { throw APIError(400, "\(error)") }
         }
     }
 
@@ -208,9 +208,7 @@ public final class DeleteRequests: Sendable {
     }
 
     /// The id of the new request. Its entries are hidden when this returns, and its record is durable.
-    public func create(_ parameters: DeleteParameters, tenant: String, within policy: StreamPolicy = .all) async throws(APIError)
-        -> String
-    {
+    public func create(_ parameters: DeleteParameters, tenant: String) async throws(APIError) -> String {
         let tombstone = try Self.tombstone(parameters.query, parameters.start, parameters.end)
         // A node of 0.6.0 cannot parse the stage, and would go on showing the lines.
         if tombstone.query.stages.contains(.fingerprintVariant) && !store.cluster.deduplicatesByTags {
@@ -225,7 +223,7 @@ public final class DeleteRequests: Sendable {
         for part in InternalTenant.allCases where kinds.contains(part.kind) {
             _ = try await create(parameters, tenant: part.name(of: tenant), at: created)
         }
-        await extendNew(id, of: tenant, isRestricted: !policy.allowsAll)
+        await extendNew(id, of: tenant)
         return id
     }
 

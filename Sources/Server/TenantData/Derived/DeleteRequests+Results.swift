@@ -16,6 +16,9 @@ import Synchronization
 extension DeleteRequests {
     /// A new request waits this long for the search. The pass continues one that takes longer.
     private static let searchTimeout: Int64 = 10 * .nanosecondsPerSecond
+    /// The results of a request that is found within this time are erased until the present,
+    /// because the ends of its alerts and series were written meanwhile.
+    private static let recentAge: Int64 = 600 * .nanosecondsPerSecond
 
     /// Sets the function that returns the state of rules. Without it, no result is erased.
     public func follow(ruleState: @escaping @Sendable () -> (any ErasableRuleState)?) {
@@ -26,15 +29,18 @@ extension DeleteRequests {
 
     /// Returns what the tenant's pending requests name.
     public func erasedTexts(of tenant: String) -> [ErasedText] {
-        (all(tenant) + all(InternalTenant.alertHistory.name(of: tenant))).compactMap(\.erased)
+        let parts = [InternalTenant.series, .alertHistory].map { $0.name(of: tenant) }
+        let erasures = ([tenant] + parts).flatMap { all($0) }.compactMap(\.erased)
+        // A text is masked only in a result whose labels no longer have it.
+        return erasures.filter { $0.foundLabel != nil } + erasures.filter { $0.foundLabel == nil }
     }
 
     /// Hides the results of a new request.
-    func extendNew(_ id: String, of tenant: String, isRestricted: Bool) async {
+    func extendNew(_ id: String, of tenant: String) async {
         guard ruleState != nil else { return }
         let result = await Blocking.run { [self] in
             try Budget.$current.withValue(Budget(timeout: Self.searchTimeout)) {
-                try extend(id, of: tenant, requiresLabels: isRestricted) { Budget.isExhausted }
+                try extend(id, of: tenant) { Budget.isExhausted }
             }
         }
         guard case .failure(let error) = result else { return }
@@ -49,64 +55,118 @@ extension DeleteRequests {
     func extendPending(of tenant: String, isStopping: () -> Bool) throws {
         for known in all(tenant) where known.hasWork && !known.isSearchedAgain {
             guard clock.monotonic() - known.seen >= Self.searchTimeout else { continue }
-            try extend(known.record.id, of: tenant, requiresLabels: true, isStopping: isStopping)
+            try extend(known.record.id, of: tenant, isStopping: isStopping)
             update(known.record.id, tenant) { $0.isSearchedAgain = true }
         }
     }
 
-    /// - Parameter requiresLabels: false only while its author is known to have all streams.
-    private func extend(
-        _ id: String, of tenant: String, requiresLabels: Bool, isStopping: () -> Bool
-    ) throws {
+    private func extend(_ id: String, of tenant: String, isStopping: () -> Bool) throws {
         guard ruleState != nil, let known = all(tenant).first(where: { $0.record.id == id })
         else { return }
         if !known.hasQuotedTexts {
             try extendToHistory(known, isStopping: isStopping)
             update(id, tenant) { $0.hasQuotedTexts = true }
         }
-        try extendToResults([known] + copies(of: known.record), requiresLabels: requiresLabels)
+        try extendToResults(known, isStopping: isStopping)
     }
 
-    /// Adds delete requests for the series and history that a request and its copies name. Blocks.
-    func extendToResults(_ requests: [Known], requiresLabels: Bool) throws {
-        var erasures = requests.compactMap(\.erased)
-        guard let ruleState, let record = requests.first?.record, let time = erasures.first?.time
+    /// Adds delete requests for the series, alerts and history that a request erases. Blocks.
+    func extendToResults(_ known: Known, isStopping: () -> Bool) throws {
+        let record = known.record
+        guard let ruleState, let query = known.tombstone?.query ?? known.redaction?.pending?.query,
+            record.isOfLogs(query)
         else { return }
-        for index in erasures.indices where requiresLabels { erasures[index].requiresLabels = true }
-        let tenant = InternalTenant.owner(of: record.tenant)
-        let search = ResultSearch(
-            erasures: erasures, rules: ruleState.rules(of: tenant),
-            keptValues: try keptValues(erasures, record.kind, of: tenant))
-        let prefix = DeleteRecord.prefixOfResults(of: record.parent ?? record.id)
-        var copies: [DeleteRecord] = []
+        let (tenant, time) = (record.tenant, ErasedText.times(of: record))
+        let own = copies(of: record)
+        var left: [InternalTenant: TombstonedSnapshot] = [:]
+        var candidates = candidatesInState(of: tenant, except: own.compactMap(\.erased))
         for part in InternalTenant.allCases {
             let name = part.name(of: tenant)
-            let own = all(name).filter { $0.record.id.hasPrefix(prefix) }.compactMap(\.tombstone)
-            let left = TombstonedSnapshot(snapshot(of: name, in: time, .lines), without: own)
-            var queries = try search.queries(for: part.kind, in: left, time: time)
-            // A redaction masks summaries.
-            if part == .alertHistory && record.kind == .delete {
-                queries += try search.summaryQueries(in: left, time: time)
-            }
-            copies += queries.map { query in
-                DeleteRecord(
-                    id: prefix + makeID(), tenant: name, query: query, start: time.start,
-                    end: time.end - 1, created: record.created)
+            let hiding = own.filter { $0.record.tenant == name }.compactMap(\.tombstone)
+            let rest = TombstonedSnapshot(snapshot(of: name, in: time, .lines), without: hiding)
+            left[part] = rest
+            for stream in try rest.streams(matching: nil, in: time) {
+                guard let name = stream[part.kind.label] else { continue }
+                candidates.insert(ResultSearch.Candidate(part: part, name: name, labels: stream))
             }
         }
-        try add(copies: copies)
+        if candidates.isEmpty { return }
+        let search = ResultSearch(
+            evidence: try evidence(for: known, query, copies: own),
+            rules: ruleState.rules(of: tenant))
+        var requests = try search.requests(for: candidates, isStopping: isStopping)
+        // A redaction masks summaries.
+        if record.kind == .delete, let history = left[.alertHistory] {
+            for query in try search.summaryQueries(in: history, time: time) {
+                requests.insert(.init(part: .alertHistory, query: query, start: time.start))
+            }
+        }
+        try add(copies: records(of: requests, for: record))
     }
 
-    private func keptValues(_ erasures: [ErasedText], _ kind: DeleteRecord.Kind, of tenant: String)
-        throws -> Set<String>
+    private func records(of requests: Set<ResultSearch.Request>, for record: DeleteRecord)
+        -> [DeleteRecord]
     {
-        if kind == .delete {
-            let fixed = erasures.flatMap(\.selector.matchers).filter { $0.operation == .equal }
-            return Set(fixed.map(\.value)).subtracting([""])
+        let now = store.retention.latestTime
+        var end = ErasedText.times(of: record).end - 1
+        if end >= record.created && now.saturatingSubtract(record.created) < Self.recentAge {
+            end = max(end, now.saturatingAdd(ErasedText.evaluationMargin))
         }
-        let time = erasures[0].time
-        let streams = try snapshot(of: tenant, in: time, .streams).streams(matching: nil, in: time)
-        return Set(streams.lazy.flatMap(\.pairs).map(\.value))
+        let prefix = DeleteRecord.prefixOfResults(of: record.id)
+        return requests.sorted { $0.query < $1.query }.map { request in
+            let marker = request.erasesLabel ? DeleteRecord.labelMarker : ""
+            return DeleteRecord(
+                id: prefix + marker + makeID(), tenant: request.part.name(of: record.tenant),
+                query: request.query, start: request.start, end: end, created: record.created)
+        }
+    }
+
+    /// - Parameter erasures: those of the request's earlier searches.
+    private func candidatesInState(of tenant: String, except erasures: [ErasedText])
+        -> Set<ResultSearch.Candidate>
+    {
+        let found = erasures.filter { $0.foundLabel != nil }
+        var candidates = Set<ResultSearch.Candidate>()
+        for labels in ruleState?.resultLabels(of: tenant) ?? [] {
+            guard let name = labels["alertname"] ?? labels["__name__"],
+                found.allSatisfy({ $0.mask(for: labels, of: nil) == nil })
+            else { continue }
+            let part: InternalTenant = labels.has("alertname") ? .alertHistory : .series
+            candidates.insert(ResultSearch.Candidate(part: part, name: name, labels: labels))
+        }
+        return candidates
+    }
+
+    private func evidence(for known: Known, _ query: LogQuery, copies: [Known]) throws
+        -> LineEvidence
+    {
+        let record = known.record
+        var time = ErasedText.times(of: record)
+        // Lines that arrive after a request "until now" do not keep the results before it.
+        if record.end >= record.created.saturatingSubtract(Self.searchTimeout) {
+            time = TimeRange(first: record.start, last: record.end)
+        }
+        let stored = snapshot(of: record.tenant, in: .all, .lines)
+        let selecting = known.tombstone ?? known.redaction?.pending?.hiding
+        let units = try selecting?.units(in: stored) ?? []
+        var span: TimeRange?
+        if let first = units.map(\.first).min(), let last = units.map(\.last).max() {
+            span = TimeRange(first: first, last: last).intersection(known.job.time)
+        }
+        // Several requests may together remove the lines of a result.
+        let applied = [known] + due(record.tenant).filter { $0.record.id != record.id }
+        let remaining = TombstonedSnapshot(
+            stored, without: applied.compactMap(\.tombstone),
+            masks: PendingMasks(applied.compactMap { $0.redaction?.pending }))
+        var keptValues = Set(query.matchers.filter { $0.operation == .equal }.map(\.value))
+        if known.isRedaction {
+            let streams = try stored.streams(matching: nil, in: time)
+            keptValues = Set(streams.flatMap(\.pairs).map(\.value))
+        }
+        let erasures = ([known] + copies).compactMap(\.erased).filter { $0.foundLabel == nil }
+        return LineEvidence(
+            erasures: erasures, matchers: query.matchers, keptValues: keptValues.subtracting([""]),
+            stored: stored, span: span, remaining: remaining, time: time)
     }
 
     /// Returns the entries as they are stored, including the unflushed ones of peers that respond.

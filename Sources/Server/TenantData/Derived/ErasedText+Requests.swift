@@ -9,39 +9,79 @@ import ServerConfig
 
 extension ErasedText {
     /// An evaluation that has begun before a request was durable still sees its lines.
-    private static let evaluationMargin: Int64 = 2 * .nanosecondsPerSecond
+    static let evaluationMargin: Int64 = 2 * .nanosecondsPerSecond
     /// Results come from the lines of a window before them.
     private static let window: Int64 = 3600 * .nanosecondsPerSecond
 
+    /// Returns the times of the results that may come from a request's lines.
+    static func times(of record: DeleteRecord) -> TimeRange {
+        let present = record.created.saturatingAdd(evaluationMargin)
+        if record.kind == .redaction { return TimeRange(first: record.start, last: present) }
+        let last = min(present, record.end.saturatingAdd(window))
+        return TimeRange(first: record.start, last: max(last, record.end))
+    }
+
     /// Returns nil if a delete request selects lines without naming anything, as `| size > 5` does.
-    init?(deleting query: LogQuery, _ record: DeleteRecord, at now: Timestamp) throws(RegexError) {
-        let isOfLogs =
-            !InternalTenant.isInternal(record.tenant)
-            && InternalStream.selected(by: query.matchers).isEmpty
-        guard isOfLogs else { return nil }
+    static func deleting(_ query: LogQuery, _ record: DeleteRecord, at now: Timestamp)
+        throws(RegexError) -> ErasedText?
+    {
+        if record.erasesLabel { return try foundLabel(query.matchers, record, at: now) }
+        guard record.isOfLogs(query) else { return nil }
         let named = try NamedPatterns(query.stages)
         if named.required.isEmpty && !query.stages.isEmpty { return nil }
-        let last = min(
-            record.created.saturatingAdd(Self.evaluationMargin),
-            record.end.saturatingAdd(Self.window))
-        self.init(
-            id: record.id, time: TimeRange(first: record.start, last: max(last, record.end)),
-            knownSince: now, selector: try LabelMatching(query.matchers),
+        var erased = ErasedText(
+            id: record.id, time: times(of: record), knownSince: now,
+            selector: try LabelMatching(query.matchers),
             names: named.required.map { Redactor(presets: [], expression: $0) },
             exceptions: named.excluded)
+        erased.lineTexts = named.inLines.map { Redactor(presets: [], expression: $0) }
+        erased.fields = try LabelMatching(named.fields)
+        return erased
+    }
+
+    private static func foundLabel(_ matchers: [Matcher], _ record: DeleteRecord, at now: Timestamp)
+        throws(RegexError) -> ErasedText?
+    {
+        let kinds = InternalStream.allCases.map(\.label)
+        guard let rule = matchers.first(where: { kinds.contains($0.name) }),
+            let label = matchers.first(where: { $0.operation == .matches })
+        else { return nil }
+        var erased = ErasedText(
+            id: record.id, time: TimeRange(first: record.start, last: record.end), knownSince: now,
+            selector: try LabelMatching(matchers.filter { $0 != rule }), names: [])
+        erased.foundLabel = (rule: rule.value, name: label.name)
+        return erased
     }
 
     /// Returns nil unless the record is a redaction's copy for the alert history. A pattern has
     /// one for each text that it has found.
-    init?(masking redaction: Redaction, _ record: DeleteRecord, at now: Timestamp)
-        throws(RegexError)
+    static func masking(_ redaction: Redaction, _ record: DeleteRecord, at now: Timestamp) throws
+        -> ErasedText?
     {
         guard record.parent != nil else { return nil }
+        let source = try redaction.settings["source"].map { try LogQuery(parsingFilter: $0) }
         let allowed = redaction.matchers.filter { $0.name != InternalStream.alertHistory.label }
-        let last = record.created.saturatingAdd(Self.evaluationMargin)
-        self.init(
-            id: record.id, time: TimeRange(first: record.start, last: last), knownSince: now,
-            selector: try LabelMatching(allowed), names: [redaction.redactor])
-        requiresLabels = true
+        var erased = ErasedText(
+            id: record.id, time: times(of: record), knownSince: now,
+            selector: try LabelMatching(source?.matchers ?? allowed), names: [redaction.redactor])
+        erased.requiresLabels = source == nil
+        erased.isDistinctive =
+            redaction.settings["text"] != nil && redaction.settings["whole_word"] == nil
+        return erased
+    }
+}
+
+extension DeleteRecord {
+    /// Follows the prefix in the ID of a request for results that lists a label's erased values.
+    static let labelMarker = "label-"
+
+    var erasesLabel: Bool {
+        guard isOfResults, let origin else { return false }
+        return id.hasPrefix(Self.prefixOfResults(of: origin) + Self.labelMarker)
+    }
+
+    /// Returns false if it deletes series or alert history.
+    func isOfLogs(_ query: LogQuery) -> Bool {
+        !InternalTenant.isInternal(tenant) && InternalStream.selected(by: query.matchers).isEmpty
     }
 }

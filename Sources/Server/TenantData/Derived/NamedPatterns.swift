@@ -8,12 +8,17 @@ struct NamedPatterns {
 
     private(set) var required: [Regex2] = []
     private(set) var excluded: [Regex2] = []
+    /// The required texts that are searched in the whole line.
+    private(set) var inLines: [Regex2] = []
+    /// The label filters that require a value.
+    private(set) var fields: [Matcher] = []
 
     init(_ stages: [Stage]) throws(RegexError) {
         for stage in stages {
             switch stage {
             case .lineFilter(let filter):
                 try add(Self.patterns(of: filter), isNegative: filter.operation.isNegative)
+                if !filter.operation.isNegative { try addInLines(Self.patterns(of: filter)) }
             case .labelFilter(let filter): try add(filter)
             case .search(let search): try add(search)
             default: break
@@ -22,13 +27,22 @@ struct NamedPatterns {
     }
 
     /// - Parameter alternatives: nil stands for one that names nothing.
-    private mutating func add(_ alternatives: [String?], isNegative: Bool) throws(RegexError) {
+    private static func regex(of alternatives: [String?]) throws(RegexError) -> Regex2? {
         let known = alternatives.compactMap(\.self)
-        if known.isEmpty { return }
+        if known.isEmpty { return nil }
         // The outer group makes a mask cover the whole match.
-        let regex = try Regex2("(" + known.map { "(?:\($0))" }.joined(separator: "|") + ")")
+        return try Regex2("(" + known.map { "(?:\($0))" }.joined(separator: "|") + ")")
+    }
+
+    private mutating func add(_ alternatives: [String?], isNegative: Bool) throws(RegexError) {
+        guard let regex = try Self.regex(of: alternatives) else { return }
         if isNegative { return excluded.append(regex) }
         if !Self.arbitraryTexts.contains(where: regex.matches) { required.append(regex) }
+    }
+
+    private mutating func addInLines(_ alternatives: [String?]) throws(RegexError) {
+        guard let regex = try Self.regex(of: alternatives) else { return }
+        if !Self.arbitraryTexts.contains(where: regex.matches) { inLines.append(regex) }
     }
 
     private mutating func add(_ filter: LabelFilter) throws(RegexError) {
@@ -38,7 +52,9 @@ struct NamedPatterns {
             try add(right)
         case .string(let matcher) where matcher.operation.isNegative:
             try add([Self.pattern(of: matcher)], isNegative: true)
-        default: try add(Self.patterns(of: filter), isNegative: false)
+        default:
+            try add(Self.patterns(of: filter), isNegative: false)
+            fields += Self.matchers(of: filter)
         }
     }
 
@@ -53,6 +69,13 @@ struct NamedPatterns {
                 }
             }
             try add(patterns, isNegative: isNegative)
+        }
+        for alternative in search.alternatives where !alternative.isNegative {
+            switch alternative.test {
+            case .text(let pattern): try addInLines([pattern])
+            case .field(_, let filter): fields += Self.matchers(of: filter)
+            default: break
+            }
         }
     }
 
@@ -70,14 +93,18 @@ struct NamedPatterns {
     }
 
     private static func patterns(of filter: LabelFilter) -> [String?] {
+        matchers(of: filter).map { pattern(of: $0) }
+    }
+
+    private static func matchers(of filter: LabelFilter) -> [Matcher] {
         switch filter {
-        case .string(let matcher) where !matcher.operation.isNegative: [pattern(of: matcher)]
-        case .or(let left, let right): patterns(of: left) + patterns(of: right)
+        case .string(let matcher) where !matcher.operation.isNegative: [matcher]
+        case .or(let left, let right): matchers(of: left) + matchers(of: right)
         default: []
         }
     }
 
-    /// A field's value is a whole word of a result, such as a part of a route.
+    /// A field's value is a whole word of an annotation.
     private static func pattern(of matcher: Matcher) -> String? {
         guard !matcher.name.hasPrefix("__"), let first = matcher.value.utf8.first,
             let last = matcher.value.utf8.last

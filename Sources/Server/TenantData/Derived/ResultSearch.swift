@@ -5,103 +5,153 @@ import LogQL
 import LogScan
 import LokiAPI
 import Rules
+import ServerConfig
 
-/// Finds the stored series and alert history that erasures name, and returns the queries of the
-/// delete requests that remove them. Blocks.
+/// Finds the series, alerts and history that a request erases, and returns the delete requests
+/// that remove them. Blocks.
 struct ResultSearch {
-    /// The streams of one rule that are selected by the same label names.
+    /// A stored stream, or a result in the state of rules.
+    struct Candidate: Hashable {
+        var part: InternalTenant
+        /// The name of the series or alert.
+        var name: String
+        var labels: Labels
+
+        var ruleName: String { labels["alertname"] ?? name }
+    }
+
+    struct Request: Hashable {
+        var part: InternalTenant
+        var query: String
+        var start: Timestamp
+        /// Whether its only regular expression lists the erased values of a label.
+        var erasesLabel = false
+    }
+
+    /// The results that one request selects by the values of one label.
     private struct Shape: Hashable {
-        var rule: String
-        var names: [String]
+        var part: InternalTenant
+        var matchers: [Matcher]
+        var label: String
+        var isNamed: Bool
     }
 
-    /// Keeps the regular expressions of one query small.
-    private static let streamsPerQuery = 200
+    /// Keeps the regular expression of one query small.
+    private static let valuesPerQuery = 200
 
-    let erasures: [ErasedText]
+    let evidence: LineEvidence
     let rules: [CompiledRule]
-    /// The values of stream labels that stay in the logs, and so in results.
-    let keptValues: Set<String>
 
-    func queries(for kind: InternalStream, in snapshot: any LogSnapshot, time: TimeRange) throws
-        -> [String]
-    {
-        var found: [Shape: [Labels]] = [:]
-        for stream in try snapshot.streams(matching: nil, in: time) {
+    private var erasures: [ErasedText] { evidence.erasures }
+
+    func requests(for candidates: Set<Candidate>, isStopping: () -> Bool) throws -> Set<Request> {
+        var requests = Set<Request>()
+        for (name, all) in Dictionary(grouping: candidates, by: \.ruleName) {
             try Budget.check()
-            guard let name = stream[kind.label] else { continue }
-            let names = selectingNames(of: stream, rule: rules.first(named: name))
-            if !names.isEmpty { found[Shape(rule: name, names: names), default: []].append(stream) }
-        }
-        return found.flatMap { shape, streams in
-            stride(from: 0, to: streams.count, by: Self.streamsPerQuery).map { start in
-                let chunk = streams[start...].prefix(Self.streamsPerQuery)
-                return Self.selector(of: chunk, shape, kind).description
+            let own = rules.filter { $0.rule.name == name }
+            var others: [Candidate] = []
+            for candidate in all {
+                if let request = request(forStreamOf: candidate, own.first) {
+                    requests.insert(request)
+                } else {
+                    others.append(candidate)
+                }
             }
-        }.sorted()
+            let verdicts = try evidence.verdicts(
+                on: Set(others.map(\.labels)), of: own, isStopping: isStopping)
+            requests.formUnion(labelRequests(for: others, verdicts))
+        }
+        return requests
     }
 
-    /// Returns no names unless the stream is erased.
-    private func selectingNames(of stream: Labels, rule: CompiledRule?) -> [String] {
-        for erasure in erasures {
-            guard let mask = erasure.mask(for: stream, of: rule) else { continue }
-            let selecting = erasure.selector.matchers.map(\.name)
-            if erasure.names.isEmpty { return Set(selecting).sorted() }
-            let erased = mask.changedNames(in: stream).filter {
-                !keptValues.contains(stream[$0] ?? "")
-            }
-            if !erased.isEmpty { return Set(erased + selecting).sorted() }
-        }
-        return []
+    /// Returns nil unless the result has the labels of streams that are deleted whole.
+    private func request(forStreamOf candidate: Candidate, _ rule: CompiledRule?) -> Request? {
+        guard let erasure = erasures.first(where: { $0.names.isEmpty }),
+            erasure.mask(for: candidate.labels, of: rule) != nil
+        else { return nil }
+        let query = LogQuery(matchers: Self.naming(candidate) + erasure.selector.matchers)
+        return Request(part: candidate.part, query: query.description, start: erasure.time.start)
     }
 
-    private static func selector(
-        of streams: some Collection<Labels>, _ shape: Shape, _ kind: InternalStream
-    ) -> LogQuery {
-        let matchers = shape.names.map { name in
-            let values = Set(streams.map { $0[name] ?? "" }).sorted()
-            if values.count == 1 { return Matcher(name, .equal, values[0]) }
-            return Matcher(name, .matches, values.map(TextSearch.escaped).joined(separator: "|"))
+    private func labelRequests(
+        for candidates: [Candidate], _ verdicts: [Labels: LineEvidence.Verdict]
+    ) -> [Request] {
+        let kept = Set(candidates.filter { verdicts[$0.labels] == nil }.flatMap(\.labels.pairs))
+        let selecting = Set(evidence.matchers.map(\.name))
+        var found: [Shape: [(value: String, start: Timestamp)]] = [:]
+        for candidate in candidates {
+            guard let verdict = verdicts[candidate.labels] else { continue }
+            let selected = candidate.labels.pairs.filter {
+                selecting.contains($0.name) && !verdict.erased.contains($0)
+            }
+            for label in verdict.erased {
+                // A result that stays may have the same value.
+                let context = Set(kept.contains(label) ? selected + verdict.others : selected)
+                let matchers = context.sorted().map { Matcher($0.name, .equal, $0.value) }
+                let shape = Shape(
+                    part: candidate.part, matchers: Self.naming(candidate) + matchers,
+                    label: label.name, isNamed: verdict.start == evidence.time.start)
+                found[shape, default: []].append((label.value, verdict.start))
+            }
         }
-        return LogQuery(matchers: [Matcher(kind.label, .equal, shape.rule)] + matchers)
+        return found.flatMap { (shape, erased) -> [Request] in
+            let values = Set(erased.map { TextSearch.escaped($0.value) }).sorted()
+            let start = erased.map { $0.start }.min() ?? evidence.time.start
+            return stride(from: 0, to: values.count, by: Self.valuesPerQuery).map { first in
+                let pattern = values[first...].prefix(Self.valuesPerQuery).joined(separator: "|")
+                let matchers = shape.matchers + [Matcher(shape.label, .matches, pattern)]
+                let query = LogQuery(matchers: matchers).description
+                return Request(part: shape.part, query: query, start: start, erasesLabel: true)
+            }
+        }
+    }
+
+    private static func naming(_ candidate: Candidate) -> [Matcher] {
+        let kind = Matcher(candidate.part.kind.label, .equal, candidate.name)
+        if candidate.name == candidate.ruleName { return [kind] }
+        return [kind, Matcher("alertname", .equal, candidate.ruleName)]
     }
 
     /// Returns the queries for the entries of history whose summaries quote a delete request's text.
-    func summaryQueries(in snapshot: any LogSnapshot, time: TimeRange) throws -> [String] {
+    func summaryQueries(in snapshot: any LogSnapshot, time: TimeRange) throws -> Set<String> {
         let kind = InternalStream.alertHistory
         let all = try Tombstone(
             LogQuery(matchers: [Matcher(kind.label, .notEqual, "")]), time: time)
         var queries = Set<String>()
-        for erasure in erasures where !erasure.names.isEmpty {
+        for erasure in erasures where !erasure.lineTexts.isEmpty {
             let filters = erasure.names.compactMap(\.expression).map {
                 " | sigyn_summary=~" + GoQuote.quoted("(?s:.*)\($0.pattern)(?s:.*)")
             }
             let stages = #" | json sigyn_summary="summary""# + filters.joined()
             try all.forEachEntries(in: snapshot, within: time) { entries in
                 for stream in entries.streams where quotes(erasure, stream, in: entries.columns) {
-                    let shape = Shape(
-                        rule: stream.labels[kind.label] ?? "",
-                        names: Set(erasure.selector.matchers.map(\.name)).sorted())
-                    queries.insert(
-                        Self.selector(of: [stream.labels], shape, kind).description + stages)
+                    let matchers = stream.labels.pairs.map { Matcher($0.name, .equal, $0.value) }
+                    queries.insert(LogQuery(matchers: matchers).description + stages)
                 }
                 return true
             }
         }
-        return queries.sorted()
+        return queries
     }
 
     private func quotes(
         _ erasure: ErasedText, _ stream: PushedEntries.Stream, in columns: EntryColumns
     ) -> Bool {
-        let rule = rules.first(named: stream.labels[InternalStream.alertHistory.label] ?? "")
-        // The labels would decide by themselves.
+        let name = stream.labels[InternalStream.alertHistory.label]
+        let own = rules.filter { $0.rule.name == name }
+        guard erasure.isEvident(for: stream.labels, of: own) else { return false }
+        // The lines decide on a text that a label has.
+        let values = stream.labels.pairs.map(\.value) + evidence.keptValues
+        let longestFirst = values.sorted { $0.utf8.count > $1.utf8.count }
+        let known = longestFirst.filter { value in
+            erasure.names.contains { $0.expression?.matches(value) == true }
+        }
         let selecting = erasure.selector.matchers.map(\.name)
         let labels = Labels(stream.labels.pairs.filter { selecting.contains($0.name) })
         return stream.rows.contains { row in
             var summary = QuotedTexts.summary(of: Array(columns.lines[columns.lineRange(row)]))
-            for value in keptValues { summary.replace(value, with: " ") }
-            let mask = erasure.mask(for: labels, texts: [summary], of: rule)
+            for value in known { summary.replace(value, with: " ") }
+            let mask = erasure.mask(for: labels, texts: [summary], of: own.first)
             return mask.map { $0.masked(summary) != summary } ?? false
         }
     }

@@ -58,10 +58,12 @@ extension DeleteRequests {
         let key = try await blocking { () throws(StorageError) in try ledger.key(of: tenant) }
         let id = makeID()
         let time = redaction.rewrite.time
-        let isHistory = Matcher(InternalStream.alertHistory.label, .notEqual, "")
-        let history = LogQuery(matchers: [isHistory] + (policy.allowsAll ? [] : redaction.matchers))
+        let history = try historySelector(of: redaction, tenant: tenant, policy)
         var redaction = redaction
         redaction.settings["history"] = history.description
+        if policy.allowsAll {
+            redaction.settings["source"] = LogQuery(matchers: redaction.matchers).description
+        }
         redaction.settings["key"] = key
         let record = DeleteRecord(
             id: id, tenant: tenant, query: StoredRedaction.query(of: redaction, id: id, key: key),
@@ -71,8 +73,36 @@ extension DeleteRequests {
         if redaction.settings["text"] != nil {
             try await add(historyCopy(of: record, redaction.settings))
         }
-        await extendNew(id, of: tenant, isRestricted: !policy.allowsAll)
+        await extendNew(id, of: tenant)
         return id
+    }
+
+    /// Selects the alert history that may come from a redaction's streams.
+    private func historySelector(of redaction: Redaction, tenant: String, _ policy: StreamPolicy)
+        throws(APIError) -> LogQuery
+    {
+        let label = InternalStream.alertHistory.label
+        var matchers = [Matcher(label, .notEqual, "")]
+        guard policy.allowsAll else { return LogQuery(matchers: matchers + redaction.matchers) }
+        let selector: LabelMatching
+        do throws(RegexError) { selector = try LabelMatching(redaction.matchers) } catch {
+            throw APIError(400, error.description)
+        }
+        for (index, matcher) in selector.matchers.enumerated()
+        where redaction.shownMatchers.contains(matcher) {
+            // An aggregation may have dropped the label.
+            if selector.holds(index, "") {
+                matchers.append(matcher)
+            } else if !matcher.operation.isNegative {
+                let isRegex = matcher.operation.isRegex
+                let pattern = isRegex ? matcher.value : TextSearch.escaped(matcher.value)
+                matchers.append(Matcher(matcher.name, .matches, "(?:\(pattern))?"))
+            }
+        }
+        let rules = ruleState?.rules(of: tenant) ?? []
+        let reading = rules.filter { $0.mayRead(selector) }.map(\.rule.name)
+        let others = Set(rules.map(\.rule.name)).subtracting(reading).sorted()
+        return LogQuery(matchers: matchers + others.map { Matcher(label, .notEqual, $0) })
     }
 
     /// Makes the copies that a request lacks, before it masks any line. Blocks.
@@ -117,6 +147,8 @@ extension DeleteRequests {
     {
         var settings = settings
         settings["selector"] = settings.removeValue(forKey: "history")
+        // The search for results decides on labels, since other lines may supply them.
+        if ruleState != nil { settings["keep_labels"] = "true" }
         var copy = record
         copy.id = LegacyForms.idOfCopy(of: record.id) + suffix
         copy.parent = record.id

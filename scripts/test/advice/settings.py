@@ -76,7 +76,7 @@ def delete_request_of_an_import(case: Case) -> None:
     url = f"http://{case.node.settings['server.listen']}"
     message = case.shell(f"sigyn import --from {loki.url} --to {url} --since 1h --state import.state --no-rules")
     case.shell(case.advice(message, "logq delete create").splitlines()[0])
-    expect("4711" in case.node.request("GET", "/loki/api/v1/delete").text, "the request is not created")
+    expect("1700000060" in case.node.request("GET", "/loki/api/v1/delete").text, "the request is not created")
 
 
 @scenario(Layout.LOCAL)

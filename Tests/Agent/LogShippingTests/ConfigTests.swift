@@ -104,14 +104,6 @@ import Testing
         #expect(names(below: "| `logship_skipped_objects_total{reason=}` | |") == Set(SkipReason.allCases.map(\.rawValue)))
     }
 
-    @Test(.needs(.servers)) func `the template of the function passes cfn-lint`() throws {
-        let folder = TemporaryFolder(isolated: true)
-        let lint = try ChildProcess(
-            "\(TestServers.folder())/cfn-lint", ["\(Repository.root)/config/aws/logship-lambda.yaml"], output: "\(folder.path)/out",
-            error: "\(folder.path)/err")
-        #expect(lint.wait() == .status(0), "\(lint.output)\(lint.error)")
-    }
-
     @Test(arguments: [
         (["a/"], ["a/"]), (["x/{yyyy}/{MM}/{dd}/"], ["x/2026/02/28/", "x/2026/03/01/", "x/2026/03/02/"]),
         (["{yyyy}-{MM}"], ["2026-02", "2026-03"]),

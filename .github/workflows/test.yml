@@ -1,4 +1,4 @@
-# Runs the linters and `make test test-assertions` for each pull request, and every night `make test-all`, with all random seeds, crash rounds and the sanitizers.
+# Runs the linters, `make test` and the assertions for each pull request, and every night all tests, with all random seeds, crash rounds and the sanitizers.
 name: test
 
 on:
@@ -41,19 +41,19 @@ jobs:
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
       - run: make lint
-      - run: make ${{ github.event_name == 'pull_request' && 'test test-assertions' || 'test-all' }}
+      - run: make ${{ github.event_name == 'pull_request' && 'test check SUITE=assertions' || 'check SUITE=all' }}
       - name: Crash rounds
         if: github.event_name != 'pull_request' && !cancelled()
         run: |
           make crash ROUNDS=1000
           make crash ROUNDS=200 STORE=s3
-          make cluster-crash ROUNDS=200
+          make check SUITE=cluster-crash ROUNDS=200
       - name: AWS stacks
         if: github.event_name != 'pull_request' && !cancelled()
-        run: make stack-test
+        run: make check SUITE=stack
       - name: Logging recipes
         if: github.event_name != 'pull_request' && !cancelled()
-        run: make test-recipes
+        run: make check SUITE=languages
       - name: The weeks
         if: github.event_name != 'pull_request' && !cancelled()
         run: make weeks

@@ -1,4 +1,4 @@
-# Settings for `make soak`: a low memory limit, to which the other defaults are scaled.
+# Settings for `make check SUITE=soak`: a low memory limit, to which the other defaults are scaled.
 memory:
   max: 256MB
 

@@ -1,4 +1,4 @@
-# Settings for `make streams`: no limit on streams, heads of a size that 100,000 of them fit in, and merging at once.
+# Settings for `make check SUITE=streams`: no limit on streams, heads of a size that 100,000 of them fit in, and merging at once.
 storage:
   head_max: 256MB
   merge_segments_min: 2

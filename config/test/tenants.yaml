@@ -1,4 +1,4 @@
-# Settings for `make tenants`.
+# Settings for `make check SUITE=tenants`.
 auth_enabled: true
 
 limits:

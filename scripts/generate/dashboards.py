@@ -482,7 +482,7 @@ def main():
             with open(path, "w") as file:
                 file.write(made)
     if stale:
-        print("not what scripts/generate/dashboards.py writes: %s; run `make dashboards`" % ", ".join(stale))
+        print("not what scripts/generate/dashboards.py writes: %s; run it without arguments" % ", ".join(stale))
     return 1 if stale else 0
 
 

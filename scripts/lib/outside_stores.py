@@ -21,7 +21,7 @@ from server_process import (
 ACCESS_KEY = "AKIDTEST"
 SECRET_KEY = "SECRETTEST"
 CREDENTIALS = {"AWS_ACCESS_KEY_ID": ACCESS_KEY, "AWS_SECRET_ACCESS_KEY": SECRET_KEY}
-# These run in the servers' virtual environment, since the caller may lack boto3.
+# These run in the virtual environment, since the caller may lack boto3.
 CREATE_BUCKET = """
 import boto3, sys
 boto3.client("s3", "us-east-1", endpoint_url=sys.argv[1]).create_bucket(Bucket="sigyn")
@@ -44,7 +44,7 @@ def outside_stores(has_table: bool = False) -> Iterator[dict[str, str]]:
 
     Each user takes a prefix of its own below SIGYN_TEST_STORE and SIGYN_TEST_TABLE.
     """
-    programs = installed("setup/test-servers")
+    programs = installed("setup/venv", "all")
     variables = CREDENTIALS | NO_INSTANCE_METADATA
     with contextlib.ExitStack() as stack:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="sigyn-s3-")))

@@ -19,7 +19,7 @@ public struct SeededRandom: RandomNumberGenerator, Sendable {
         return z ^ (z >> 31)
     }
 
-    /// Whether seeded tests run with all their seeds, as in `make test-all`, which the nightly workflow runs.
+    /// Whether seeded tests run with all their seeds, as in `make check SUITE=all`, which the nightly workflow runs.
     public static let isThorough = getenv("SIGYN_TEST_ALL_SEEDS") != nil || getenv("SIGYN_TEST_LONG") != nil
 
     /// Returns `count` consecutive seeds in a thorough run, and otherwise always the first eighth of them, but at least four if there are four.

@@ -36,7 +36,7 @@ public struct OutsideTools: TestTrait, SuiteTrait {
     /// python3, curl, openssl and cc.
     public static let commands = Self("scripts/setup/system-packages tests", isCore: true)
     /// SeaweedFS, moto, cfn-lint and the AWS CLI.
-    public static let servers = Self("scripts/setup/test-servers")
+    public static let servers = Self("scripts/setup/venv all")
     /// Prometheus, Alertmanager and log shippers.
     public static let clients = Self("scripts/test/clients/install")
 

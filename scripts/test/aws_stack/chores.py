@@ -1,4 +1,4 @@
-"""Changes to a running one-node stack. `make stack-test` runs them in a network namespace."""
+"""Changes to a running one-node stack. `make check SUITE=stack` runs them in a network namespace."""
 
 import contextlib
 import hashlib

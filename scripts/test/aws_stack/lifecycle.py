@@ -1,4 +1,4 @@
-"""The slow tests of the stacks: failures, upgrades and the instance's start-up. `make stack-test` runs them in a network namespace."""
+"""The slow tests of the stacks: failures, upgrades and the instance's start-up. `make check SUITE=stack` runs them in a network namespace."""
 
 import hashlib
 import io
@@ -32,7 +32,7 @@ class InstanceTest(NodeCase):
 
     def have_incident(self, name, received, age_seconds=0):
         """New lines and all earlier ones are found once, and a page is sent."""
-        django = installed("setup/venv", ".venv-provider", "requirements-provider.txt")
+        django = installed("setup/venv", "all")
         self.run_program(
             django / "python3",
             STAND_INS / "shop.py",

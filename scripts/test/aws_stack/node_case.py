@@ -15,7 +15,7 @@ class NodeCase(AccountTest):
         self.assertEqual(
             subprocess.check_output(["ip", "route"]),
             b"",
-            "the server listens on all addresses: use make stack-test",
+            "the server listens on all addresses: use make check SUITE=stack",
         )
         super().setUp()
         subprocess.run(

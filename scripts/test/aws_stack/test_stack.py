@@ -148,7 +148,7 @@ class StackTest(AccountTest):
 
 
 class NodeStackTest(AccountTest):
-    """What the instance does is tested by `make stack-test`."""
+    """What the instance does is tested by `make check SUITE=stack`."""
 
     def test_the_default_stack_is_closed_and_costs_under_30_dollars(self):
         queue_arn = f"arn:aws:sqs:{REGION}:{ACCOUNT}:other"

@@ -1,4 +1,4 @@
-"""Sends the actions on stdin with Elasticsearch's Python client, and prints each item's result. It runs in .clients/venv."""
+"""Sends the actions on stdin with Elasticsearch's Python client, and prints each item's result."""
 
 import json
 import sys

@@ -41,7 +41,7 @@ class ClientTests(ProcessTest):
         good = [{**fields, "@timestamp": start + number, "message": line} for number, line in enumerate(LINES)]
         old = {**fields, "@timestamp": "2001-01-01T00:00:00Z", "message": "too old"}
         deletion = {"_op_type": "delete", "_index": "shop", "_id": "1"}
-        command = [CLIENTS / "venv/bin/python", Path(__file__).with_name("send.py"), f"{self.server.url}/elasticsearch"]
+        command = [Path(ROOT, ".venv/bin/python"), Path(__file__).with_name("send.py"), f"{self.server.url}/elasticsearch"]
         actions = json.dumps([good[0], old, deletion, *good[1:]])
         results = json.loads(self.run_program(*command, status=0, stdin=actions).stdout)
         self.assertEqual([is_stored for is_stored, _ in results], [True, False, False] + [True] * (len(LINES) - 1))

@@ -1,6 +1,6 @@
 """Logs through a shipper of another project and prints what was logged, one JSON object a line: {"line": …, "labels": {…}, "metadata": {…}}.
 
-    .clients/venv/bin/python scripts/test/clients/send.py CLIENT URL APP
+    .venv/bin/python scripts/test/clients/send.py CLIENT URL APP
 
 Labels are those that the stream must have among others; metadata likewise.
 """

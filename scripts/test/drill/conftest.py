@@ -25,7 +25,7 @@ def is_needed(scenario: Scenario, test: pytest.Item) -> bool:
 @pytest.fixture(scope="package")
 def runs(request: pytest.FixtureRequest) -> Iterator[Runs]:
     installed("setup/system-packages", "drill")
-    installed("setup/venv", ".venv-drill", "requirements-drill.txt")
+    installed("setup/venv", "all")
     tests = request.session.items
     needed = [each for each in SCENARIOS if any(is_needed(each, test) for test in tests)]
     records = {scenario.name: Record() for scenario in needed}

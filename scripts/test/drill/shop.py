@@ -12,7 +12,7 @@ from drill.shape import Shape
 from server_process import LOOPBACK, ROOT, free_ports
 
 HERE = Path(__file__).parent
-VENV = Path(ROOT, ".venv-drill/bin")
+VENV = Path(ROOT, ".venv/bin")
 POSTGRESQL = max(Path("/usr/lib/postgresql").glob("*/bin"), default=Path("/usr/bin"))
 NGINX = Path("/usr/sbin/nginx")
 REDIS = Path("/usr/bin/redis-server")

@@ -1,6 +1,6 @@
 """Checks that a log gives the same entries and errors however it reaches Sigyn.
 
-__main__      `make entries FILES=DIR`, for any log files
+__main__      `make check SUITE=own-entries FILES=DIR`, for any log files
 doors         reads a log with logq and logship, or pushes it line by line
 layouts       wraps lines as Docker, kubectl, CloudWatch and others export them
 protocols     encodes pushes

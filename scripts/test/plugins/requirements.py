@@ -9,13 +9,8 @@ import pytest
 from harness import installed
 from server_process import ROOT
 
-# The packages that a folder's modules import, beyond those of requirements.txt.
-REQUIREMENTS = {
-    "agents": "requirements-mcp.txt",
-    "aws_stack": "requirements-servers.txt",
-    "otlp_grpc": "requirements-grpc.txt",
-    "web": "requirements-web.txt",
-}
+# The folders whose modules import large packages, with the arguments of scripts/setup/venv.
+REQUIREMENTS = {"agents": ["all"], "aws_stack": ["all"], "otlp_grpc": ["all"], "web": []}
 IS_IN_VENV = Path(sys.prefix).resolve() == Path(ROOT, ".venv").resolve()
 USE_VENV = "run `scripts/setup/all-tests`, and use `.venv/bin/pytest`"
 
@@ -35,10 +30,11 @@ def pytest_configure():
 
 class ModuleWithRequirements(pytest.Module):
     def collect(self):
-        if requirements := REQUIREMENTS.get(self.path.parent.name):
+        folder = self.path.parent.name
+        if folder in REQUIREMENTS:
             if not IS_IN_VENV:
-                pytest.skip(f"needs the packages of {requirements}: {USE_VENV}")
-            installed("setup/venv", ".venv", requirements)
+                pytest.skip(f"needs the packages of .venv: {USE_VENV}")
+            installed("setup/venv", *REQUIREMENTS[folder])
         try:
             return super().collect()
         except self.CollectError as error:

@@ -15,7 +15,7 @@ PHASES = ["before", "during", "after"]
 
 
 def python_programs() -> Path:
-    return installed("setup/venv", ".venv-recipes", "requirements-recipes.txt")
+    return installed("setup/venv", "all")
 
 
 class DeliveryTest(ProcessTest):

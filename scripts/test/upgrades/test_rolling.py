@@ -271,7 +271,7 @@ def upgrade_under_load(round: Round, seed: int, old: Program, new: Program, old_
 def old(program: Program) -> Program:
     path = Path(os.environ.get("OLD", ""), "sigyn").resolve()
     if not path.is_file():
-        pytest.skip(f"cannot find {path}: run `make server` in a checkout of a release, and set OLD to its .build/release")
+        pytest.skip(f"cannot find {path}: run `make build` in a checkout of a release, and set OLD to its .build/release")
     return replace(program, path=path)
 
 

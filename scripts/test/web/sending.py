@@ -131,7 +131,7 @@ def program(sender, title):
 @test
 def opentelemetry(sender):
     """with the variables, OpenTelemetry's own agent exports logs, and nothing else"""
-    programs = installed("setup/venv", ".venv-recipes", "requirements-recipes.txt")
+    programs = installed("setup/venv", "all")
     command = f"{programs}/opentelemetry-instrument {programs}/python3 2> errors"
     sender.run(f"{sender.copy('OpenTelemetry')}\n{command} -c '{OPENTELEMETRY_APPLICATION}'")
     assert sender.processes[0].wait() == 0
@@ -141,7 +141,7 @@ def opentelemetry(sender):
 @test
 def opentelemetry_in_python(sender):
     """the code for Python's SDK delivers"""
-    programs = installed("setup/venv", ".venv-recipes", "requirements-recipes.txt")
+    programs = installed("setup/venv", "all")
     sender.copy("OpenTelemetry")
     code = sender.page.locator(".copyable pre").first.inner_text()
     (sender.directory / "shop.py").write_text(f"{code}\nlogging.info({LINE!r})")

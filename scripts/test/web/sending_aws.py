@@ -141,7 +141,7 @@ class Account:
 
 @pytest.fixture
 def account(sender):
-    installed("setup/venv", ".venv", "requirements-servers.txt")
+    installed("setup/venv", "all")
     from moto.core.base_backend import BackendDict
 
     from aws_stack.cloud import Cloud

@@ -46,7 +46,7 @@ class Site:
 
     def start_provider(self):
         """With a new signing key each time."""
-        python = installed("setup/venv", ".venv-provider", "requirements-provider.txt") / "python3"
+        python = installed("setup/venv", "all") / "python3"
         openssl("genpkey", "-algorithm", "RSA", "-out", self.directory / "key.pem")
         command = [python, f"{ROOT}/scripts/test/web/provider.py", self.directory, str(self.port), self.url, self.below_path,
                    "http://127.0.0.1/callback"]

@@ -10,7 +10,7 @@ enum ClientScripts {
 
     static var python: String {
         OutsideTools.clients.expectDeclared()
-        return root + "/.clients/venv/bin/python"
+        return root + "/.venv/bin/python"
     }
     static var syslogNG: String { root + "/scripts/test/clients/syslog-ng" }
 

@@ -44,7 +44,7 @@ extension EndToEnd {
             #expect(try StreamsAnswer(answer.body).lines == ["paid"], "\(run.error)")
         }
 
-        /// Hummingbird and all below it are built for this: minutes, so `make test-long` only.
+        /// Hummingbird and all below it are built for this: minutes, so `make check SUITE=long` only.
         @Test(.enabled(if: getenv("SIGYN_TEST_LONG") != nil)) func `the example's server logs its requests`() throws {
             let scratch = "\(folder.path)/build"
             try build(["--package-path", "\(Repository.root)/Examples/LoggingServer", "--scratch-path", scratch])

@@ -7,7 +7,7 @@ import Testing
 @testable import HTTPServer
 @testable import SigynServer
 
-/// The files of the page; what it does is tested in a browser, `make web-test`.
+/// The files of the page; what it does is tested in a browser, `make check SUITE=web`.
 @Suite struct PageRoutesTests {
     @Test func `the page is there before the store, without tenant and credentials, under a strict policy`() async throws {
         let harness = try RouteHarness("auth_enabled: true", isOpen: false)

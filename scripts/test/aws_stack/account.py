@@ -83,10 +83,7 @@ class AccountTest(ProcessTest):
         )
 
         (self.directory / "bin").mkdir()
-        # Version 1 of the CLI ignores AWS_ENDPOINT_URL for some services.
-        self.add_program(
-            "aws", f'exec {sys.executable} {STAND_INS}/aws.py --endpoint-url {self.cloud.url} "$@"'
-        )
+        self.add_aws_cli()
         self.add_program("docker", "exit 1")
         self.environment |= self.cloud.environment() | {"AWS_DEFAULT_REGION": REGION}
         self.environment["PATH"] = f"{self.directory}/bin:{self.environment['PATH']}"
@@ -123,6 +120,17 @@ class AccountTest(ProcessTest):
 
     def add_program(self, name, script):
         Path(self.write(f"bin/{name}", f"#!/bin/sh\n{script}\n")).chmod(0o755)
+
+    def add_aws_cli(self):
+        """`aws` is the faster program, and `aws-alone` also works in another root directory."""
+        # Version 1 of the CLI ignores AWS_ENDPOINT_URL for some services.
+        arguments = f'--endpoint-url {self.cloud.url} "$@"'
+        self.add_program("aws-alone", f"exec {sys.executable} {STAND_INS}/aws.py {arguments}")
+        socket = self.directory / "aws.socket"
+        server = self.spawn("aws", sys.executable, STAND_INS / "aws_server.py", socket)
+        client = f"{sys.executable} -S {STAND_INS}/aws_client.py {socket}"
+        self.add_program("aws", f"exec {client} {arguments}")
+        self.until(lambda: "listening" in server.log.read_text(), "the AWS CLI has started")
 
     def add_default_route(self, table, **target):
         self.ec2.create_route(

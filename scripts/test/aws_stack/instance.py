@@ -107,7 +107,7 @@ class Instance:
         (self.root / "etc/group").write_text("root:x:0:\n")
         (self.root / "var/lib/cloud/data/instance-id").write_text(self.id)
         (self.root / "user-data").write_bytes(user_data)
-        shutil.copy(self.test.directory / "bin/aws", self.root / "commands")
+        shutil.copy(self.test.directory / "bin/aws-alone", self.root / "commands/aws")
         for name in "cloud-init", "journalctl", "mount", "shutdown", "systemctl":
             (self.root / "commands" / name).symlink_to(STAND_INS / "machine")
 

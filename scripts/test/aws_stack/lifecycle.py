@@ -1,4 +1,4 @@
-"""The slow tests of the stacks: failures, upgrades and the instance's start-up. `make check SUITE=stack` runs them in a network namespace."""
+"""The slow tests of the stacks: failures, upgrades and the instance's start-up. `make check SUITE=stack` isolates their network."""
 
 import hashlib
 import io

@@ -18,11 +18,11 @@ def sent(line, labels=None, metadata=None):
 
 def otlp(url, app):
     """OpenTelemetry's SDK with the OTLP/HTTP exporter: protobuf, gzip, batches."""
-    from opentelemetry._logs import LogRecord, SeverityNumber
     from opentelemetry.exporter.otlp.proto.http import Compression
-    from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
-    from opentelemetry.sdk._logs import LoggerProvider
-    from opentelemetry.sdk._logs.export import BatchLogRecordProcessor
+    from opentelemetry.exporter.otlp.proto.http.log_exporter import OTLPLogExporter
+    from opentelemetry.logs import LogRecord, SeverityNumber
+    from opentelemetry.sdk.logs import LoggerProvider
+    from opentelemetry.sdk.logs.export import BatchLogRecordProcessor
     from opentelemetry.sdk.resources import Resource
 
     resource = Resource.create({"service.name": app, "deployment.environment": "test", "host.name": "h1", "process.pid": 42})

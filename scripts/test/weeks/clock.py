@@ -43,17 +43,19 @@ class SteppedClock:
 
 def wait_until_idle(server: int) -> None:
     """Returns after a moment at which all other threads of the server and this process slept."""
-    deadline = time.monotonic() + PATIENCE
+    start = time.monotonic()
     before = None
     while True:
         # Work can pass to a thread that was just seen asleep, but that changes its count.
         counts = _sleep_counts(server, os.getpid())
         if counts is not None and counts == before:
             return
-        if time.monotonic() > deadline:
+        elapsed = time.monotonic() - start
+        if elapsed > PATIENCE:
             raise ServerError("the server does not become idle")
         if counts is None:
-            time.sleep(0.003)
+            # Each poll reads a file for each thread, so a long wait polls less often.
+            time.sleep(min(0.05, 0.003 + elapsed / 20))
         before = counts
 
 

@@ -4,6 +4,8 @@ from collections.abc import Callable
 from random import Random
 
 from ..deployment import Layout
+from ..failure import Failure
+from ..ledger import Batch
 from ..objects import flipped
 from ..round import AGES, Round
 
@@ -172,12 +174,28 @@ def corrupt_flush_after_erasure(round: Round, chance: Random) -> None:
     if round.can_erase:
         round.workload.request_erasure(node, round.push_to(node, "alpha", [1])[0], True)
         round.finish_erasures()
-    round.push_to(node, "alpha", [1])
-    round.flush()
-    round.stop()
-    for name in [name for name, content in sorted(_stored_form(round).items()) if b'"what":"flush' in content][-1:]:
-        _flip(round, name, 20, 0)
-    recover(round)
+    # The checkpoint that removes the request's text from the journal may come after the flush, whose entry nobody then reads.
+    # These days have no other segment to merge with.
+    for age in range(10, 20):
+        batch, = round.push_to(node, "alpha", [age])
+        round.flush()
+        round.stop()
+        if name := _flush_after_checkpoint(round, batch):
+            _flip(round, name, 20, 0)
+            return recover(round)
+        round.start()
+    raise Failure("a checkpoint has followed every flush")
+
+
+def _flush_after_checkpoint(round: Round, batch: Batch) -> str | None:
+    """Returns the journal entry that has added the batch's segment, unless a checkpoint covers it."""
+    def number(name: str) -> int:
+        return int(re.findall(r"\d+", name)[0])
+
+    checkpoint = max(map(number, round.deployment.prefix.read("catalog/checkpoints/")))
+    marks = b'"what":"flush', b'"first":%d' % batch.time
+    entries = [name for name, content in _stored_form(round).items() if all(mark in content for mark in marks)]
+    return next((name for name in entries if number(name) > checkpoint), None)
 
 
 def _pick(places: list[tuple[str, int]], chance: Random) -> list[tuple[str, int]]:

@@ -43,6 +43,9 @@ check_init() {
     await "the service writes a backup" compgen -G '/var/backups/sigyn/states/*/catalog.sqlite'
     check "also in another directory" sigyn init --yes --backup /srv/backups
     await "which its sandbox allows" compgen -G '/srv/backups/states/*/catalog.sqlite'
+    install -d -o sigyn -g sigyn /mnt/backup/sigyn
+    check "a backup by hand" sigyn backup /mnt/backup/sigyn --config /etc/sigyn/sigyn.yaml
+    await "is kept current from the sandbox" test -e /mnt/backup/sigyn/access.json
     check "the packaged rules load" logq rules load /usr/share/sigyn/rules/*.yaml
     await "doctor finds nothing wrong" sigyn doctor
 }
@@ -65,7 +68,7 @@ check_https() { # CA-BUNDLE
 }
 
 check_purged() {
-    check "the backups are kept" rm -r /var/backups/sigyn /srv/backups
+    check "the backups are kept" rm -r /var/backups/sigyn /srv/backups /mnt/backup
     grep -qx /var/backups before || rmdir /var/backups
     check "nothing else is left" diff before <(files)
 }

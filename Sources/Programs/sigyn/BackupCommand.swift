@@ -140,6 +140,9 @@ struct RestoreCommand: ParsableCommand {
     @Flag(help: "Restore the intact parts of a corrupt backup.")
     var skipDamaged = false
 
+    @Flag(help: "Restore although the server has not kept the location current, which can revive revoked credentials.")
+    var trustBackup = false
+
     @Flag(help: "Only replace the corrupt or missing segments of an existing store. Servers may keep running.")
     var repair = false
 
@@ -165,6 +168,7 @@ struct RestoreCommand: ParsableCommand {
                 warn: { StandardError.print("warning: \($0)") })
             restore.mode = mode
             restore.isDryRun = dryRun
+            restore.trustsBackup = trustBackup
             restore.cancelling = cancel
             restore.contacts = { OutsideContacts.list(loaded.config, rules: $0) }
             try restore.run()

@@ -79,7 +79,7 @@ struct CopyWatch: Sendable {
                 restart(because: "the original has stopped, and this copy takes over")
             }
             if finding == .replaced {
-                if original.wasAlive { follow(probe, rules) }
+                follow(probe, rules)
                 try documents.commitAndReload(try probe.replacement(by: copy))
                 locations.wake()
                 return false

@@ -95,8 +95,8 @@ public final class BackupLocationUpdater: Sendable {
         do {
             rules = try read()
             places = BackupPlace.configured(in: config, and: try BackupPlace.listed(in: rules))
-            // A copy only stands in for its original, and leaves the locations as they are.
-            if places.isEmpty || rules.records[Original.key] != nil { return }
+            // A copy that has seen its original alive may be a test.
+            if try places.isEmpty || Original(in: rules)?.wasAlive == true { return }
             try extendHistory(of: rules)
         } catch {
             return log.warning(
@@ -127,17 +127,19 @@ public final class BackupLocationUpdater: Sendable {
 
     private func update(_ place: BackupPlace, rules: RuleState) throws {
         var records = AccessState.records(in: rules)
-        let (recorded, nextHeartbeat) = state.withLock {
-            ($0.recorded[place], $0.nextHeartbeat[place] ?? .min)
+        let isDue = state.withLock {
+            $0.recorded[place] != records || clock.monotonic() >= $0.nextHeartbeat[place] ?? .min
         }
-        if recorded == records && clock.monotonic() < nextHeartbeat { return }
+        guard isDue else { return }
         let backups = try place.open(config, clock: clock)
         let writer = config.backupWriter(rules: rules)
         guard try backups.isUsed(by: writer) else { return }
+        // The location may have been emptied, or be another disk at the same mount point.
+        if try !backups.isKeptCurrent(by: writer) { state.withLock { $0.recorded[place] = nil } }
         try backups.recordHeartbeat(of: writer)
         let pause = config.heartbeatLifetime(inBucket: backups.isInBucket) / 4
         state.withLock { $0.nextHeartbeat[place] = clock.monotonic() + pause }
-        if recorded == records { return }
+        if state.withLock({ $0.recorded[place] }) == records { return }
         // Another node may have written a later state meanwhile, which this write has replaced.
         while try backups.recordAccess() {
             let latest = try read()

@@ -93,7 +93,10 @@ public struct Original: Sendable {
     /// tokens and receivers. The copy's own changes to other entries stay, and so do its removals.
     func following(_ access: AccessState, in rules: RuleState) -> RuleChange {
         guard access.asOf >= accessAsOf else { return RuleChange() }
-        var change = access.history.replacing(AccessHistory(in: rules))
+        let history = AccessHistory(in: rules)
+        // A recovery records its own states in the location.
+        if !wasAlive && history.includes(access.history) { return RuleChange() }
+        var change = access.history.replacing(history)
         var next = self
         next.accessAsOf = access.asOf
         next.accessChecksums = Self.checksums(of: access.records)

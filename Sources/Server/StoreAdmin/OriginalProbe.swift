@@ -40,7 +40,7 @@ public struct OriginalProbe: Sendable {
     public func find(from copy: BackupWriter? = nil, isStandingBy: Bool = false) throws -> Finding {
         // The original cannot return to a prefix that the copy has claimed.
         if copy != nil && !original.sharedStore.isEmpty { return .replaced }
-        let presence = try presence(of: original.writer)
+        let presence = try original.writer.presence(ofStore: original.storeID)
         if presence == .running { return .running }
         let repositories: [BackupRepository]
         do { repositories = try self.repositories() } catch {
@@ -50,14 +50,11 @@ public struct OriginalProbe: Sendable {
         let now = clock.now()
         let heartbeats = try self.heartbeats(in: repositories)
         for last in heartbeats where last.isLive(at: now) {
-            // A lease outlasts a loss by a quarter of an hour, which a recovery must not wait for.
-            let isOldLease =
-                last.time == 0 && last.until - config.backup.leaseTime <= original.restored
-            switch try self.presence(of: last.writer) {
+            switch try last.writer.presence(ofStore: original.storeID) {
             case .running: return .running
             case .stopped: if isStandingBy { return .recentlySeen }
             case .gone: if !last.sharesMounts { return .recentlySeen }
-            case .unknown: if !isOldLease { return .recentlySeen }
+            case .unknown: return .recentlySeen
             }
         }
         let hasLocation = try copy != nil && repositories.contains { try $0.writer?.id == copy?.id }
@@ -148,24 +145,8 @@ public struct OriginalProbe: Sendable {
 
     /// Returns the signs of life of the original, and of any other server but the copy.
     private func heartbeats(in repositories: [BackupRepository]) throws -> [BackupHeartbeat] {
-        var found: [BackupHeartbeat] = []
-        for repository in repositories {
-            let last = try repository.lastHeartbeat()
-            if let last, !original.isTheCopy(last.writer) { found.append(last) }
-            if last == nil, let lease = try repository.heartbeat(of: original.writer) {
-                found.append(lease)
-            }
-        }
-        return found
-    }
-
-    private func presence(of writer: BackupWriter) throws -> BackupWriter.Presence {
-        let presence = writer.presence
-        guard presence == .running || presence == .stopped, let id = original.storeID
-        else { return presence }
-        // A server that has started on the emptied directory is the same writer, of a new store.
-        return try StoreOwner.read(directory: writer.directory)?.store ?? id == id
-            ? presence : .gone
+        try repositories.compactMap { try $0.lastHeartbeat() }
+            .filter { !original.isTheCopy($0.writer) }
     }
 
     /// Returns the readable locations that have backups of this store; at least one.
@@ -181,5 +162,15 @@ public struct OriginalProbe: Sendable {
         }
         if found.isEmpty { throw failure }
         return found
+    }
+}
+
+extension BackupWriter {
+    /// Returns its presence as an instance of this store. A server that has started on the emptied
+    /// directory is the same writer, but of a new store.
+    func presence(ofStore id: Int64?) throws -> Presence {
+        let presence = self.presence
+        guard presence == .running || presence == .stopped, let id else { return presence }
+        return try StoreOwner.read(directory: directory)?.store ?? id == id ? presence : .gone
     }
 }

@@ -21,12 +21,11 @@ extension RestoreSummary {
             let list = names.sorted().map { GoQuote.quoted($0) }.joined(separator: ", ")
             return "brought back: \(plural(names.count, noun)): \(list)"
         }
-        let time = inheritance.access.asOf
-        if inheritance.isRecorded {
-            lines.append("kept: changes to users, tokens and receivers, last recorded at \(time)")
+        if let time = inheritance.unchangedUntil {
+            lines.append("kept: changes to users, tokens and receivers until \(time)")
         } else if !lines.isEmpty {
             lines.append(
-                "to repeat: removals and changes of these since \(time), "
+                "to repeat: removals and changes of these since \(inheritance.access.asOf), "
                     + "because no server has recorded them in this location")
         }
         lines.append("dropped: all sessions")

@@ -6,11 +6,25 @@ import StoreTools
 /// The files of a backup location that describe the store as it is now.
 extension StoreBackups {
     /// Returns whether the location has backups of this store, and no other instance uses it.
+    ///
+    /// A replacement uses it as soon as its predecessor's heartbeat has expired. It becomes the
+    /// location's writer only later, with its first backup or lease.
     func isUsed(by writer: BackupWriter) throws -> Bool {
-        guard let user = try repository.writer,
-            try repository.storeID == StoreOwner.read(directory: config.storage.directory)?.store
+        let storeID = try StoreOwner.read(directory: config.storage.directory)?.store
+        guard let user = try repository.writer, try repository.storeID == storeID
         else { return false }
-        return try user.id == writer.id || repository.presence(of: user, at: clock.now()) == .gone
+        if user.id == writer.id { return true }
+        if try [.running, .stopped].contains(user.presence(ofStore: storeID)) { return false }
+        guard let last = try repository.lastHeartbeat(), last.isLive(at: clock.now()),
+            last.writer.id != writer.id, !last.writer.isCluster(in: config.storage.store)
+        else { return true }
+        return try repository.presence(of: last.writer, at: clock.now()) == .gone
+    }
+
+    /// Returns whether this server has written to the location until now.
+    func isKeptCurrent(by writer: BackupWriter) throws -> Bool {
+        guard let last = try repository.heartbeat(of: writer) else { return false }
+        return last.isFromServer && last.isLive(at: clock.now())
     }
 
     /// Throws if a copy that may be a test would bring its own users, tokens or receivers into the
@@ -45,8 +59,8 @@ extension StoreBackups {
             try repository.lastHeartbeat()?.isLive(at: clock.now()) != true, try isRunning(writer)
         else { return nil }
         return "the server does not write to \(repository.location), so a restore from there "
-            + "revives later revocations and notifies beside this server; give the server write "
-            + "access (ReadWritePaths of its unit, or IAM)"
+            + "cannot know of later revocations, and stops for a confirmation; give the server's "
+            + "user write access (ownership, ReadWritePaths of its unit, or IAM)"
     }
 
     /// Describes the first location of `sigyn backup` that the running server does not write to.
@@ -60,10 +74,11 @@ extension StoreBackups {
         return nil
     }
 
-    func recordHeartbeat(of writer: BackupWriter) throws {
+    func recordHeartbeat(of writer: BackupWriter, isFromServer: Bool = true) throws {
         let now = clock.now()
         let until = now.saturatingAdd(config.heartbeatLifetime(inBucket: isInBucket))
-        try repository.record(BackupHeartbeat(writer: writer, time: now, until: until))
+        let time = isFromServer ? now : 0
+        try repository.record(BackupHeartbeat(writer: writer, time: time, until: until))
     }
 
     /// - Returns: false if the location has no backup yet.
@@ -79,9 +94,11 @@ extension StoreBackups {
         let writer = config.backupWriter(rules: rules)
         let change = try place.listing(in: rules, at: clock.now())
         if change.isEmpty { return try neglect(by: writer).map { [$0] } ?? [] }
-        try StoreAdmin.store(change, in: config)
         // A copy may start before a server has noticed the location.
-        if try isRunning(writer) { try recordHeartbeat(of: writer) }
+        if try isRunning(writer) && !isKeptCurrent(by: writer) {
+            try recordHeartbeat(of: writer, isFromServer: false)
+        }
+        try StoreAdmin.store(change, in: config)
         return isInBucket ? [] : giveToServerUser(repository.location)
     }
 }

@@ -18,6 +18,8 @@ public struct StoreRestore {
 
     public var mode = Mode.recover
     public var isDryRun = false
+    /// Restores although the server has not kept the location current.
+    public var trustsBackup = false
     /// The IDs of pending requests, or `all`.
     public var cancelling: [String] = []
     /// Names what an active server with these records sends to.

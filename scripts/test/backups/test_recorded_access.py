@@ -56,13 +56,3 @@ class RecordedAccessTests(AccountTest):
         remove(admin, "tokens/revoked")
         self.await_role(copy, "runs again")
         self.until(lambda: status(Client(copy.url, revoked.headers)), equals=401)
-
-    def test_a_location_that_the_server_cannot_write_to_is_reported(self) -> None:
-        node = self.serve(name="node", settings=SHORT_HEARTBEAT)
-        self.on_host(node, "backup", "backups")
-        heartbeat = self.directory / "backups/heartbeat.json"
-        # Permissions do not stop root, but a directory in place of its temporary file does.
-        heartbeat.with_suffix(".json.part").mkdir()
-        heartbeat.unlink()
-        self.assertIn("does not write to", self.shell("sigyn backup backups --config node.yaml"))
-        self.assertIn("does not write to", self.shell("sigyn doctor --config node.yaml"))

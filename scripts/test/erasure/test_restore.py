@@ -207,5 +207,6 @@ class BucketTest(RestoreTest):
         self.assertIn("empty prefix", self.sigyn("restore", "--mode", "undo", status=1))
         self.prefix = "new"
         self.assertIn(f"--cancel {request}", self.sigyn("restore", "--dry-run"))
-        self.assertIn("original prefix", self.sigyn("restore", "--mode", "undo", "--cancel", "all"))
+        undo = "--mode", "undo", "--cancel", "all", "--trust-backup"
+        self.assertIn("original prefix", self.sigyn("restore", *undo))
         self.assertEqual(stored(self.start()), lines_of("saved"))

@@ -88,15 +88,18 @@ class Server:
     def lines(self) -> list[str]:
         return self.admin.lines('{service_name="diary"}', start=TODAY - DAY, end=TODAY + 9 * DAY)
 
-    def restore(self, name: str) -> None:
-        """Replaces the store by one of its backups."""
+    def lose_store(self) -> None:
         self.node.stop()
         self.node.replace_disk()
         self.node.settings["backup.location"] = None
         if self.deployment.layout.is_cluster:
             self.deployment.prefix.replace("", {})
             self.deployment.table.clear()
-        self.node.command("restore", self.location, "--at", name, status=0)
+
+    def restore(self, name: str) -> None:
+        """Replaces the store by one of its backups."""
+        self.lose_store()
+        self.node.command("restore", self.location, "--at", name, "--trust-backup", status=0)
         self.node.start()
 
     def close(self) -> None:
@@ -164,6 +167,11 @@ def test_each_scheduled_backup_restores(server: Server) -> None:
         server.restore(name)
         assert server.lines() == LINES[:count]
     check_state(server, is_restored=True)
+
+
+def test_a_restore_stops_where_the_release_has_recorded_no_revocations(server: Server) -> None:
+    server.lose_store()
+    assert "were removed after" in server.node.command("restore", server.location, status=1).text
 
 
 @pytest.mark.core

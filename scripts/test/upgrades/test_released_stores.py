@@ -188,7 +188,7 @@ def unpack(deployment: Deployment, archive: Path) -> None:
         for name, items in json.loads((directory / "tables.json").read_text()).items():
             deployment.aws.table(name).update({item_key(item): item for item in items})
     if (directory / "backup").exists():
-        deployment.nodes[0].command("restore", str(directory / "backup"), status=0)
+        deployment.nodes[0].command("restore", str(directory / "backup"), "--trust-backup", status=0)
 
 
 def check(workload: Workload, job: Job) -> None:

@@ -27,7 +27,7 @@ public struct AccessHistory: Equatable, Sendable {
     }
 
     /// Returns whether the other history's last state is part of this one.
-    func includes(_ other: AccessHistory) -> Bool {
+    public func includes(_ other: AccessHistory) -> Bool {
         guard let last = other.stamps.last else { return true }
         return stamps.contains(last) || stamps.count == Self.stampsMax && last < stamps[0]
     }

@@ -12,7 +12,7 @@ public struct BackupHeartbeat: Sendable {
     private static let lifetimeMax = 3600 * Int64.nanosecondsPerSecond
 
     public let writer: BackupWriter
-    /// When it was written; 0 if that is unknown.
+    /// When the server wrote it; 0 if `sigyn backup` did so on its behalf.
     public let time: Timestamp
     public let until: Timestamp
     /// The mount namespace of the process that wrote it.
@@ -32,6 +32,9 @@ public struct BackupHeartbeat: Sendable {
         self.time = time
         self.until = until
     }
+
+    /// Whether it proves that the server could write to the location.
+    public var isFromServer: Bool { time > 0 }
 
     public func isLive(at now: Timestamp) -> Bool {
         until > now && until < now.saturatingAdd(Self.lifetimeMax)
@@ -82,11 +85,9 @@ extension BackupRepository {
         return try BackupHeartbeat(parsing: store.open(BackupHeartbeat.fileName).readAll())
     }
 
-    /// Returns the last heartbeat of this writer, or else the lease of its schedule.
+    /// Returns the last heartbeat, if it is this writer's.
     public func heartbeat(of writer: BackupWriter) throws -> BackupHeartbeat? {
-        if let last = try lastHeartbeat(), last.writer.id == writer.id { return last }
-        guard let lease = try lease(), lease.writer.id == writer.id else { return nil }
-        return BackupHeartbeat(writer: writer, time: 0, until: lease.until)
+        try lastHeartbeat().flatMap { $0.writer.id == writer.id ? $0 : nil }
     }
 
     /// Returns what this machine and the heartbeat show of a writer.

@@ -166,7 +166,7 @@ extension EndToEnd {
             #expect(try StoreCommand(["restore", backups], like: server("single")).failed(with: "is of a cluster"))
             for node in nodes { try node.killNow() }
             let restored = try server("restored", store: StoreOnS3.place(), isCluster: true)
-            let restore = try StoreCommand(["restore", backups], like: restored)
+            let restore = try StoreCommand(["restore", backups, "--trust-backup"], like: restored)
             #expect(restore.succeeded, "\(restore)")
             try restored.start()
             #expect(try lines(restored) == ["flushed", "of one", "of two"])

@@ -199,7 +199,7 @@ final class AlertState<Run: AlertOwner>: AnyAlertState {
             writer.add(remote.filter { state.endsSeries || !$0.isEnd }, of: key)
             writer.results.add(draft.output.samples, of: key, names: draft.storedNames)
             let transitions = draft.run.transitions(since: state.run, at: draft.run.lastTime ?? clock.now())
-            writer.results.add(transitions.map { erasure.erased($0, rules: rules) }, of: key)
+            writer.results.add(erasure.erased(transitions, rules: rules), of: key)
             let before = exchange(&state.run, with: draft.run)
             for withdrawal in exchange(&state.withdrawals, with: []) { withdrawal.apply(to: &state.run) }
             state.isEnded = state.isRemoved
@@ -372,7 +372,7 @@ extension GroupState {
             if state.isRemoved { run.forgetLastTime() }
             if state.isOwned {
                 let transitions = run.transitions(since: state.run, at: clock.now())
-                writer.results.add(transitions.map { erasure.erased($0, rules: state.run.compiledRules) }, of: key)
+                writer.results.add(erasure.erased(transitions, rules: state.run.compiledRules), of: key)
                 // The transitions include them.
                 _ = run.takeUnrecordedEnds()
             }

@@ -14,6 +14,13 @@ extension Ruler: ErasableRuleState {
         states(of: tenant, includesRemoved: true).flatMap(\.resultLabels)
     }
 
+    public func annotatedResults(of tenant: String) -> [AnnotatedResult] {
+        states(of: tenant, includesRemoved: true).flatMap { state in
+            let notices = state.outbox.pending.flatMap { $0.notices + $0.context }
+            return state.allAlerts.map(AnnotatedResult.init) + notices.map(AnnotatedResult.init)
+        }
+    }
+
     public func applyErasures() {
         for state in erasableStates(of: nil) { state.applyErasures() }
     }

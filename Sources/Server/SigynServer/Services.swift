@@ -139,7 +139,11 @@ final class Services: Sendable {
             work: { [store] in !isPassive && store.cluster.node == store.cluster.work.node ? store.cluster.work : nil },
             refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
             logs: { CauseQueries(access: .rule(rules, tenant: $0)) },
-            data: { [store] in rules.data(of: $0, in: store, evidence: evidence) },
+            data: { [store, deletes] tenant in
+                var data = rules.data(of: tenant, in: store, evidence: evidence)
+                data.redactors = { deletes.redactors(of: tenant) }
+                return data
+            },
             results: { (entries, results, tenant) async throws(StorageError) in
                 let excess = try await internalStreams.append(entries, tenant: tenant, origin: .ruler(results))
                 return Dictionary(uniqueKeysWithValues: excess.map { ($0, internalStreams.limitMessage(for: $0)) })

@@ -6,6 +6,8 @@ import Testing
 
 @Suite struct PresetTests {
     private static let awsSecret = "abcdEFGH1234/ijklMNOP5678+qrstUVWX9012yz"
+    private static let botToken = "AAHk3Lm9Xz4Rt7Vb1Nc6-Qw8Ey2Ui5Op0As"
+    private static let hookToken = "f8Kq2Lm9Xz4Rt7Vb1Nc6Yh3D"
 
     /// What is between `«` and `»` is redacted, and nothing else.
     private static let examples = [
@@ -47,6 +49,14 @@ import Testing
         "A temporary password is generated for root@localhost: «a;B3=kd9»", "invalid password for ann: attempt 3",
         "sshpass -p «letmein» ssh db", "Map(password -> «s3cret!», user -> ann)", "assert(token->next)", "psk=«a1b2c3d4»",
         "Incorrect API key provided: «f8Kq2Lm9Xz4Rt7Vb1Nc6»", "no token provided: request denied", "git@example.com:shop/api.git",
+        // As HTTP clients print requests without their hosts.
+        "POST /bot«123456789:\(botToken)»/sendMessage HTTP/1.1", "url: /file/bot«123456:B\(botToken)»/a.png", "as «123456789:\(botToken)».",
+        "/bot«123456789%3A\(botToken)»/getMe", "with url: /services/«T0123ABCD/B0123ABCD/\(hookToken)» (Caused by",
+        #"{"p":"\/workflows\/«T0123ABCD\/A0123ABCD\/12\/\#(hookToken)»"}"#, "/api/v10/webhooks/«123456789012345678/\(botToken)»?wait=1",
+        "/IncomingWebhook/«0a1b2c3d4e5f60718293a4b5c6d7e8f9/12-ab»", "POST /hooks/«a8k3j1x9q7w5e2r4t6y0u8i3op» 200",
+        "with url: /v1/geo?api_key=«\(hookToken)»&q=1", "with url: /v1/spaces/A/messages?key=«\(hookToken)»&token=«\(hookToken)»",
+        "/services/TENANT01/orders/0a1b2c3d4e5f60718293a4b5c6d7e8f9", "/webhooks/17/0a1b2c3d4e5f60718293a4b5c6d7e8f9",
+        "/hooks/507f1f77bcf86cd799439011", "/bot12345:status", "00:11:22:AA:BB:CC",
         // As PHP and .NET escape JSON.
         #"{"SecretAccessKey":"«\#(awsSecret.replacing("/", with: "\\/"))»","a":"b\/c"}"#,
         #"{"SessionToken": "«\#(String(repeating: "a", count: 40))\u002Bb\/c»"}"#,

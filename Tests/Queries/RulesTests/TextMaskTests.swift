@@ -34,6 +34,27 @@ struct TextMaskTests {
         #expect(masked.fingerprint == notice.fingerprint)
     }
 
+    @Test(arguments: ["shop", "shop:shop"])
+    func `a service and a database that are named like a user stay`(user: String) {
+        let url = Label("url", "postgresql://\(user)@db.internal/shop")
+        let notice = Self.notice(
+            [url, Label("service_name", "shop")], summary: "shop cannot reach \(url.value)")
+        let masked = notice.masked(by: .secrets)
+        let shown = "postgresql://\(user == "shop" ? "" : "shop:")[REDACTED]@db.internal/shop"
+        #expect(masked.summary == "shop cannot reach " + shown)
+        #expect(masked.labels["service_name"] == "shop" && masked.labels["url"] == shown)
+    }
+
+    @Test func `a secret label is masked in its copies, also after a relabeling has dropped it`() {
+        let key = Label("api_key", "kQ7vXw29LmZp4Rt8")
+        let copy = Label("client", "app " + key.value)
+        let notice = Self.notice([copy], summary: "\(key.value) fails")
+        let masked = notice.masked(by: .secrets, relabeledFrom: Labels([key, copy]))
+        #expect(masked.labels["client"] == "app [REDACTED]" && masked.summary == "[REDACTED] fails")
+        let sample = RecordedSample(Labels([key, copy]), 0, 1).masked(by: .secrets)
+        #expect(sample.labels["client"] == "app [REDACTED]")
+    }
+
     @Test func `what an operator has written stays`() {
         let team = Label("team", "oncall@example.org")
         let mask = TextMask.secrets.sparing([], labels: Labels([team]), texts: [team.value])

@@ -90,6 +90,21 @@ class MCPTest(SharingTest):
 
         self.session(read)
 
+    def test_no_name_has_a_secret(self):
+        keys = {"ann@example.com": 1, "by": {"bob@example.de": {"n": 2}}, "4111-1111-1111-1111": 3, "disk_read_io": 4}
+        User(self.server, tenant="a").push([(self.now, {"app": "pay"}, json.dumps(keys), {"cy_example_org": "x"})]).checked("the push")
+
+        async def read():
+            results = [await self.call(tool, query="service=pay") for tool in ("fields", "search", "compare")]
+            results.append(await self.call("metric", query='count_over_time({app="pay"} | json [1h])'))
+            for result in results[0], results[3]:
+                self.assertIn("disk_read_io", json.dumps(result))
+            # The line itself has no address in these forms.
+            for secret in "ann_", "bob_", "4111", "cy_example":
+                self.assertNotIn(secret, json.dumps(results))
+
+        self.session(read)
+
     def test_fields_include_those_of_access_logs(self):
         line = '192.0.2.7 - - [01/Mar/2026:10:00:03 +0000] "GET /cart HTTP/1.1" 502 12 "-" "curl"'
         User(self.server, tenant="a").push_line(line, app="web").checked("the push")

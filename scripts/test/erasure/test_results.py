@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 import string
 import time
 from urllib.parse import unquote
@@ -60,7 +61,8 @@ def entries(generator: random.Random, name: str) -> tuple[list[tuple], list[str]
     def phrase() -> str:
         token = planted(word(generator, string.ascii_letters) + "7Qx" + word(generator))
         forms = [f"password={token}", f"Bearer {token}", f"redis://shop:{token}@db.internal:6379"]
-        return " ".join(generator.sample([*forms, planted("4111111111111111"), address()], 5))
+        forms += [f"/bot123456789:{token}/getMe", f"/services/T0123ABCD/B0123ABCD/{token}"]
+        return " ".join(generator.sample([*forms, planted("4111111111111111"), address()], 7))
 
     trace = (
         f"ERROR cannot bill {name}\nTraceback (most recent call last):\n"
@@ -113,6 +115,10 @@ class ResultTest(RewriteTest):
 
         chosen = [pair for pair in self.endpoint.received if not names or pair[0] in names]
         return "\n".join(text(*pair) for pair in chosen)
+
+    def keys(self, action: str) -> set[str]:
+        events = self.endpoint.bodies("pager")
+        return {event["dedup_key"] for event in events if event["event_action"] == action}
 
     def showing(self, node: Node, text: str) -> list[str]:
         """Returns the requests whose responses have the text."""
@@ -193,9 +199,7 @@ class ResultTest(RewriteTest):
         for who in "ann@example.com", "bob@example.com":
             node.push_line(f"who={who}", app="shop").checked("the push")
 
-        def keys(action: str) -> set[str]:
-            events = self.endpoint.bodies("pager")
-            return {event["dedup_key"] for event in events if event["event_action"] == action}
+        keys = self.keys
 
         def managed() -> set[str]:
             bodies = self.endpoint.bodies(MANAGER)
@@ -246,7 +250,7 @@ class ResultTest(RewriteTest):
         redact(node, text="wombats").checked("the redaction")
         self.await_processed(node)
         self.await_values(node, "path", {"/login", "/admin/users", "/[REDACTED]", "/wombats/new"})
-        self.assertEqual(self.sent("chat").count("its lines were erased"), 1)
+        self.assertNotIn("its lines were erased", self.sent("chat"))
 
     def test_a_label_filter_keeps_the_results_of_other_customers(self) -> None:
         node = self.start()
@@ -273,3 +277,92 @@ class ResultTest(RewriteTest):
         for name in "zanzibar", "marlowe":
             self.assertEqual(self.showing(node, name), [])
             self.until(lambda name=name: self.places(name), equals=[])
+
+    def check_outage_continues(self, rule: dict, group: dict, **redaction: str) -> None:
+        node = self.start(**{"deletes.cancel_period": "1h"})
+        self.load(node, "outages", rule | {"window": "6s", "keep_firing_for": "1s"}, **group)
+
+        def request(status: int) -> None:
+            line = f"method=GET path=/customers/marlowe/export status={status} duration=12ms"
+            now = time.time_ns()
+            node.push([(now + n, {"app": "shop"}, line) for n in range(10)]).checked("the push")
+
+        def firing() -> set[str]:
+            alerts = json.loads(node.send("GET", "/prometheus/api/v1/alerts").text)["data"]
+            return {alert["labels"]["operation"].split("/")[2] for alert in alerts["alerts"]}
+
+        self.until(lambda: request(500) or self.keys("trigger") and self.sent("json"))
+        redact(node, **redaction).checked("the redaction")
+        self.until(firing, equals={"[REDACTED]"})
+        self.assertEqual(self.showing(node, "marlowe"), [])
+        # The customer tries again, and the masked lines leave the window.
+        self.until(lambda: request(500) or firing(), equals={"marlowe"})
+        self.until(lambda: request(500) or len(self.endpoint.bodies(MANAGER)) > 2)
+        self.assertEqual(self.keys("resolve"), set())
+        self.until(lambda: request(200) or self.keys("resolve"), equals=self.keys("trigger"))
+        self.assertEqual(len(self.keys("trigger")), 1)
+        self.until(lambda: [len(self.endpoint.bodies(r)) for r in ("chat", "json")], equals=[2, 2])
+        self.assertEqual(len(set(re.findall(r"fingerprint\W+(\w{16})", self.sent("json")))), 1)
+
+    def test_an_incident_continues_when_its_route_is_redacted(self) -> None:
+        self.check_outage_continues(OUTCOMES, {"incidents": True}, text="marlowe")
+
+    def test_an_unusual_alert_continues_when_a_pattern_masks_its_route(self) -> None:
+        rule = OUTCOMES | {"unusual": True}
+        self.check_outage_continues(rule, {}, expression=r"path=/customers/(\w+)")
+
+    def test_text_that_only_annotations_have_is_erased(self) -> None:
+        node = self.start()
+        self.endpoint.down = {"late"}
+
+        def count(names: str) -> str:
+            return f"sum by ({names}) (count_over_time({ALL} | logfmt [10m]))"
+
+        def alert(name: str, names: str, summary: str, **labels: str) -> dict:
+            texts = {"labels": labels, "annotations": {"summary": summary}}
+            return {"alert": name, "expr": count(names), "keep_firing_for": "10m"} | texts
+
+        quoted = "{{ range query `" + count("who") + "` }}{{ .Labels.who }} {{ end }}"
+        cut = '{{ $labels.who | printf "%.7s" }}'
+        rules = [
+            alert("Quoted", "zone", quoted),
+            alert("Dropped", "zone, who", "{{ $labels.who | toUpper }}", who=""),
+            alert("Cut", "who", cut + "..."),
+            alert("CutLabel", "who", "seen", short=cut),
+        ]
+        self.load(node, "seen", *rules)
+        node.push_line("zone=b who=bystander", app="shop").checked("the push")
+        self.until(lambda: '{__alert__=~".+"}' in self.showing(node, "BYSTANDER"))
+        node.push_line("zone=a who=zanzibarian", app="shop", customer="m").checked("the push")
+        for rule in rules:
+            query = f'{{__alert__="{rule["alert"]}"}}'
+            self.until(lambda query=query: len(node.entries(query)), equals=2)
+        for text in "zanziba", "ZANZIBA":
+            self.assertIn('{__alert__=~".+"}', self.showing(node, text))
+        self.delete(node, '{customer="m"}')
+        for text in "zanziba", "ZANZIBA":
+            self.assertEqual(self.showing(node, text), [])
+        self.await_processed(node)
+        for text in "zanziba", "ZANZIBA":
+            self.assertEqual(self.showing(node, text), [])
+            self.until(lambda text=text: self.places(text), equals=[])
+        self.assertIn('{__alert__=~".+"}', self.showing(node, "BYSTANDER"))
+        self.endpoint.down = set()
+        self.until(lambda: "resolved" in self.sent("late"))
+        self.assertNotIn("zanziba", self.sent("late").lower())
+
+    def test_a_waiting_summary_of_many_alerts_loses_its_erased_example(self) -> None:
+        node = self.start()
+        self.endpoint.down = {"pager"}
+        names = [f"bystander{letter}" for letter in "abcdefghijk"] + ["zanzibar"]
+        now = time.time_ns()
+        node.push([(now, {"app": "shop"}, f"id={name[0]} who={name}") for name in names]).checked(
+            "push"
+        )
+        self.load(node, "seen", RULES[1])
+        self.until(lambda: "zanzibar" in self.sent("chat", "json"))
+        self.delete(node, f'{ALL} | logfmt | id="z"')
+        self.await_processed(node)
+        self.endpoint.down = set()
+        self.until(lambda: "2 alerts are firing" in self.sent("pager"))
+        self.assertNotIn("zanzibar", self.sent("pager"))

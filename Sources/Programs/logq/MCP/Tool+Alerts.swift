@@ -28,6 +28,11 @@ extension Tool {
 extension Table {
     /// Without empty cells. A cell is long enough for a query, which an agent may want to run.
     var objects: [JSONValue] {
-        rows.map { row in .members(zip(names, row).filter { !$1.isEmpty }.map { (name: $0, value: JSONValue.shortened($1, to: 1000)) }) }
+        rows.map { row in
+            let cells = zip(names, row).filter { !$1.isEmpty }.map { name, cell in
+                (name: name, value: JSONValue.shortened(name == "labels" ? SecretName.masked(in: cell) : cell, to: 1000))
+            }
+            return .members(cells)
+        }
     }
 }

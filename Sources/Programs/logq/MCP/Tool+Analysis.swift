@@ -162,12 +162,13 @@ extension Tool {
             ("change", .text(change.change.rawValue)), ("kind", .text(change.kind.rawValue)),
         ]
         if change.kind != .volume {
-            members.append((change.kind == .pattern ? "level" : "name", .shortened(change.name)))
+            members.append((change.kind == .pattern ? "level" : "name", .name(change.name)))
             members.append(("value", .value(change.value, of: change.name, to: patternBytesMax)))
         }
         for (name, text) in change.errorTexts { members.append((name, .shortened(text, to: filterBytesMax))) }
         let filter = change.stages.joined(separator: " ")
-        if !filter.isEmpty && filter.utf8.count <= filterBytesMax { members.append(("filter", .text(filter))) }
+        let isNameMasked = SecretName.masked(change.name) != change.name
+        if !filter.isEmpty && !isNameMasked && filter.utf8.count <= filterBytesMax { members.append(("filter", .text(filter))) }
         if let service = change.service { members.append(("service", .shortened(service.value))) }
         if !change.otherServices.isEmpty {
             members.append(("other_services", .shortened(change.otherServices.joined(separator: ", "))))

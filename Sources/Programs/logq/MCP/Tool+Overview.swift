@@ -49,7 +49,7 @@ extension Tool {
         var result = call.result(for: range)
         result.warn(volumes.warnings)
         result.set("service_label", text: volumes.label)
-        result.set("labels", rows: volumes.labels.map { .shortened($0) }, limit: labelsMax, remedy: "see the `streams` of a search")
+        result.set("labels", rows: volumes.labels.map { .name($0) }, limit: labelsMax, remedy: "see the `streams` of a search")
         let list = try ServiceList.read(in: range, client: call.client)
         result.warn(list?.warnings ?? ["this server does not report the state of services, so only bytes are listed"])
         let rows =
@@ -84,7 +84,7 @@ extension Tool {
         }
         let rows = fields.sorted { $0.label < $1.label }.map { field in
             JSONValue.members([
-                ("name", .shortened(field.label)), ("type", .text(field.type)), ("values", .count(field.cardinality)),
+                ("name", .name(field.label, keys: field.jsonPath)), ("type", .text(field.type)), ("values", .count(field.cardinality)),
                 ("source", .text(field.parsers?.joined(separator: ",") ?? "metadata")),
             ])
         }

@@ -42,7 +42,8 @@ extension Tool {
         }
         result.set("rows", rows: rows, limit: rows.count, remedy: "narrow the search, or group by fewer fields")
         if response.groupCount > rows.count { result.omit("\(response.groupCount - rows.count) more groups: `| head N` shows more") }
-        result.warn(response.warnings + response.explainEmpty(query, in: range, client: call.client))
+        let explanation = response.explainEmpty(query, in: range, client: call.client)
+        result.warn(response.warnings + explanation.map(SecretName.masked(in:)))
         return result
     }
 

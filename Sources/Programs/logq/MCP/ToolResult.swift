@@ -82,6 +82,9 @@ extension JSONValue {
         }
     }
 
+    /// The name of a label or field, which may be made of a secret.
+    static func name(_ name: String, keys: [String] = []) -> JSONValue { shortened(SecretName.masked(name, keys: keys)) }
+
     /// The value of a label or field, whose name may show that it is a secret.
     static func value(_ value: String, of name: String, to bytesMax: Int = ToolResult.valueBytesMax) -> JSONValue {
         shortened(TextMask.secrets.value(of: Label(name, value)), to: bytesMax)
@@ -102,7 +105,7 @@ extension JSONValue {
     /// An object of the first pairs, with the number of the others under `…`.
     static func pairs(_ pairs: [Label]) -> JSONValue {
         let pairsMax = 16
-        let shown = pairs.prefix(pairsMax).map { (name: shortened($0.name).string ?? "", value: value($0.value, of: $0.name)) }
+        let shown = pairs.prefix(pairsMax).map { (name: name($0.name).string ?? "", value: value($0.value, of: $0.name)) }
         return .members(shown + (pairs.count > pairsMax ? [("…", .text("\(pairs.count - pairsMax) more"))] : []))
     }
 }

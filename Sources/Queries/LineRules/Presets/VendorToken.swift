@@ -22,6 +22,7 @@ enum VendorToken {
     private static let tokenBytes = ByteSet("_-", alphanumeric: true)
     private static let encodedBytes = ByteSet("_-+/=", alphanumeric: true)
     private static let pathBytes = ByteSet("_-/:", alphanumeric: true)
+    private static let botBytes = ByteSet("_-:", alphanumeric: true)
     private static let bodyBytesMin = 20
     private static let changesMin = 3
     private static let judgedBytesMax = 96
@@ -48,8 +49,12 @@ enum VendorToken {
         table[Int(anchor[0]) | Int(anchor[1]) << 8] |= 1 << (anchor[2] & 7)
     }
 
-    /// - Parameter at: the position of an anchor, or of Google's `AIza`.
+    /// - Parameter at: the position of an anchor, of Google's `AIza`, or of a ``WebhookPath``'s trigger.
     static func find(in text: UnsafeRawBufferPointer, at: Int) -> Range<Int>? {
+        if let body = WebhookPath.body(in: text, at: at) {
+            let members = body.hasSegments ? pathBytes : botBytes
+            if let end = endOfRandomBody(text, from: body.start, members) { return body.start..<end }
+        }
         if text.has("A", at: at) && text[at...].starts(with: "AIza".utf8) && !text.byte(at - 1).isAlphanumeric {
             let end = text.end(of: tokenBytes, from: at, limit: googleKeyBytes + 1)
             return end - at == googleKeyBytes ? at..<end : nil
@@ -61,10 +66,15 @@ enum VendorToken {
             let bodyStart = start + prefix.bytes.count
             // Only Grafana Cloud's tokens are in standard Base64.
             let members = prefix.isURL ? pathBytes : text.has(word: "glc_", at: start) ? encodedBytes : tokenBytes
-            guard isRandom(text.part(bodyStart..<endOfBody(text, from: bodyStart, members, limit: judgedBytesMax))) else { continue }
-            return (prefix.isURL ? bodyStart : start)..<endOfBody(text, from: bodyStart, members)
+            guard let end = endOfRandomBody(text, from: bodyStart, members) else { continue }
+            return (prefix.isURL ? bodyStart : start)..<end
         }
         return nil
+    }
+
+    private static func endOfRandomBody(_ text: UnsafeRawBufferPointer, from start: Int, _ members: ByteSet) -> Int? {
+        guard isRandom(text.part(start..<endOfBody(text, from: start, members, limit: judgedBytesMax))) else { return nil }
+        return endOfBody(text, from: start, members)
     }
 
     /// Some tokens have several parts with dots between them.

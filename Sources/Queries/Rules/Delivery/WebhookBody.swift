@@ -25,7 +25,7 @@ public enum WebhookBody {
             alert.string("endsAt", notice.isResolved ? TimeText.rfc3339(notice.endsAt) : "0001-01-01T00:00:00Z")
             alert.string("generatorURL", notice.link)
             if !notice.silenceURL.isEmpty { alert.string("silenceURL", notice.silenceURL) }
-            alert.string("fingerprint", notice.fingerprint)
+            alert.string("fingerprint", notice.webhookFingerprint)
             alert.string("value", GoNumber.general(notice.value))
             if notice.event == nil { alert.string("message", notice.message(at: notification.sentAt)) }
             if let quote = notice.quote {

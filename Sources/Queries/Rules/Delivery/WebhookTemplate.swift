@@ -108,7 +108,7 @@ public struct WebhookTemplate: Equatable, Sendable {
 
     private static func value(of notice: AlertNotice, at now: Timestamp) -> TemplateValue {
         record([
-            "Status": .string(notice.isResolved ? "resolved" : "firing"), "Fingerprint": .string(notice.fingerprint),
+            "Status": .string(notice.isResolved ? "resolved" : "firing"), "Fingerprint": .string(notice.webhookFingerprint),
             "Labels": .labelSet(notice.labels), "Annotations": .labelSet(Labels(notice.annotations)),
             "StartsAt": .string(RFC3339.text(notice.startsAt)), "EndsAt": .string(notice.isResolved ? RFC3339.text(notice.endsAt) : ""),
             "GeneratorURL": .string(notice.link), "SilenceURL": .string(notice.silenceURL),

@@ -95,6 +95,19 @@ struct ActiveAlerts: Equatable, Sendable {
         }
     }
 
+    /// Returns false if a pending or firing alert has its labels.
+    mutating func add(_ alert: Alert) -> Bool {
+        if let replaced = alerts[alert.labels] {
+            guard replaced.state == .resolved else { return false }
+            if replaced.isResolutionDeferred { abandoned.append(replaced) }
+        }
+        alerts[alert.labels] = alert
+        return true
+    }
+
+    /// No receiver is told.
+    mutating func remove(_ labels: Labels) { alerts[labels] = nil }
+
     mutating func update(_ labels: Labels, _ change: (inout Alert) -> Void) {
         guard var alert = alerts[labels] else { return }
         change(&alert)

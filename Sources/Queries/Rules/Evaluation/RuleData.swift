@@ -1,3 +1,4 @@
+import LineRules
 import LogModel
 import LogQL
 import LogScan
@@ -18,6 +19,8 @@ public struct RuleData: Sendable {
     public var werePunctual: @Sendable (_ selectors: [[Matcher]], TimeRange, _ since: Timestamp) async -> Bool = { _, _, _ in false }
     /// Returns the stored series and history that a selector matches, with their sources; nil if they cannot be read.
     public var resultSources: @Sendable ([Matcher], TimeRange) async -> [Labels: [ResultSource]]? = { _, _ in nil }
+    /// Returns those of the pending redaction requests.
+    public var redactors: @Sendable () -> [Redactor] = { [] }
 
     public init(
         arrivalMark: @escaping @Sendable () -> UInt64, history: @escaping @Sendable (RowDemand) async -> SnapshotHistory?,

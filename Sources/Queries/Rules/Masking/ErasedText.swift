@@ -27,6 +27,11 @@ public struct ErasedText: Sendable {
     /// Set if the search for results has found this label of this rule to be erased. The selector
     /// has the values.
     public var foundLabel: (rule: String, name: String)?
+    /// Set if that search has found erased words that this rule's alerts have outside their labels.
+    public var foundWords: (rule: String, expression: Regex2)?
+
+    /// Whether it is a result of that search.
+    public var isFound: Bool { foundLabel != nil || foundWords != nil }
 
     public init(
         id: String, time: TimeRange, knownSince: Timestamp, selector: LabelMatching,
@@ -49,8 +54,15 @@ public struct ErasedText: Sendable {
         for labels: Labels, texts: [String] = [], of rule: CompiledRule?,
         externalLabels: Labels = Labels()
     ) -> TextMask? {
+        let name = rule?.rule.name ?? labels["alertname"] ?? labels["__name__"]
+        if let foundWords {
+            let expression = foundWords.expression
+            guard name == foundWords.rule, texts.contains(where: expression.matches) else {
+                return nil
+            }
+            return TextMask.labels { expression.matches($0.value) }
+        }
         if let foundLabel {
-            let name = rule?.rule.name ?? labels["alertname"] ?? labels["__name__"]
             guard name == nil || name == foundLabel.rule, selector.matches(labels),
                 let index = selector.matchers.firstIndex(where: { $0.name == foundLabel.name })
             else { return nil }
@@ -63,6 +75,9 @@ public struct ErasedText: Sendable {
         // Other lines may supply a label with the text, which only the search for results knows.
         return mask.changedNames(in: labels).isEmpty ? mask : nil
     }
+
+    /// Masks what the request names.
+    public func masked(_ text: String) -> String { TextMask(names).masked(text) }
 
     /// Returns the labels of a result that have what the request names.
     public func namedLabels(in labels: Labels, of rule: CompiledRule?) -> [Label] {
@@ -135,6 +150,8 @@ public protocol ErasableRuleState: AnyObject, Sendable {
     func quotedTexts(of tenant: String) -> [String]
     /// Returns their label sets, with `alertname` or `__name__`.
     func resultLabels(of tenant: String) -> [Labels]
+    /// Returns the alerts and the notices of waiting notifications.
+    func annotatedResults(of tenant: String) -> [AnnotatedResult]
     /// Removes what pending requests name from the state that this node keeps.
     func applyErasures()
     /// Returns whether the stored state of any node still has to lose the text.

@@ -24,7 +24,7 @@ extension GroupRun {
             isChanged = true
         }
         abandoned = abandoned.map { erasure.erased($0, of: compiled.first(named: $0.name)) }
-        unrecordedEnds = unrecordedEnds.map { erasure.erased($0, rules: compiled) }
+        unrecordedEnds = erasure.erased(unrecordedEnds, rules: compiled)
         failures = erasure.erased(failures, of: nil, .ended, lastTime: lastTime)
         orphans = orphans.filter { !erasure.covers($0, of: nil) }
         return isChanged || orphans != before.orphans

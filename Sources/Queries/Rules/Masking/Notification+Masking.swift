@@ -14,30 +14,33 @@ extension Notification {
 
 extension RecordedSample {
     public func masked(by mask: TextMask) -> RecordedSample {
+        if mask.changedNames(in: labels).isEmpty { return self }
         var sample = self
-        sample.labels = mask.masked(labels)
+        sample.labels = mask.following(labels).masked(labels)
         return sample
     }
 }
 
 extension AlertNotice {
     /// Masks every text that may come from a line. The fingerprint stays.
-    public func masked(by general: TextMask) -> AlertNotice {
+    ///
+    /// - Parameter original: its labels before a relabeling, which may have dropped or renamed one.
+    public func masked(by general: TextMask, relabeledFrom original: Labels = Labels())
+        -> AlertNotice
+    {
         var notice = self
         notice.maskTitle(by: general)
-        let mask = general.following(labels)
+        let dropped = Labels(original.pairs.filter { labels[$0.name] != $0.value })
+        let mask = general.following(labels).following(dropped)
         notice.labels = mask.masked(notice.labels)
         if notice.labels != labels { notice.labels[TextMask.fingerprintLabel] = fingerprint }
-        // A template may have cut a label within its secret.
-        let values = labels.pairs.map(\.value).joined(separator: "\n")
-        notice.annotations = notice.annotations.map {
-            Label($0.name, mask.masked($0.value, of: values))
-        }
+        notice.annotations = mask.masked(
+            annotations: notice.annotations, of: labels.pairs + dropped.pairs)
         notice.quote = quote?.masked(by: general)
         notice.cause = cause?.masked(by: general)
         notice.event = event?.masked(by: mask)
 
-        let names = mask.changedNames(in: labels)
+        let names = mask.changedNames(in: labels) + mask.changedNames(in: dropped)
         notice.link = AlertLinks.masked(link, without: names, by: mask)
         // A silence for masked values would match no alert. The alert's page offers a real one.
         let isSilenceMasked =
@@ -50,7 +53,7 @@ extension AlertNotice {
     /// A title is a shortened template of its line, so only the line shows what is secret in it.
     private mutating func maskTitle(by mask: TextMask) {
         guard let quote, let title = labels[ErrorLabel.title] else { return }
-        replaceTitle(with: mask.masked(title, of: quote.entryText))
+        replaceTitle(with: mask.following(quote.labels).masked(title, of: quote.entryText))
     }
 }
 
@@ -84,7 +87,7 @@ extension Quote {
     fileprivate func masked(by general: TextMask) -> Quote {
         let mask = general.following(labels)
         var quote = Quote(mask.masked(entry), labels: mask.maskingValues(of: labels))
-        quote.headline = general.masked(quote.headline, of: entryText)
+        quote.headline = mask.masked(quote.headline, of: entryText)
         return quote
     }
 }

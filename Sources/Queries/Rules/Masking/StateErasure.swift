@@ -49,7 +49,13 @@ package struct StateErasure: Sendable {
             var masked = alert
             masked.labels = mask.masked(alert.labels, externalLabels: externalLabels)
             masked.series = mask.maskingValues(of: alert.series)
-            masked.annotations = mask.following(alert.labels).masked(annotations: alert.annotations)
+            let following = mask.following(alert.labels).following(alert.series)
+            masked.annotations = following.masked(
+                annotations: alert.annotations, of: alert.labels.pairs + alert.series.pairs)
+            let lostInput = masked.labels != alert.labels || masked.series != alert.series
+            if lostInput || erasure.foundWords != nil {
+                masked.annotations = masked.annotations.erasingExpansions(of: rule)
+            }
             masked.source?.forget(mask.changedNames(in: alert.series))
             return masked
         }
@@ -94,11 +100,21 @@ package struct StateErasure: Sendable {
         return masked
     }
 
-    /// The end of an erased alert is recorded after the request.
-    package func erased(_ transition: AlertTransition, rules: [CompiledRule]) -> AlertTransition {
-        if isEmpty || transition.isFiring { return transition }
-        let alert = erased(transition.alert, of: rules.first(named: transition.alert.name))
-        return AlertTransition(alert: alert, isFiring: false, time: transition.time)
+    /// The end of an erased alert is recorded after the request. An alert that continues under its
+    /// masked labels has none.
+    package func erased(_ transitions: [AlertTransition], rules: [CompiledRule])
+        -> [AlertTransition]
+    {
+        if isEmpty { return transitions }
+        let begun = Dictionary(grouping: transitions.filter(\.isFiring).map(\.alert), by: \.firedAt)
+        return transitions.compactMap { transition in
+            if transition.isFiring { return transition }
+            let old = transition.alert
+            let alert = erased(old, of: rules.first(named: old.name))
+            let hasHeir = begun[old.firedAt, default: []].contains { $0.name == old.name }
+            if hasHeir && alert.labels != old.labels { return nil }
+            return AlertTransition(alert: alert, isFiring: false, time: transition.time)
+        }
     }
 
     // MARK: notifications
@@ -117,11 +133,23 @@ package struct StateErasure: Sendable {
         for erasure in erasures {
             var masks: [TextMask] = []
             func erased(_ notice: AlertNotice) -> AlertNotice {
-                guard let mask = mask(of: erasure, for: notice, in: notification, rules) else {
-                    return notice
+                let plannedAt = notice.endsAt.saturatingSubtract(notification.validity)
+                let isStillFound = !notice.isResolved && plannedAt >= erasure.knownSince
+                guard !isStillFound, notice.activeAt < erasure.time.end else { return notice }
+                let rule = rules.first(named: notice.name)
+                var result = notice
+                if let mask = mask(of: erasure, for: notice, of: rule) {
+                    masks.append(mask)
+                    result = notice.erased(by: mask)
+                    let lostInput =
+                        result.labels != notice.labels
+                        || result.causeQuery?.series != notice.causeQuery?.series
+                    if lostInput || erasure.foundWords != nil {
+                        result.annotations = result.annotations.erasingExpansions(of: rule)
+                    }
                 }
-                masks.append(mask)
-                return notice.erased(by: mask)
+                if erasure.mayBeExample(in: notice) { result.removeExamples(of: erasure) }
+                return result
             }
             result.notices = result.notices.map(erased)
             result.context = result.context.map(erased)
@@ -130,18 +158,13 @@ package struct StateErasure: Sendable {
         return result
     }
 
-    private func mask(
-        of erasure: ErasedText, for notice: AlertNotice, in notification: Notification,
-        _ rules: [CompiledRule]
-    ) -> TextMask? {
-        let plannedAt = notice.endsAt.saturatingSubtract(notification.validity)
-        let isStillFound = !notice.isResolved && plannedAt >= erasure.knownSince
-        guard !isStillFound, notice.activeAt < erasure.time.end else { return nil }
+    private func mask(of erasure: ErasedText, for notice: AlertNotice, of rule: CompiledRule?)
+        -> TextMask?
+    {
         let texts = notice.quotedTexts
         let members = notice.causeQuery?.members.map(\.series) ?? []
         if let own = erasure.mask(
-            for: notice.labels, texts: texts, of: rules.first(named: notice.name),
-            externalLabels: externalLabels)
+            for: notice.labels, texts: texts, of: rule, externalLabels: externalLabels)
         {
             return members.reduce(own) { $0.following($1) }
         }
@@ -157,6 +180,27 @@ package struct StateErasure: Sendable {
 
 extension [CompiledRule] {
     public func first(named name: String) -> CompiledRule? { first { $0.rule.name == name } }
+}
+
+extension [Label] {
+    /// Replaces the annotations that a template may have made of erased text. It may have cut or
+    /// converted that text beyond recognition.
+    fileprivate func erasingExpansions(of rule: CompiledRule?) -> [Label] {
+        map { annotation in
+            let isOwn = annotation.name.hasPrefix("sigyn_") && annotation.name != "sigyn_summary"
+            let stays = isOwn || rule?.rule.annotations.contains(annotation) == true
+            return stays ? annotation : Label(annotation.name, TextMask.replacement)
+        }
+    }
+}
+
+extension ErasedText {
+    /// The notice of a shared incident has only the labels that all its alerts have.
+    fileprivate func mayBeExample(in notice: AlertNotice) -> Bool {
+        guard let foundLabel, notice.hasExamples else { return false }
+        return !notice.labels.has(foundLabel.name)
+            && notice.labels["alertname"] ?? foundLabel.rule == foundLabel.rule
+    }
 }
 
 extension Alert {
@@ -184,6 +228,24 @@ extension AlertNotice {
         let queries = causeQuery.map { [$0] + $0.members } ?? []
         let series = queries.flatMap(\.series.pairs).filter { labels[$0.name] != $0.value }
         return (annotations + series).map(\.value) + (event.map { [$0.version] } ?? [])
+    }
+
+    fileprivate var hasExamples: Bool {
+        incident != nil && reading == nil && summary?.contains(Self.examplesLead) == true
+    }
+
+    /// Its cause is found by the series of one example.
+    fileprivate mutating func removeExamples(of erasure: ErasedText) {
+        if let series = causeQuery?.series, erasure.mask(for: series, of: nil) != nil {
+            forgetQuote()
+            causeQuery = nil
+        }
+        annotations = annotations.map { annotation in
+            guard annotation.name == "summary",
+                let lead = annotation.value.firstRange(of: Self.examplesLead)
+            else { return annotation }
+            return Label(annotation.name, String(annotation.value[..<lead.lowerBound]))
+        }
     }
 
     /// Also masks what is stored with it, and never sent.

@@ -8,6 +8,8 @@ public struct TextMask: Sendable {
     public static let secrets = TextMask(
         [Redactor(presets: Preset.allCases)], keepsHosts: true)
 
+    public static let replacement = Mask.defaultText
+
     /// The label that keeps the identity of a label set in which something was masked.
     static let fingerprintLabel = "sigyn_fingerprint"
     /// Labels whose values come from a rule, or are hashes.
@@ -16,7 +18,9 @@ public struct TextMask: Sendable {
         "error_variant", fingerprintLabel,
     ]
     /// A shorter label value is in other text by chance.
-    private static let copyBytesMin = 4
+    static let copyBytesMin = 4
+    /// A shorter one may be the name of a service, by which receivers route.
+    private static let labelCopyBytesMin = 8
 
     private let redactors: [Redactor]
     private let keepsHosts: Bool
@@ -85,25 +89,38 @@ public struct TextMask: Sendable {
     // MARK: text
 
     public func masked(_ text: String) -> String {
-        let bytes = Array(copies.reduce(text) { $0.replacing($1.value, with: $1.masked) }.utf8)
-        let edits = edits(in: bytes).filter { !sparedMatches.contains(Array(bytes[$0.range])) }
-        return String(decoding: MaskedText(text: bytes, edits: edits).masked, as: UTF8.self)
+        let copied = copies.reduce(text) { $0.replacing($1.value, with: $1.masked) }
+        return String(decoding: unsparedEdits(of: copied).masked, as: UTF8.self)
     }
 
     /// Masks a text that was made of an entry, and may have cut a secret or lost its context.
+    ///
+    /// A word that the masked entry shows stays, such as a service that is named like a user.
     public func masked(_ excerpt: String, of entry: String) -> String {
-        let bytes = Array(entry.utf8)
-        let source = MaskedText(text: bytes, edits: edits(in: bytes))
-        if source.edits.isEmpty { return masked(excerpt) }
-        let words = masked(excerpt).replacing("...", with: " ")
-            .split { " \n<>\"'`()\u{2026}".contains($0) }.map(String.init)
-        return words.reduce(masked(excerpt)) { text, word in
-            guard word.utf8.count >= Self.copyBytesMin,
-                let result = source.masking(
-                    Array(word.utf8), partialMask: Array(Mask.defaultText.utf8))
-            else { return text }
-            return text.replacing(word, with: String(decoding: result, as: UTF8.self))
+        let text = masked(excerpt)
+        let source = unsparedEdits(of: entry)
+        if source.edits.isEmpty { return text }
+        let shown = Array(masked(entry).utf8)
+        let words = text.split(separator: "...").flatMap { part in
+            part.split { " \n<>\"'`()\u{2026}".contains($0) }
         }
+        var result = ""
+        var done = text.startIndex
+        for word in words where word.utf8.count >= Self.copyBytesMin {
+            let bytes = Array(word.utf8)
+            guard shown.withUnsafeBytes({ Bytes.find(bytes, in: $0) }) == nil,
+                let replacement = source.masking(bytes, partialMask: Array(Mask.defaultText.utf8))
+            else { continue }
+            result += text[done..<word.startIndex] + String(decoding: replacement, as: UTF8.self)
+            done = word.endIndex
+        }
+        return result + text[done...]
+    }
+
+    private func unsparedEdits(of text: String) -> MaskedText {
+        let bytes = Array(text.utf8)
+        let edits = edits(in: bytes).filter { !sparedMatches.contains(Array(bytes[$0.range])) }
+        return MaskedText(text: bytes, edits: edits)
     }
 
     private func edits(in bytes: [UInt8]) -> [MaskedText.Edit] {
@@ -148,9 +165,10 @@ public struct TextMask: Sendable {
                 return String(decoding: named, as: UTF8.self)
             }
         }
-        let edits = edits(in: value)
-        if edits.isEmpty { return label.value }
-        return String(decoding: MaskedText(text: value, edits: edits).masked, as: UTF8.self)
+        let long = copies.lazy.filter { $0.value.utf8.count >= Self.labelCopyBytesMin }
+        let rest = Array(long.reduce(label.value) { $0.replacing($1.value, with: $1.masked) }.utf8)
+        return String(
+            decoding: MaskedText(text: rest, edits: edits(in: rest)).masked, as: UTF8.self)
     }
 
     public func changedNames(in labels: Labels) -> [String] {
@@ -171,8 +189,10 @@ public struct TextMask: Sendable {
         return masked
     }
 
-    func masked(annotations: [Label]) -> [Label] {
-        annotations.map { Label($0.name, masked($0.value)) }
+    /// - Parameter labels: those of their templates, which may have cut one within its secret.
+    func masked(annotations: [Label], of labels: [Label]) -> [Label] {
+        let values = labels.map(\.value).joined(separator: "\n")
+        return annotations.map { Label($0.name, masked($0.value, of: values)) }
     }
 }
 

@@ -73,6 +73,9 @@ public struct AlertNotice: Equatable, Sendable {
 
     var incidentKey: String { incident ?? fingerprint }
 
+    /// An alert that continues another one after a redaction has the fingerprint of that one.
+    var webhookFingerprint: String { event == nil ? incidentKey : fingerprint }
+
     static func hash(_ texts: [String]) -> String {
         let bytes = texts.flatMap { text -> [UInt8] in Array(text.utf8) + [0xFF] }
         let digits = String(bytes.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }, radix: 16)

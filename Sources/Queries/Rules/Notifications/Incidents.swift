@@ -60,6 +60,7 @@ struct Incidents {
 
 extension AlertNotice {
     private static let examplesMax = 2
+    static let examplesLead = ", such as "
 
     /// Describes the firing alerts of a shared incident by their count and examples.
     init(summarizing notices: [AlertNotice]) {
@@ -71,7 +72,8 @@ extension AlertNotice {
             return name + ChatMarkup.plain.text(of: [finding])
         }
         let summary =
-            "\(notices.count) alerts are firing, such as " + examples.joined(separator: "; ")
+            "\(notices.count) alerts are firing" + Self.examplesLead
+            + examples.joined(separator: "; ")
         let common = notices.common(\.annotations).filter { $0.name != "summary" }
         let annotations = (common + [Label("summary", summary)]).sorted()
         self.init(

@@ -53,11 +53,11 @@ extension Receiver {
             let notices = notification.notices.compactMap { notice -> AlertNotice? in
                 guard let labels = Relabeling.apply(relabeling, to: notice.labels), !labels.isEmpty else { return nil }
                 var notice = notice
-                notice.labels = labels
+                let original = exchange(&notice.labels, with: labels)
                 if !notice.isResolved && validUntil.saturatingSubtract(notice.endsAt) >= .nanosecondsPerSecond {
                     notice.endsAt = validUntil
                 }
-                return notice.masked(by: message.mask)
+                return notice.masked(by: message.mask, relabeledFrom: original)
             }
             if notices.isEmpty { return nil }
             (request.body, request.path) = (AlertmanagerBody.json(notices), "/api/v2/alerts")

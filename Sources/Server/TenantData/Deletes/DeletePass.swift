@@ -86,8 +86,7 @@ public struct DeletePass: Sendable {
             try store.erasure.prepare()
             for known in unprepared {
                 logging(tenant) {
-                    try requests.extendToHistory(known, isStopping: isStopping)
-                    try requests.extendToResults(known, isStopping: isStopping)
+                    try requests.extend(known, findsTexts: true, isStopping: isStopping)
                     requests.advance(known.record.id, tenant, to: .erasing)
                 }
             }
@@ -159,7 +158,7 @@ public struct DeletePass: Sendable {
             let objects = store.erasure.retiredObjects(overlapping: record.extent)
             return requests.advance(record.id, record.tenant, to: .purging(objects, isFinal: false))
         }
-        try requests.extendToResults(known, isStopping: isStopping)
+        try requests.extend(known, findsTexts: false, isStopping: isStopping)
         try requests.finish(record.id, record.tenant)
         let message: Logger.Message = known.isRedaction ? "entries masked" : "entries deleted"
         log.info(message, metadata: ["tenant": "\(record.tenant)", "request": "\(record.id)"])

@@ -96,7 +96,7 @@ public final class DeleteRequests: Sendable {
     private let hasNewlyProcessed = Atomic(false)
     let findRuleState = Mutex<@Sendable () -> (any ErasableRuleState)?>({ nil })
     let log: Logger
-    private let pool: MemoryPool
+    let pool: MemoryPool
     /// Runs the passes of the ``DeletePass``. It is woken when there may be something to do.
     let passes = PeriodicTask(stopTimeout: nil)
 

@@ -1,3 +1,4 @@
+import LineRules
 import LogCatalog
 import LogEngine
 import LogModel
@@ -35,13 +36,17 @@ extension DeleteRequests {
         return erasures.filter { $0.foundLabel != nil } + erasures.filter { $0.foundLabel == nil }
     }
 
+    /// Returns those of the tenant's pending redactions, and of the texts that their patterns mask.
+    public func redactors(of tenant: String) -> [Redactor] {
+        [tenant, InternalTenant.alertHistory.name(of: tenant)].flatMap(redactions)
+            .compactMap(\.pending?.redactor)
+    }
+
     /// Hides the results of a new request.
     func extendNew(_ id: String, of tenant: String) async {
         guard ruleState != nil else { return }
         let result = await Blocking.run { [self] in
-            try Budget.$current.withValue(Budget(timeout: Self.searchTimeout)) {
-                try extend(id, of: tenant) { Budget.isExhausted }
-            }
+            try extend(id, of: tenant, timeout: Self.searchTimeout) { false }
         }
         guard case .failure(let error) = result else { return }
         log.warning(
@@ -60,18 +65,41 @@ extension DeleteRequests {
         }
     }
 
-    private func extend(_ id: String, of tenant: String, isStopping: () -> Bool) throws {
+    private func extend(_ id: String, of tenant: String, timeout: Int64 = 0, isStopping: () -> Bool)
+        throws
+    {
         guard ruleState != nil, let known = all(tenant).first(where: { $0.record.id == id })
         else { return }
-        if !known.hasQuotedTexts {
-            try extendToHistory(known, isStopping: isStopping)
-            update(id, tenant) { $0.hasQuotedTexts = true }
-        }
-        try extendToResults(known, isStopping: isStopping)
+        try extend(
+            known, findsTexts: !known.hasQuotedTexts, timeout: timeout, isStopping: isStopping)
     }
 
-    /// Adds delete requests for the series, alerts and history that a request erases. Blocks.
-    func extendToResults(_ known: Known, isStopping: () -> Bool) throws {
+    /// Adds the requests for what rules have made of a request's lines. Blocks.
+    ///
+    /// - Parameters:
+    ///   - findsTexts: also searches for the texts that a redaction's pattern masks.
+    ///   - timeout: nanoseconds; 0 is none.
+    /// - Throws: if the search was incomplete for any reason, such as a lack of memory.
+    func extend(_ known: Known, findsTexts: Bool, timeout: Int64 = 0, isStopping: () -> Bool) throws
+    {
+        let record = known.record
+        let budget = Budget(pool: pool.root, timeout: timeout, tenant: record.tenant)
+        try Budget.$current.withValue(budget) {
+            try Regex2.allowingSlowMatches {
+                func isOver() -> Bool { isStopping() || Budget.isExhausted }
+                if findsTexts {
+                    try extendToHistory(known, isStopping: isOver)
+                    try budget.check()
+                    update(record.id, record.tenant) { $0.hasQuotedTexts = true }
+                }
+                try extendToResults(known, isStopping: isOver)
+                try budget.check()
+            }
+        }
+    }
+
+    /// Adds delete requests for the series, alerts and history that a request erases.
+    private func extendToResults(_ known: Known, isStopping: () -> Bool) throws {
         let record = known.record
         guard let ruleState, let query = known.tombstone?.query ?? known.redaction?.pending?.query,
             record.isOfLogs(query)
@@ -80,13 +108,15 @@ extension DeleteRequests {
         let own = copies(of: record)
         var left: [InternalTenant: TombstonedSnapshot] = [:]
         var candidates = candidatesInState(of: tenant, except: own.compactMap(\.erased))
+        var meter = Meter()
         for part in InternalTenant.allCases {
             let name = part.name(of: tenant)
             let hiding = own.filter { $0.record.tenant == name }.compactMap(\.tombstone)
-            let rest = TombstonedSnapshot(snapshot(of: name, in: time, .lines), without: hiding)
+            let rest = TombstonedSnapshot(try snapshot(of: name, in: time, .lines), without: hiding)
             left[part] = rest
             for stream in try rest.streams(matching: nil, in: time) {
                 guard let name = stream[part.kind.label] else { continue }
+                try meter.reserve(4 * stream.memoryBytes)
                 candidates.insert(ResultSearch.Candidate(part: part, name: name, labels: stream))
             }
         }
@@ -101,6 +131,17 @@ extension DeleteRequests {
                 requests.insert(.init(part: .alertHistory, query: query, start: time.start))
             }
         }
+        if let history = left[.alertHistory] {
+            let words = WordSearch(
+                evidence: search.evidence, query: query, rules: search.rules,
+                erasures: own.compactMap(\.erased), isRedaction: known.isRedaction)
+            requests.formUnion(
+                try words.requests(
+                    for: ruleState.annotatedResults(of: tenant), history: history, time: time,
+                    isStopping: isStopping))
+        }
+        // An interrupted match has an arbitrary result.
+        try Budget.check()
         try add(copies: records(of: requests, for: record))
     }
 
@@ -114,7 +155,7 @@ extension DeleteRequests {
         }
         let prefix = DeleteRecord.prefixOfResults(of: record.id)
         return requests.sorted { $0.query < $1.query }.map { request in
-            let marker = request.erasesLabel ? DeleteRecord.labelMarker : ""
+            let marker = request.finding?.rawValue ?? ""
             return DeleteRecord(
                 id: prefix + marker + makeID(), tenant: request.part.name(of: record.tenant),
                 query: request.query, start: request.start, end: end, created: record.created)
@@ -146,7 +187,7 @@ extension DeleteRequests {
         if record.end >= record.created.saturatingSubtract(Self.searchTimeout) {
             time = TimeRange(first: record.start, last: record.end)
         }
-        let stored = snapshot(of: record.tenant, in: .all, .lines)
+        let stored = try snapshot(of: record.tenant, in: .all, .lines)
         let selecting = known.tombstone ?? known.redaction?.pending?.hiding
         let units = try selecting?.units(in: stored) ?? []
         var span: TimeRange?
@@ -163,23 +204,27 @@ extension DeleteRequests {
             let streams = try stored.streams(matching: nil, in: time)
             keptValues = Set(streams.flatMap(\.pairs).map(\.value))
         }
-        let erasures = ([known] + copies).compactMap(\.erased).filter { $0.foundLabel == nil }
+        let erasures = ([known] + copies).compactMap(\.erased).filter { !$0.isFound }
         return LineEvidence(
             erasures: erasures, matchers: query.matchers, keptValues: keptValues.subtracting([""]),
             stored: stored, span: span, remaining: remaining, time: time)
     }
 
-    /// Returns the entries as they are stored, including the unflushed ones of peers that respond.
-    func snapshot(of tenant: String, in time: TimeRange, _ detail: RowDemand.Detail)
+    /// Returns the entries as they are stored, including the unflushed ones of peers.
+    func snapshot(of tenant: String, in time: TimeRange, _ detail: RowDemand.Detail) throws
         -> StoreSnapshot
     {
         let peers = store.cluster.catchUp(tenant: tenant, demand: RowDemand([], in: time, detail))
-        return store.snapshot(tenant: tenant, peers: peers, lacking: peers.failure?.message)
+        if let failure = peers.failure { throw failure }
+        return store.snapshot(tenant: tenant, peers: peers)
     }
 
-    /// Returns whether the state of rules still has what a request names.
+    /// Returns whether the state of rules still has what a request names. A redaction also waits for
+    /// its copies, because alerts need its mask in order to continue under their masked labels.
     func isHeldByRules(_ known: Known) -> Bool {
-        guard let erased = known.erased, let ruleState else { return false }
-        return ruleState.holds(erased, of: InternalTenant.owner(of: known.record.tenant))
+        guard let ruleState else { return false }
+        let tenant = InternalTenant.owner(of: known.record.tenant)
+        let requests = [known] + (known.isRedaction ? copies(of: known.record) : [])
+        return requests.compactMap(\.erased).contains { ruleState.holds($0, of: tenant) }
     }
 }

@@ -25,7 +25,11 @@ extension ErasedText {
     static func deleting(_ query: LogQuery, _ record: DeleteRecord, at now: Timestamp)
         throws(RegexError) -> ErasedText?
     {
-        if record.erasesLabel { return try foundLabel(query.matchers, record, at: now) }
+        switch record.finding {
+        case .label: return try foundLabel(query.matchers, record, at: now)
+        case .words: return try foundWords(query, record, at: now)
+        case nil: break
+        }
         guard record.isOfLogs(query) else { return nil }
         let named = try NamedPatterns(query.stages)
         if named.required.isEmpty && !query.stages.isEmpty { return nil }
@@ -53,6 +57,19 @@ extension ErasedText {
         return erased
     }
 
+    private static func foundWords(_ query: LogQuery, _ record: DeleteRecord, at now: Timestamp)
+        throws(RegexError) -> ErasedText?
+    {
+        guard let rule = query.matchers.first,
+            case .labelFilter(.string(let summary))? = query.stages.last
+        else { return nil }
+        var erased = ErasedText(
+            id: record.id, time: TimeRange(first: record.start, last: record.end), knownSince: now,
+            selector: try LabelMatching([]), names: [])
+        erased.foundWords = (rule: rule.value, expression: try Regex2(summary.value))
+        return erased
+    }
+
     /// Returns nil unless the record is a redaction's copy for the alert history. A pattern has
     /// one for each text that it has found.
     static func masking(_ redaction: Redaction, _ record: DeleteRecord, at now: Timestamp) throws
@@ -72,12 +89,20 @@ extension ErasedText {
 }
 
 extension DeleteRecord {
-    /// Follows the prefix in the ID of a request for results that lists a label's erased values.
-    static let labelMarker = "label-"
+    /// What the only regular expression of a request for results lists. Its raw value follows the
+    /// prefix in the request's ID.
+    enum Finding: String, CaseIterable {
+        /// The erased values of a label.
+        case label = "label-"
+        /// The erased words of annotations.
+        case words = "words-"
+    }
 
-    var erasesLabel: Bool {
-        guard isOfResults, let origin else { return false }
-        return id.hasPrefix(Self.prefixOfResults(of: origin) + Self.labelMarker)
+    var finding: Finding? {
+        guard isOfResults, let origin else { return nil }
+        return Finding.allCases.first {
+            id.hasPrefix(Self.prefixOfResults(of: origin) + $0.rawValue)
+        }
     }
 
     /// Returns false if it deletes series or alert history.

@@ -40,7 +40,8 @@ struct LineEvidence {
     {
         let written = Set(rules.flatMap(\.rule.labels).map(\.name))
         let names = Set(results.flatMap(\.pairs).map(\.name)).subtracting(written)
-        var before = SuppliedLabels(names: names.filter { !TextMask.isOwnLabel($0) }.sorted())
+        var before = SuppliedLabels(
+            names: names.filter { !TextMask.isOwnLabel($0) }.sorted(), of: results)
         var after = before
         let queries = before.names.isEmpty ? [] : rules.flatMap(\.labelQueries)
         if let span {
@@ -90,7 +91,7 @@ struct LineEvidence {
                 }
                 if erased.isEmpty { continue }
                 erased += result.pairs.filter { label in
-                    !names.contains(label.name) && Self.isCopy(label, of: erased)
+                    !names.contains(label.name) && Self.isCopy(label, of: erased, by: rules)
                 }
                 verdicts[result] = Verdict(
                     erased: Set(erased).sorted(), others: own.filter { !erased.contains($0) },
@@ -109,11 +110,17 @@ struct LineEvidence {
         return named.filter { !keptValues.contains($0.value) }
     }
 
-    /// A rule's template may have repeated a value in another label.
-    private static func isCopy(_ label: Label, of erased: [Label]) -> Bool {
+    /// A rule's template may have repeated a value in another label, or a part of it.
+    private static func isCopy(_ label: Label, of erased: [Label], by rules: [CompiledRule]) -> Bool
+    {
         if TextMask.isOwnLabel(label.name) { return false }
+        let templates = rules.flatMap(\.rule.labels).filter { $0.name == label.name }.map(\.value)
+        let mayBeCut =
+            label.value.utf8.count >= copyBytesMin && !templates.isEmpty
+            && templates.allSatisfy { $0.contains("{{") && !$0.contains(label.value) }
         return erased.contains {
             $0.value.utf8.count >= copyBytesMin && label.value.contains($0.value)
+                || mayBeCut && $0.value.contains(label.value)
         }
     }
 }

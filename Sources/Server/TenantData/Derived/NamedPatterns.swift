@@ -17,8 +17,9 @@ struct NamedPatterns {
         for stage in stages {
             switch stage {
             case .lineFilter(let filter):
-                try add(Self.patterns(of: filter), isNegative: filter.operation.isNegative)
-                if !filter.operation.isNegative { try addInLines(Self.patterns(of: filter)) }
+                let patterns = TextSearch.patterns(of: filter)
+                try add(patterns, isNegative: filter.operation.isNegative)
+                if !filter.operation.isNegative { try addInLines(patterns) }
             case .labelFilter(let filter): try add(filter)
             case .search(let search): try add(search)
             default: break
@@ -75,19 +76,6 @@ struct NamedPatterns {
             case .text(let pattern): try addInLines([pattern])
             case .field(_, let filter): fields += Self.matchers(of: filter)
             default: break
-            }
-        }
-    }
-
-    private static func patterns(of filter: LineFilter) -> [String?] {
-        filter.alternatives.map { operand in
-            guard case .text(let bytes) = operand,
-                let text = String(validating: bytes, as: UTF8.self)
-            else { return nil }
-            switch filter.operation {
-            case .contains, .notContains: return TextSearch.escaped(text)
-            case .matches, .notMatches: return text
-            case .pattern, .notPattern: return nil
             }
         }
     }

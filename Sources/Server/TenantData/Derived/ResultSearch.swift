@@ -1,4 +1,5 @@
 import LineRules
+import LogCatalog
 import LogEngine
 import LogModel
 import LogQL
@@ -24,8 +25,7 @@ struct ResultSearch {
         var part: InternalTenant
         var query: String
         var start: Timestamp
-        /// Whether its only regular expression lists the erased values of a label.
-        var erasesLabel = false
+        var finding: DeleteRecord.Finding?
     }
 
     /// The results that one request selects by the values of one label.
@@ -101,7 +101,7 @@ struct ResultSearch {
                 let pattern = values[first...].prefix(Self.valuesPerQuery).joined(separator: "|")
                 let matchers = shape.matchers + [Matcher(shape.label, .matches, pattern)]
                 let query = LogQuery(matchers: matchers).description
-                return Request(part: shape.part, query: query, start: start, erasesLabel: true)
+                return Request(part: shape.part, query: query, start: start, finding: .label)
             }
         }
     }
@@ -119,19 +119,23 @@ struct ResultSearch {
             LogQuery(matchers: [Matcher(kind.label, .notEqual, "")]), time: time)
         var queries = Set<String>()
         for erasure in erasures where !erasure.lineTexts.isEmpty {
-            let filters = erasure.names.compactMap(\.expression).map {
-                " | sigyn_summary=~" + GoQuote.quoted("(?s:.*)\($0.pattern)(?s:.*)")
-            }
-            let stages = #" | json sigyn_summary="summary""# + filters.joined()
+            let patterns = erasure.names.compactMap(\.expression?.pattern)
             try all.forEachEntries(in: snapshot, within: time) { entries in
                 for stream in entries.streams where quotes(erasure, stream, in: entries.columns) {
                     let matchers = stream.labels.pairs.map { Matcher($0.name, .equal, $0.value) }
-                    queries.insert(LogQuery(matchers: matchers).description + stages)
+                    queries.insert(Self.summaryQuery(matchers, patterns: patterns))
                 }
                 return true
             }
         }
         return queries
+    }
+
+    /// Returns the query for the entries of history whose summaries match all patterns.
+    static func summaryQuery(_ matchers: [Matcher], patterns: [String]) -> String {
+        let filters = patterns.map { " | sigyn_summary=~" + GoQuote.quoted("(?s:.*)\($0)(?s:.*)") }
+        let parser = #" | json sigyn_summary="summary""#
+        return LogQuery(matchers: matchers).description + parser + filters.joined()
     }
 
     private func quotes(

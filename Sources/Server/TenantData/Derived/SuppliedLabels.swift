@@ -6,12 +6,23 @@ import LogScan
 import LogSnapshots
 
 /// The values that lines give to some labels in a rule's pipeline.
+///
+/// The values that no result has count as one, so the memory depends on the results.
 struct SuppliedLabels {
+    /// Stands for those values.
+    fileprivate static let otherValue = Array("\0other".utf8)
+
     let names: [String]
+    /// For each name, the values that the results have.
+    fileprivate let values: [Set<[UInt8]>]
     /// The distinct label sets by their encoded values, with the time of their first line.
     fileprivate var sets: [[UInt8]: (labels: Labels, first: Timestamp)] = [:]
+    private let memory = Budget.reservation()
 
-    init(names: [String]) { self.names = names }
+    init(names: [String], of results: Set<Labels>) {
+        self.names = names
+        values = names.map { name in Set(results.map { Array(($0[name] ?? "").utf8) } + [[]]) }
+    }
 
     var pairs: Set<Label> { Set(sets.values.flatMap { $0.labels.pairs }) }
 
@@ -37,6 +48,7 @@ struct SuppliedLabels {
         var pipeline = RowPipeline(plan)
         var batch = LogBatch()
         var statistics = QueryStatistics()
+        var meter = Meter(memory)
         for day in snapshot.days(in: time) {
             let request = ScanRequest(matching: plan.matching, time: day.intersection(time))
             let scan = try snapshot.scan(request, ScanHints.none)
@@ -45,6 +57,7 @@ struct SuppliedLabels {
                 try scan.read(unit, into: &batch, statistics: &statistics)
                 if batch.runs.isEmpty { continue }
                 try pipeline.run(batch, streams: scan.streams, into: &sink)
+                try meter.reserve(exchange(&sink.addedBytes, with: 0))
             }
         }
         // An interrupted match has an arbitrary result.
@@ -60,6 +73,9 @@ private struct LabelSetSink: RowSink {
     let fields: [RowField]
     var supplied: SuppliedLabels
     var key: [UInt8] = []
+    var value: [UInt8] = []
+    /// The memory of the new label sets, until it is reserved.
+    var addedBytes = 0
 
     mutating func begin(_ batch: LogBatch) {}
 
@@ -82,13 +98,21 @@ private struct LabelSetSink: RowSink {
 
     private mutating func add(_ labels: RowLabels, at time: Timestamp) {
         key.removeAll(keepingCapacity: true)
-        for field in fields {
-            field.withValue(in: labels) { key.append(contentsOf: $0) }
+        for (field, known) in zip(fields, supplied.values) {
+            value.removeAll(keepingCapacity: true)
+            field.withValue(in: labels) { value.append(contentsOf: $0) }
+            // A result has replacement characters in place of invalid UTF-8.
+            if value.contains(where: { $0 >= 0x80 }) {
+                value = Array(String(decoding: value, as: UTF8.self).utf8)
+            }
+            key += known.contains(value) ? value : SuppliedLabels.otherValue
             key.append(Self.separator)
         }
-        if let known = supplied.sets[key], known.first <= time { return }
-        let values = fields.map { field in
-            field.withValue(in: labels) { String(decoding: $0, as: UTF8.self) }
+        let known = supplied.sets[key]
+        if let known, known.first <= time { return }
+        if known == nil { addedBytes += 128 + 64 * fields.count + 2 * key.count }
+        let values = key.split(separator: Self.separator, omittingEmptySubsequences: false).map {
+            String(decoding: $0, as: UTF8.self)
         }
         let pairs = zip(supplied.names, values).map { Label($0, $1) }
         supplied.sets[key] = (Labels(pairs.filter { !$0.value.isEmpty }), time)

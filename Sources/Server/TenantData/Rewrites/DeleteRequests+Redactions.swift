@@ -120,13 +120,13 @@ extension DeleteRequests {
         if redaction.settings["text"] != nil { return try add(copies: made.isEmpty ? [whole] : []) }
         let history = try Self.tombstone(selector, record.start, .max)
         var quoted = try QuotedTexts(
-            history, in: snapshot(of: whole.tenant, in: history.time, .lines))
+            history, in: try snapshot(of: whole.tenant, in: history.time, .lines))
         let series = try snapshot(
             of: InternalTenant.series.name(of: record.tenant), in: history.time, .streams
         ).streams(matching: nil, in: history.time)
         quoted.add(series, texts: ruleState?.quotedTexts(of: record.tenant) ?? [])
         if !quoted.hasWords { return }
-        let lines = snapshot(of: record.tenant, in: redaction.rewrite.time, .lines)
+        let lines = try snapshot(of: record.tenant, in: redaction.rewrite.time, .lines)
         try quoted.find(redaction, in: lines, isStopping: isStopping)
         let ofTexts = try quoted.texts.sorted().filter { !madeTexts.contains($0) }.map { text in
             var settings = redaction.settings.filter {

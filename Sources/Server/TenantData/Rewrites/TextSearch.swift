@@ -36,6 +36,20 @@ enum TextSearch {
         }.joined()
     }
 
+    /// Returns the regular expression of each alternative; nil for one that has none.
+    static func patterns(of filter: LineFilter) -> [String?] {
+        filter.alternatives.map { operand in
+            guard case .text(let bytes) = operand,
+                let text = String(validating: bytes, as: UTF8.self)
+            else { return nil }
+            switch filter.operation {
+            case .contains, .notContains: return escaped(text)
+            case .matches, .notMatches: return text
+            case .pattern, .notPattern: return nil
+            }
+        }
+    }
+
     static func search(_ pattern: String) throws(APIError) -> [Stage] {
         try QueryService.logQuery(#"{a="b"} | search "# + GoQuote.quoted(pattern)).stages
     }

@@ -41,7 +41,9 @@ struct AlertingRule: RuleKind {
     }
 
     mutating func evaluate(_ step: RuleStep) async throws(RuleRun.Failure) -> RuleOutput {
-        try await updateAlerts(try await step.samples(of: compiled), step)
+        let present = try await step.samples(of: compiled)
+        try await continueRedacted(present, step)
+        try await updateAlerts(present, step)
         let limit = step.group.limit
         if limit > 0, case let count = book.active.count, count > limit {
             var failure = RuleRun.Failure("exceeded limit of \(limit) with \(count) alerts")
@@ -64,6 +66,29 @@ struct AlertingRule: RuleKind {
         let reason = "the rule cannot be evaluated: " + failure.reason.cut(to: 200)
         for alert in book.active where alert.state == .firing {
             book.update(alert.labels) { $0.annotate(Alert.heldAnnotation, reason) }
+        }
+    }
+
+    /// Call it after the query, so that it knows every redaction that the query has applied.
+    private mutating func continueRedacted(_ present: [RuleSample], _ step: RuleStep)
+        async throws(RuleRun.Failure)
+    {
+        guard !book.alerts.isEmpty, let redactors = step.evaluation.late?.data.redactors(),
+            !redactors.isEmpty
+        else { return }
+        let succession = AlertSuccession(redactors, externalLabels: step.evaluation.externalLabels)
+        let found = Set(present.map(\.labels))
+        var factory = AlertFactory(compiled, step, known: book)
+        for (sample, old) in succession.heirs(among: present, of: book.active) {
+            let new = try await factory.expand(sample, at: step.queryTime)
+            guard book.add(succession.continuing(old, as: new)) else { continue }
+            if let periods = review.state.series[old.series] {
+                review.state.series[sample.labels] = periods
+            }
+            if !found.contains(old.series) && succession.isMasked(sample.labels, of: old) {
+                book.remove(old.labels)
+                review.state.series[old.series] = nil
+            }
         }
     }
 

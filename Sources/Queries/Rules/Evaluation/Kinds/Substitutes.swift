@@ -107,7 +107,9 @@ struct Substitutes: Sendable {
             let own = examples.filter { example in
                 names.allSatisfy { example.labels[$0] == group.labels[$0] }
             }
-            let named = own.map { $0.labels.description.cut(to: 200) }.joined(separator: ", ")
+            // A secret that is cut could not be found later.
+            let masked = own.map { TextMask.secrets.maskingValues(of: $0.labels) }
+            let named = masked.map { $0.description.cut(to: 200) }.joined(separator: ", ")
             let summary =
                 "The condition holds for \(GoNumber.general(group.value, limit: 21)) series"
             return Overflow(

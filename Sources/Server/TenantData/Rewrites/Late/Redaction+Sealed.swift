@@ -15,7 +15,8 @@ extension Redaction {
         patterns["sealed"] = settings["expression"]
         for (number, stage) in query.stages.enumerated() {
             guard case .lineFilter(let filter) = stage else { return nil }
-            guard let pattern = Self.pattern(of: filter) else { return nil }
+            let alternatives = TextSearch.patterns(of: filter)
+            guard alternatives.count == 1, let pattern = alternatives[0] else { return nil }
             patterns[(filter.operation.isNegative ? "without_" : "with_") + "\(number)"] = pattern
         }
         for (name, pattern) in patterns {
@@ -25,17 +26,6 @@ extension Redaction {
         sealed["digest"] = settings["text"].map { TextDigest(of: Array($0.utf8), key: key).stored }
         sealed["presets"] = settings["presets"]
         return sealed
-    }
-
-    private static func pattern(of filter: LineFilter) -> String? {
-        guard filter.alternatives.count == 1, case .text(let bytes) = filter.alternatives[0],
-            let text = String(validating: bytes, as: UTF8.self)
-        else { return nil }
-        switch filter.operation {
-        case .contains, .notContains: return TextSearch.escaped(text)
-        case .matches, .notMatches: return text
-        case .pattern, .notPattern: return nil
-        }
     }
 
     /// Returns a request that does to this text what the original would; nil if that is nothing.

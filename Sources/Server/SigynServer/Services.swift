@@ -7,6 +7,7 @@ import Logging
 import LokiAPI
 import ObjectStores
 import Ruler
+import Rules
 import ServerConfig
 import ServerSupport
 import SharedCatalog

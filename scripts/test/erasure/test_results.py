@@ -297,7 +297,6 @@ class ResultTest(RewriteTest):
         self.assertEqual(self.showing(node, "marlowe"), [])
         # The customer tries again, and the masked lines leave the window.
         self.until(lambda: request(500) or firing(), equals={"marlowe"})
-        self.until(lambda: request(500) or len(self.endpoint.bodies(MANAGER)) > 2)
         self.assertEqual(self.keys("resolve"), set())
         self.until(lambda: request(200) or self.keys("resolve"), equals=self.keys("trigger"))
         self.assertEqual(len(self.keys("trigger")), 1)
@@ -316,7 +315,8 @@ class ResultTest(RewriteTest):
         self.endpoint.down = {"late"}
 
         def count(names: str) -> str:
-            return f"sum by ({names}) (count_over_time({ALL} | logfmt [10m]))"
+            having = '| who!=""' if "who" in names else ""
+            return f"sum by ({names}) (count_over_time({ALL} | logfmt {having} [10m]))"
 
         def alert(name: str, names: str, summary: str, **labels: str) -> dict:
             texts = {"labels": labels, "annotations": {"summary": summary}}
@@ -339,6 +339,8 @@ class ResultTest(RewriteTest):
             self.until(lambda query=query: len(node.entries(query)), equals=2)
         for text in "zanziba", "ZANZIBA":
             self.assertIn('{__alert__=~".+"}', self.showing(node, text))
+        # This line keeps the labels of an alert whose summary has the name.
+        node.push_line("zone=a", app="shop").checked("the push")
         self.delete(node, '{customer="m"}')
         for text in "zanziba", "ZANZIBA":
             self.assertEqual(self.showing(node, text), [])

@@ -2,7 +2,6 @@ import HTTPTransport
 import LogCatalog
 import LogModel
 import LogStorage
-import LogWAL
 import Logging
 import ServerSupport
 import Synchronization
@@ -20,12 +19,13 @@ public final class ClusterClient: Sendable {
     private let clock: WallClock
     private let timeoutSeconds: Double
     private let log: Logger
+    private let scheme: String
     private let silent = Mutex<[UInt64: Timestamp]>([:])
     private let probed = Mutex<Set<UInt64>>([])
     private let counts = Mutex<(answered: Int, fromBucket: Int)>((0, 0))
 
-    public init(key: @escaping @Sendable () -> ClusterKey?, clock: WallClock, timeout: Int64, log: Logger) {
-        (self.key, self.clock, self.log) = (key, clock, log)
+    public init(key: @escaping @Sendable () -> ClusterKey?, clock: WallClock, timeout: Int64, log: Logger, scheme: String = "https") {
+        (self.key, self.clock, self.log, self.scheme) = (key, clock, log, scheme)
         timeoutSeconds = Double(timeout) / 1e9
     }
 
@@ -37,11 +37,11 @@ public final class ClusterClient: Sendable {
 
     /// Closes the connections to all other addresses, once their requests have ended.
     public func keepConnections(to peers: [OtherServer]) {
-        let kept = Set(peers.map(Self.origin))
+        let kept = Set(peers.map(origin))
         clients.withLock { $0.removeAll { !kept.contains($0) } }
     }
 
-    private static func origin(of peer: OtherServer) -> String { (peer.format >= .lifecycle ? "https://" : "http://") + peer.address }
+    private func origin(of peer: OtherServer) -> String { scheme + "://" + peer.address }
 
     public func isSilent(_ node: UInt64) -> Bool { timeSinceFailedProbe(node) != nil }
 
@@ -55,28 +55,13 @@ public final class ClusterClient: Sendable {
 
     /// Nil: it does not answer.
     @Sendable public func rows(of other: OtherServer, _ request: RowRequest) -> RowExcerpt? {
-        unflushed(of: other) {
-            try RowExcerpt(send(.post, "/cluster/v2/rows?node=\(other.node)", request.bytes, to: other, seconds: timeoutSeconds))
-        }
-    }
-
-    /// The same of a node of an older release.
-    @Sendable public func log(of other: OtherServer, behind place: LogPlace) -> LogExcerpt? {
-        let target = "/cluster/v1/log?node=\(other.node)&file=\(place.number)&length=\(place.length)"
-        return unflushed(of: other) {
-            guard let excerpt = LogExcerpt(try send(.get, target, to: other, seconds: timeoutSeconds)) else {
-                throw FormatError(.badMagic, at: 0)
-            }
-            return excerpt
-        }
-    }
-
-    private func unflushed<T>(of other: OtherServer, _ ask: () throws -> T) -> T? {
-        var result: T?
+        var result: RowExcerpt?
         if let elapsed = timeSinceFailedProbe(other.node) {
             if elapsed >= Self.probeInterval { probe(other, after: nil) }
         } else {
-            do { result = try ask() } catch {
+            do {
+                result = try RowExcerpt(send(.post, "/cluster/v2/rows?node=\(other.node)", request.bytes, to: other, seconds: timeoutSeconds))
+            } catch {
                 // A query that has ended says nothing about the peer.
                 if Budget.isExhausted { return nil }
                 probe(other, after: error)
@@ -104,7 +89,7 @@ public final class ClusterClient: Sendable {
 
     public func isAlive(_ other: OtherServer) -> Bool { (try? health(of: other)) != nil }
 
-    /// Returns the health that a peer reports; empty before release 0.4.0.
+    /// Returns the health that a peer reports.
     public func health(of other: OtherServer) throws -> String {
         String(decoding: try send(.get, "/cluster/v1/alive?node=\(other.node)", to: other, seconds: timeoutSeconds), as: UTF8.self)
     }
@@ -114,11 +99,10 @@ public final class ClusterClient: Sendable {
     /// - Parameter timeout: in nanoseconds.
     /// - Returns: false if the peer may be running and was not told. A refused connection counts as a peer that has stopped.
     public func announceJoin(of node: UInt64, to other: OtherServer, timeout: Int64) -> Bool {
-        if other.format < .lifecycle || other.address.isEmpty { return true }
+        if other.address.isEmpty { return true }
         do {
             let target = "/cluster/v2/joined?node=\(other.node)&peer=\(node)"
-            // An earlier release responds with 404, or with 410 if it has restarted.
-            return [204, 404, 410].contains(try exchange(.post, target, to: other, seconds: max(0.001, Double(timeout) / 1e9)).status)
+            return try exchange(.post, target, to: other, seconds: max(0.001, Double(timeout) / 1e9)).status == 204
         } catch { return (error as? HTTPFailure)?.kind == .unreachable }
     }
 
@@ -127,26 +111,24 @@ public final class ClusterClient: Sendable {
         (try? send(.post, "/cluster/v1/flush?node=\(other.node)", to: other, seconds: 60)) != nil
     }
 
-    /// Returns the peer's running queries as a message; nil if its release cannot list them.
-    public func runningQueries(of other: OtherServer) throws -> [UInt8]? { try list("queries", of: other) }
+    /// Returns the peer's running queries as a message.
+    public func runningQueries(of other: OtherServer) throws -> [UInt8] { try list("queries", of: other) }
 
-    /// Returns the peer's rejected pushes as JSON; nil if its release cannot list them.
-    public func rejections(of other: OtherServer) throws -> [UInt8]? { try list("rejections", of: other) }
+    /// Returns the peer's rejected pushes as JSON.
+    public func rejections(of other: OtherServer) throws -> [UInt8] { try list("rejections", of: other) }
 
-    /// Returns the lateness and rejections of the peer's services as JSON; nil if its release has none.
-    public func services(of other: OtherServer) throws -> [UInt8]? { try list("services", of: other) }
+    /// Returns the lateness and rejections of the peer's services as JSON.
+    public func services(of other: OtherServer) throws -> [UInt8] { try list("services", of: other) }
 
-    /// Returns the names of the peer's tenants as JSON; nil if its release cannot list them.
-    public func tenants(of other: OtherServer) throws -> [UInt8]? { try list("tenants", of: other) }
+    /// Returns the names of the peer's tenants as JSON.
+    public func tenants(of other: OtherServer) throws -> [UInt8] { try list("tenants", of: other) }
 
-    /// Returns the progress of a tenant's streams on the peer as JSON; nil if its release has none.
-    public func progress(_ request: [UInt8], of other: OtherServer) throws -> [UInt8]? { try list("progress", request, of: other) }
+    /// Returns the progress of a tenant's streams on the peer as JSON.
+    public func progress(_ request: [UInt8], of other: OtherServer) throws -> [UInt8] { try list("progress", request, of: other) }
 
-    private func list(_ name: String, _ request: [UInt8] = [], of other: OtherServer) throws -> [UInt8]? {
-        if other.format < .lifecycle { return nil }
+    private func list(_ name: String, _ request: [UInt8] = [], of other: OtherServer) throws -> [UInt8] {
         let target = "/cluster/v2/\(name)?node=\(other.node)"
-        let response = try exchange(request.isEmpty ? .get : .post, target, request, to: other, seconds: timeoutSeconds)
-        return response.status == 404 ? nil : try Self.body(of: response)
+        return try send(request.isEmpty ? .get : .post, target, request, to: other, seconds: timeoutSeconds)
     }
 
     /// Returns false if the query has ended.
@@ -186,7 +168,7 @@ public final class ClusterClient: Sendable {
     {
         guard let key = key(), !other.address.isEmpty else { throw ServerError("it has no address") }
         let signature = key.authorization(method.rawValue, target, at: clock.now())
-        let origin = Self.origin(of: other)
+        let origin = origin(of: other)
         var request = HTTPRequest(
             method, origin + target, headers: [HTTPHeader("Authorization", signature)], body: body, timeoutSeconds: seconds)
         (request.connectTimeoutSeconds, request.turnTimeoutSeconds, request.isDirect) = (timeoutSeconds, timeoutSeconds, true)

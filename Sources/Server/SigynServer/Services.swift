@@ -223,7 +223,7 @@ final class Services: Sendable {
             senders.start { [weak self] in self?.notReadyReason != nil || self?.store.failures[.sharedCatalog].isFailing == true },
             usage.start(), destruction.start(deletes),
             accounts.uses.start { [access, accounts, senders, store] in
-                guard access.isOn, senders.canStore, store.fault == nil else { return nil }
+                guard access.isOn, store.fault == nil else { return nil }
                 return access.fileCredentials.all + accounts.snapshot.credentials.all
             },
         ]

@@ -51,7 +51,10 @@ public struct SharedCatalogAdmin {
             try copy.commit(change).get()
             try copy.commit(RuleChange(copying: shared.rules)).get()
             copy.close()
-            if !shared.isClosed { try catalog.closeForGood() }
+            if !shared.isClosed {
+                try catalog.upgradeIfPossible(storeID: id)
+                try catalog.closeForGood()
+            }
             try SingleNodeStore(config).record(id: id)
             try disk.rename(part, to: file)
             try disk.syncDirectory(config.storage.directory)

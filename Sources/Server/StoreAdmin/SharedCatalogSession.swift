@@ -50,10 +50,12 @@ public final class SharedCatalogSession: Sendable {
         defer { _ = early.map { early in Result { try early.probe.wait() } } }
         let (condition, knownID, examined) = try CatalogError.wrapping { try store.examine { early = ($0, OwnThread.Job(store.probe)) } }
         let firstWAL = try store.verifiedWAL(in: directory, id: knownID)
+        let stopped = try stoppedNodes(of: condition)
         if let early { try early.probe.wait() } else { try store.probe() }
         let owner = StoreOwner(store: try store.claim(id: knownID, by: early?.owner), catalog: store.catalogName)
         try owner.write(directory: directory)
         let (catalog, key) = (try open(condition, id: owner.store), try ClusterKey(store.prefix))
+        try catalog.upgrade(fencing: stopped, storeID: owner.store)
         catalog.writeCheckpoints(inBackground: true) { [weak self] error in
             self?.checkpointFailures.add(1, ordering: .relaxed)
             self?.log.error("cannot write a checkpoint of the catalog, its journal keeps growing", metadata: ["error": "\(error)"])
@@ -67,6 +69,20 @@ public final class SharedCatalogSession: Sendable {
     }
 
     @Sendable public func takeListing() -> SegmentListing? { listing.withLock { $0.take() } }
+
+    /// Throws if a node runs beside which this release cannot.
+    private func stoppedNodes(of condition: SharedStore.Condition) throws(CatalogError) -> Set<UInt64> {
+        guard case .present(let catalog) = condition else { return [] }
+        if catalog.state.isHeldByEarlierRelease {
+            log.info("the catalog lists nodes of an earlier release, waiting for cluster.dead_after to see that they have stopped")
+        }
+        let end = store.clock.monotonic().saturatingAdd(config.cluster.deadAfter)
+        return try catalog.stoppedNodes {
+            guard store.clock.monotonic() < end else { return false }
+            OwnThread.sleep(seconds: Double(config.cluster.heartbeatInterval) / 1e9)
+            return true
+        }
+    }
 
     private func open(_ condition: SharedStore.Condition, id: Int64) throws(CatalogError) -> JournalCatalog {
         switch condition {
@@ -141,7 +157,7 @@ public final class SharedCatalogSession: Sendable {
 
     private func verifyNoRollback(_ catalog: JournalCatalog) throws(CatalogError) {
         try catalog.verifyHistory()
-        // Only the reservations of unknown nodes are listed. Earlier releases do not announce their join.
+        // Only the reservations of unknown nodes are listed.
         let known = IDReservation.name(catalog.state.nextNode * OtherServer.segmentsMax)
         let names = try CatalogError.wrapping { try store.objects.list(IDReservation.prefix, after: known) }
         let highest = max(OtherServer.node(ofSegment: IDReservation.ids(among: names).last ?? 0), rollbackWatch.highestJoined)

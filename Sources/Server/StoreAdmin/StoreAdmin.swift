@@ -48,11 +48,11 @@ public struct StoreAdmin {
     }
 
     func commit(_ change: CatalogChange) throws {
-        // Opening a SQLite catalog for writing would migrate it under a running server of an earlier release.
-        guard try catalog().format >= (shared == nil ? .current : .lifecycle) else {
-            throw StorageError(.cannotOpen, "the catalog still has the format of an earlier release: upgrade and start every node first")
-        }
         if let shared { return try shared.commit(change).get() }
+        // Opening a SQLite catalog for writing would migrate it under a running server of an earlier release.
+        guard try catalog().format >= .current else {
+            throw StorageError(.cannotOpen, "the catalog still has the format of an earlier release: restart the server first")
+        }
         let catalog = try SQLiteCatalog(directory: config.storage.directory)
         defer { catalog.close() }
         try catalog.commit(change).get()

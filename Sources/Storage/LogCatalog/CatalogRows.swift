@@ -22,8 +22,7 @@ public struct CatalogRows: Equatable, Sendable {
     }
 
     /// Returns the form to store.
-    public func encoded(at level: FormatLevel) -> CatalogRows {
-        guard level >= .records else { return LegacyForms.encode(self) }
+    public func encoded() -> CatalogRows {
         var stored = self
         stored.requests.removeAll { $0.kind == .redaction }
         for request in requests where request.kind == .redaction {

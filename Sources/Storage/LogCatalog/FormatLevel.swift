@@ -14,17 +14,9 @@ public enum FormatLevel: Int, Comparable, Sendable {
     case shapes = 5
 
     public static let current = FormatLevel.shapes
-
-    /// The newest segment version that may be written.
-    public var segmentVersion: UInt32 {
-        switch self {
-        case .initial: 4
-        case .lifecycle: 5
-        case .segmentSummaries: 6
-        case .records: 7
-        case .shapes: 8
-        }
-    }
+    /// The level of the previous release. A lower one is only read, and is raised while all nodes
+    /// are stopped.
+    public static let oldestWritten = FormatLevel.shapes
 
     public static func < (a: Self, b: Self) -> Bool { a.rawValue < b.rawValue }
 }

@@ -1,10 +1,7 @@
 import LogModel
 
 /// Converts the forms of releases up to 0.6.0 (docs/format/records.md#earlier-forms), which are read
-/// from their catalogs and backups, and written while a cluster is below ``FormatLevel/records``.
-///
-/// Earlier nodes compare what they read with what they wrote, so a round trip must lose nothing.
-/// New state gets no form here.
+/// from their catalogs and backups.
 public enum LegacyForms {
     static func decode(_ stored: CatalogRows) -> CatalogRows {
         var rows = stored
@@ -18,18 +15,6 @@ public enum LegacyForms {
             rows.ruleStates[name] = nil
         }
         return rows
-    }
-
-    static func encode(_ rows: CatalogRows) -> CatalogRows {
-        precondition(rows.records.putting.values.allSatisfy(canEncode), "checked by the commit")
-        var stored = CatalogRows(ruleStates: rows.ruleStates)
-        stored.requests = rows.requests.map(encodeRequest)
-        stored.retention = rows.retention.map { mapPolicies(of: $0, encodePolicy) }
-        for key in rows.records.removing.union(rows.records.putting.keys) {
-            guard let name = ruleStateKey(of: key) else { continue }
-            stored.ruleStates[name] = rows.records.putting[key]?.body ?? ""
-        }
-        return stored
     }
 
     private static func rest(of text: String, after prefix: String) -> String? {
@@ -56,10 +41,6 @@ extension LegacyForms {
         ("", "unknown_document"),
     ]
 
-    public static func canEncode(_ record: CatalogRecord) -> Bool {
-        record.version == 1 && ruleStateKey(of: record.key) != nil
-    }
-
     /// Returns nil for the state of a rule group.
     public static func recordKey(of key: RuleGroupRecord.Key) -> CatalogRecord.Key? {
         guard key.namespace.isEmpty else { return nil }
@@ -69,12 +50,6 @@ extension LegacyForms {
         }
         return nil
     }
-
-    private static func ruleStateKey(of key: CatalogRecord.Key) -> RuleGroupRecord.Key? {
-        guard let document = documents.first(where: { $0.kind == key.kind }) else { return nil }
-        return RuleGroupRecord.Key(
-            tenant: key.tenant, namespace: "", name: document.prefix + key.id)
-    }
 }
 
 // MARK: - Redactions, as delete requests in Base64
@@ -82,9 +57,6 @@ extension LegacyForms {
 extension LegacyForms {
     private static let redactionPrefix = "redact v1 "
     private static let copyMarker = "-history"
-
-    /// Returns the beginning of the IDs of a redaction's copies, by which 0.6.0 recognizes them.
-    public static func idOfCopy(of id: String) -> String { id + copyMarker }
 
     private static func decodeRequest(_ stored: DeleteRecord) -> DeleteRecord {
         guard let encoded = rest(of: stored.query, after: redactionPrefix) else { return stored }
@@ -99,15 +71,6 @@ extension LegacyForms {
         }
         return request
     }
-
-    private static func encodeRequest(_ request: DeleteRecord) -> DeleteRecord {
-        guard request.kind == .redaction else { return request }
-        var stored = request
-        stored.kind = .delete
-        stored.parent = nil
-        stored.query = redactionPrefix + Base64.encoded(Array(request.query.utf8))
-        return stored
-    }
 }
 
 // MARK: - Size limits and age rules, as retention rules of tenants that cannot exist
@@ -120,35 +83,20 @@ extension LegacyForms {
         let name: String
         let tenantPrefix: String
         let value: @Sendable (_ rule: JSONValue) -> JSONValue
-        let rule: @Sendable (_ value: JSONValue) -> JSONValue
     }
 
     private static let policyMembers = [
         PolicyMember(
             name: "tenant_size_max", tenantPrefix: "@size/",
-            value: { $0["priority"] ?? .null },
-            rule: { streamRule([("size_max", .text(""))], priority: $0) }),
+            value: { $0["priority"] ?? .null }),
         PolicyMember(
             name: "age_rules", tenantPrefix: "@age/",
             value: { rule in
                 let matchers = rule["match"]?.array ?? []
                 return .array(
                     matchers.filter { $0[0]?.string == "fingerprint" }.compactMap { $0[2] })
-            },
-            rule: { fingerprints in
-                let version: Members = [("age_rules_version", .text("1"))]
-                let matchers: Members = (fingerprints.array ?? []).map { ("fingerprint", $0) }
-                return streamRule(version + matchers, priority: .number("0"))
             }),
     ]
-
-    private static func streamRule(_ matchers: Members, priority: JSONValue) -> JSONValue {
-        var rule = JSONMembers()
-        rule.set("match", matchers.map { .array([.text($0.name), .text("="), $0.value]) })
-        rule.set("priority", priority)
-        rule.set("period", 0)
-        return rule.value
-    }
 
     /// Leaves an invalid history as it is: its reader starts a grace period.
     private static func mapPolicies(of history: String, _ convert: (JSONValue) -> JSONValue)
@@ -178,23 +126,6 @@ extension LegacyForms {
         return .members(replacing("tenants", in: members, with: .members(tenants)))
     }
 
-    private static func encodePolicy(_ policy: JSONValue) -> JSONValue {
-        guard var members = policy.object, var tenants = policy["tenants"]?.object else {
-            return policy
-        }
-        for member in policyMembers {
-            for (tenant, value) in policy[member.name]?.object ?? [] {
-                var rules = JSONMembers()
-                rules.set("period", 0)
-                rules.set("streams", [member.rule(value)])
-                tenants.append((member.tenantPrefix + tenant, rules.value))
-            }
-            members.removeAll { $0.name == member.name }
-        }
-        tenants.sort { $0.name < $1.name }
-        return .members(replacing("tenants", in: members, with: .members(tenants)))
-    }
-
     private static func replacing(_ name: String, in members: Members, with value: JSONValue)
         -> Members
     {
@@ -205,19 +136,7 @@ extension LegacyForms {
 // MARK: - A node's abilities, at the end of its description
 
 extension LegacyForms {
-    /// Returns a text such as `host (0.7.0) records=redaction:1 rewrites=1 format=4`. Earlier
-    /// releases keep no other member of a node in their checkpoints.
-    public static func encode(about: String, _ abilities: NodeAbilities) -> String {
-        var text = about
-        if abilities.format >= FormatLevel.records.rawValue {
-            let versions = abilities.records.map { "\($0.key):\($0.value)" }
-            text += " records=" + versions.sorted().joined(separator: ",")
-        }
-        if abilities.records[RecordKind.redaction.rawValue] != nil { text += " rewrites=1" }
-        if abilities.format > FormatLevel.initial.rawValue { text += " format=\(abilities.format)" }
-        return text
-    }
-
+    /// Reads a text such as `host (0.7.0) records=redaction:1 rewrites=1 format=4`.
     public static func decode(about: String) -> (about: String, abilities: NodeAbilities) {
         var words = about.split(separator: " ", omittingEmptySubsequences: false).map(String.init)
         func takeLast(_ prefix: String) -> String? {

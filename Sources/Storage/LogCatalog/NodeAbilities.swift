@@ -10,9 +10,6 @@ public struct NodeAbilities: Equatable, Sendable {
         self.records = records
     }
 
-    /// Whether its LogQL has outcomes. They came with 0.8.0, the first release to announce this kind.
-    public var readsOutcomes: Bool { records[RecordKind.passiveCopy.rawValue] != nil }
-
     public static var current: NodeAbilities {
         let versions = RecordKind.allCases.filter(\.mustUnderstand).map {
             ($0.rawValue, $0.version)

@@ -12,14 +12,8 @@ public struct OtherServer: Equatable, Sendable {
     public var keepsLog: Bool
     /// It predates a rebuild of the catalog and cannot commit any more.
     public var isFenced: Bool
-    /// The newest format that it reads, which also tells the protocol that it speaks.
-    public var format: FormatLevel
-    /// False for a node of 0.7.0 or earlier.
-    public var readsOutcomes: Bool
 
-    public init(node: UInt64, address: String, flushedLog: UInt64, keepsLog: Bool, isFenced: Bool = false, format: FormatLevel = .current) {
-        self.format = format
-        readsOutcomes = format >= .records
+    public init(node: UInt64, address: String, flushedLog: UInt64, keepsLog: Bool, isFenced: Bool = false) {
         self.isFenced = isFenced
         self.node = node
         self.address = address

@@ -58,7 +58,7 @@ extension SQLiteCatalog {
         let old = CatalogRows(
             requests: try deletes(connection), retention: try lifecycle(connection).retention,
             ruleStates: try ruleStates(connection))
-        let new = LegacyForms.decode(old).encoded(at: .records)
+        let new = LegacyForms.decode(old).encoded()
         for request in Set(old.requests).subtracting(new.requests) {
             try connection.run("DELETE FROM deletes WHERE id=?", [.text(request.id)])
         }

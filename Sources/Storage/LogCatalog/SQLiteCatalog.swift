@@ -285,7 +285,7 @@ public final class SQLiteCatalog: Catalog {
             try connection.run("DELETE FROM records WHERE kind=? AND id=?", [.text(RecordKind.redaction.rawValue), .text(id)])
             if try connection.number("SELECT changes()") > 0 { endsRedaction = true }
         }
-        let stored = CatalogRows(requests: change.puttingDeletes, retention: change.lifecycle.retention).encoded(at: .current)
+        let stored = CatalogRows(requests: change.puttingDeletes, retention: change.lifecycle.retention).encoded()
         try apply(stored.records, to: connection)
         if endsRedaction { try SQLiteChecksum.scrub("records", connection) }
         for record in stored.requests {

@@ -129,9 +129,8 @@ public final class LogStore: Sendable {
             segments: stored, walObjects: neighbours.logs, walFiles: keepsLog ? logs : nil, catalog: catalog, repair: repair,
             failover: failover, options: options, report: report)
         let peers = PeerReader(following, failover, neighbours: neighbours, bytesMax: options.othersBytesMax)
-        let copies = LogCopies(flushedLog: known.flushedLog, clock: clock, isEnabled: known.node > 0 && known.format < .lifecycle)
         committer = LogCommitter(
-            state: state, options: options, clock: clock, copies: copies, failures: failures, report: report,
+            state: state, options: options, clock: clock, failures: failures, report: report,
             onTakenOver: neighbours.onTakenOver)
         retention = RetentionEnforcer(
             state: state, catalog: catalog, following: following, merger: merger, collector: collector,
@@ -139,7 +138,7 @@ public final class LogStore: Sendable {
         erasure = Erasure(
             state: state, catalog: catalog, following: following, repair: repair, merger: merger, collector: collector, objects: objects,
             eviction: eviction, options: options, report: report)
-        cluster = ClusterMember(state: state, committer: committer, peers: peers, copies: copies, failover: failover, clock: clock)
+        cluster = ClusterMember(state: state, committer: committer, peers: peers, failover: failover, clock: clock)
         let tailReader = TailReader(
             neighbours: neighbours, walObjects: failover.walObjects, walBytesMax: options.peerWALBytesMax, clock: clock)
         tails = Tails(state: state, reader: tailReader, readings: peers.readings, clock: clock)
@@ -320,6 +319,6 @@ public final class LogStore: Sendable {
     /// Flushes on the calling thread. No push may follow, because the WAL file is not ended.
     func flushHeads() throws(StorageError) {
         state.withLock { if !$0.wal.active.isEmpty { $0.wal.seal(lastLog: $0.wal.active.lastLog) } }
-        while let flushed = try flusher.flushOldest() { background.releaseWAL(of: flushed) }
+        while try flusher.flushOldest() != nil { collector.collectOwnWAL() }
     }
 }

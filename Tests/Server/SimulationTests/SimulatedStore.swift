@@ -85,7 +85,7 @@ final class SimulatedStore {
     /// Seals the head and flushes all that is sealed.
     func flush() async throws {
         await withCheckedContinuation { done in store.committer.seal { done.resume() } }
-        while let head = try store.flusher.flushOldest() { store.background.releaseWAL(of: head) }
+        while try store.flusher.flushOldest() != nil { store.collector.collectOwnWAL() }
     }
 
     func turn(_ nanoseconds: Int64) { time.turn(nanoseconds) }

@@ -34,13 +34,6 @@ import Testing
             parent: parent)
     }
 
-    @Test func `size limits and age rules convert in both directions`() {
-        #expect(
-            LegacyForms.decode(CatalogRows(retention: Self.oldHistory)).retention == Self.history)
-        #expect(
-            LegacyForms.encode(CatalogRows(retention: Self.history)).retention == Self.oldHistory)
-    }
-
     @Test func `version 6 reads the same before and after its migration`() throws {
         let encoded = Base64.encoded(Array(Self.secret.utf8))
         try SQLiteCatalog(path: path).close()

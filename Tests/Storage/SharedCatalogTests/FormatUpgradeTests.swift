@@ -5,82 +5,124 @@ import Testing
 
 @testable import SharedCatalog
 
-/// A cluster with nodes of 0.2.0, which skips an entry without an `id`, stops at one whose `v` is not 1, and ignores unknown members.
+/// Shared catalogs of the releases before 0.8.0.
 @Suite struct FormatUpgradeTests {
-    private let bytes = MemoryBytes()
-    private let journal: BucketJournal
-    private let catalog: JournalCatalog
+    private static let levels: [FormatLevel] = [.initial, .lifecycle, .segmentSummaries, .records]
+    private static let silence = CatalogRecord.Key(.silence, tenant: "t", id: "s")
+    private static let oldName = #""tenant":"t","namespace":"","name":"silence/s""#
 
-    /// Node 1 is old, node 2 is ours.
-    init() throws {
-        journal = BucketJournal(bytes)
-        var first = JournalState()
-        first.format = .initial
-        catalog = try JournalCatalog.open(journal, bytes, clock: .system, first: first, checkpointsEvery: 4)
-        try joinOldNode(1)
-        try catalog.begin(about: "new")
+    /// Node 1 has flushed its WAL up to file 7, and is still listed.
+    private static func cluster(at level: FormatLevel) throws -> ForeignJournal {
+        let stored = try ForeignJournal(at: level)
+        let about = level >= .records ? #""old","format":4"# : #""old format=\#(level.rawValue)""#
+        try stored.append(#""begin":{"node":1,"about":\#(about)}"#)
+        try stored.append(#""node":1,"seq":1,"log":{"of":1,"from":0,"to":7}"#)
+        try stored.journal.beat(1, "1")
+        _ = try stored.catalog.load()
+        return stored
     }
 
-    private func joinOldNode(_ node: UInt64) throws {
-        let text = #"{"v":1,"id":"00000000000000a\#(node)","at":"","what":"begin","begin":{"node":\#(node),"about":"host (0.1.0)"}}"#
-        _ = try journal.put(Array(text.utf8), at: (journal.numbers().last ?? 0) + 1, JournalLabel(at: "", node: 0, what: ""))
-    }
-
-    private func entries(after number: UInt64 = 0) throws -> [JSONValue] {
-        try journal.entries(behind: number).map { try JSONValue(parsing: $0.text) }
-    }
-
-    private func merge(_ source: UInt64, into id: UInt64) -> CatalogChange {
-        var change = CatalogChange(adding: JournalDamageTests.flush(id).adding)
-        change.retire(JournalDamageTests.flush(source).adding, .replaced, at: 1)
-        return change
-    }
-
-    @Test func `while an old node is a member everything is written as it reads it`() throws {
-        for change in [JournalDamageTests.flush(1), merge(1, into: 2), JournalDamageTests.flush(3)] {
-            #expect(try catalog.commit(change) == .done && !catalog.upgradeIfPossible(storeID: 7))
+    private static func stoppedNodes(of catalog: JournalCatalog, while event: () -> Void = {})
+        throws(CatalogError) -> Set<UInt64>
+    {
+        var pauses = 0
+        return try catalog.stoppedNodes {
+            pauses += 1
+            if pauses == 3 { event() }
+            return pauses <= 4
         }
-        let known: Set = ["v", "id", "at", "what", "node", "seq", "begin", "log", "add", "remove"]
-        #expect(try entries().count == 5)
-        for entry in try entries() {
-            #expect(entry["v"]?.integer == 1 && entry["id"]?.string.flatMap { UInt64($0, radix: 16) } != nil)
-            let added = try #require(entry.object).map(\.name).filter { !known.contains($0) }
-            #expect(added == [] || added == ["crc"])
+    }
+
+    @Test(arguments: levels) func `nothing is written at an earlier level`(level: FormatLevel)
+        throws
+    {
+        let stored = try Self.cluster(at: level)
+        let before = try stored.contents()
+        let error = #expect(throws: CatalogError.self) { try stored.catalog.begin(about: "new") }
+        #expect(error?.message.contains("stop all nodes") == true)
+        #expect(try !stored.catalog.upgradeIfPossible(storeID: 7))
+        #expect(try stored.contents() == before)
+    }
+
+    @Test(arguments: levels) func `a running node is named`(level: FormatLevel) throws {
+        let stored = try Self.cluster(at: level)
+        let error = #expect(throws: CatalogError.self) {
+            try Self.stoppedNodes(of: stored.catalog) { try? stored.journal.beat(1, "2") }
         }
-        let checkpoint = try Checkpoint.decode(#require(try bytes.get(Checkpoint.name(4))).bytes, Checkpoint.name(4))
-        #expect(checkpoint.format == .initial && checkpoint.lifecycle == Lifecycle() && checkpoint.segments.map(\.id) == [2])
+        #expect(error?.kind == .incompatible)
+        #expect(error?.message.contains("node 1 on old is running") == true)
     }
 
-    @Test func `the level rises when the last old node has left, with an entry that stops an old one`() throws {
-        try catalog.commit(JournalDamageTests.flush(1)).get()
-        try catalog.forget(1)
-        let number = catalog.state.number
-        #expect(try catalog.upgradeIfPossible(storeID: 7) && !catalog.upgradeIfPossible(storeID: 7))
-        try catalog.commit(merge(1, into: 2)).get()
-        #expect(try entries(after: number).map { $0["id"]?.string != nil ? $0["v"]?.integer : nil } == [5, 5])
-        let state = try JournalCatalog.open(journal, bytes, clock: .system).load()
-        #expect(state.format == .current && state.lifecycle.storeID == 7 && state.lifecycle.retired.keys.sorted() == [1])
+    @Test(arguments: levels) func `a killed node keeps its WAL, and holds nothing back`(
+        level: FormatLevel
+    ) throws {
+        let stored = try Self.cluster(at: level)
+        let (first, second) = (stored.catalog, try stored.reopened())
+        let stopped = try Self.stoppedNodes(of: first)
+        for catalog in [first, second, first] { try catalog.upgrade(fencing: stopped, storeID: 7) }
+        let state = try stored.reopened().state
+        #expect(state.number == 3 && state.format == .current && state.lifecycle.storeID == 7)
+        #expect(try stored.journal.pointer()?.checkpoint == 3)
+        try first.begin(about: "new")
+        #expect(
+            try first.load().others == [
+                OtherServer(node: 1, address: "", flushedLog: 7, keepsLog: false)
+            ])
+        let key = CatalogRecord.Key(.credential, tenant: "", id: "revision")
+        try stored.commit(CatalogRecord(key: key, body: "1")).get()
     }
 
-    @Test func `a node that reads level 2 holds the catalog at that level`() throws {
-        let bytes = MemoryBytes()
-        let journal = BucketJournal(bytes)
-        var first = JournalState()
-        first.format = .lifecycle
-        let catalog = try JournalCatalog.open(journal, bytes, clock: .system, first: first)
-        let text = #"{"v":2,"id":"00000000000000a1","prev":"0000000000000000","begin":{"node":1,"about":"host (0.3.0) format=2"}}"#
-        let entry = ChecksummedJSON.encode(try JSONValue(parsing: Array(text.utf8)))
-        _ = try journal.put(entry, at: (journal.numbers().last ?? 0) + 1, JournalLabel(at: "", node: 0, what: ""))
+    @Test func `an upgrade whose checkpoint was not written holds`() throws {
+        let stored = try Self.cluster(at: .lifecycle)
+        try stored.append(#""fence":true"#, at: .current)
+        let catalog = try stored.reopened()
+        try catalog.upgrade(fencing: Self.stoppedNodes(of: catalog), storeID: 7)
         try catalog.begin(about: "new")
-        #expect(try !catalog.upgradeIfPossible(storeID: 7) && catalog.load().format.segmentVersion == 5)
-        try catalog.forget(1)
-        #expect(try catalog.upgradeIfPossible(storeID: 7) && catalog.load().format.segmentVersion == 8)
+        #expect(catalog.state.number == 4 && catalog.state.nodes.keys.sorted() == [1, 2])
     }
 
-    @Test func `an old node that joins just before the upgrade prevents it`() throws {
-        try catalog.forget(1)
-        try joinOldNode(3)
-        #expect(try !catalog.upgradeIfPossible(storeID: 7))
-        #expect(try catalog.load().format == .initial && entries().allSatisfy { $0["v"]?.integer == 1 })
+    @Test func `a node that joins just before the upgrade prevents it`() throws {
+        let stored = try Self.cluster(at: .initial)
+        let stopped = try Self.stoppedNodes(of: stored.catalog)
+        try stored.append(#""begin":{"node":2,"about":"late"}"#)
+        let before = try stored.contents()
+        let error = #expect(throws: CatalogError.self) {
+            try stored.catalog.upgrade(fencing: stopped, storeID: 7)
+        }
+        #expect(error?.message.contains("node 2 on late is running") == true)
+        #expect(try stored.contents() == before)
+    }
+
+    @Test(arguments: [
+        #""rules_gone":[{\#(oldName)}]"#, #""rules_state":[{\#(oldName),"body":""}]"#,
+    ])
+    func `documents in rule state are records`(removal: String) throws {
+        let stored = try Self.cluster(at: .segmentSummaries)
+        try stored.append(#""rules_state":[{\#(Self.oldName),"body":"old body"}]"#)
+        try stored.append(#""rules_state_edit":[[{\#(Self.oldName)},"new",5]]"#)
+        #expect(try stored.catalog.rules().bodies(of: .silence) == [Self.silence: "new body"])
+        try stored.append(removal)
+        #expect(try stored.catalog.rules() == RuleState())
+    }
+
+    @Test func `redactions, retention and abilities are the same after the upgrade`() throws {
+        let stored = try Self.cluster(at: .segmentSummaries)
+        try stored.append(#""begin":{"node":2,"about":"b records=credential:1 rewrites=1 format=4"}"#)
+        let request = #""tenant":"t","query":"redact v1 e30=","start":0,"end":1,"created":1"#
+        try stored.append(
+            #""delete":[{"id":"a-history",\#(request),"state":0}],"lifecycle":{"retention":"{}"}"#)
+        let before = try stored.catalog.load()
+        let redaction = DeleteRecord(
+            id: "a-history", tenant: "t", query: "{}", start: 0, end: 1, created: 1,
+            kind: .redaction, parent: "a")
+        #expect(before.deletes == [redaction] && before.lifecycle.retention == "{}")
+        let node = stored.catalog.state.nodes[2]
+        #expect(node?.about == "b")
+        #expect(
+            node?.abilities == NodeAbilities(format: 4, records: ["credential": 1, "redaction": 1]))
+        try stored.catalog.upgrade(fencing: [1, 2], storeID: 7)
+        let after = try stored.reopened().state
+        #expect(after == stored.catalog.state && after.nodes[2] == node)
+        #expect(Array(after.deletes.values) == [redaction] && after.lifecycle.retention == "{}")
     }
 }

@@ -22,10 +22,8 @@ import Testing
 
     /// Entry 1 begins a node, and entry n flushes segment n.
     @discardableResult
-    private func write(through last: UInt64, format: FormatLevel = .current, checkpointsEvery: UInt64 = 512) throws -> JournalCatalog {
-        var first = JournalState()
-        first.format = format
-        let catalog = try JournalCatalog.open(journal, bytes, clock: .system, first: first, checkpointsEvery: checkpointsEvery)
+    private func write(through last: UInt64, checkpointsEvery: UInt64 = 512) throws -> JournalCatalog {
+        let catalog = try JournalCatalog.open(journal, bytes, clock: .system, checkpointsEvery: checkpointsEvery)
         try catalog.begin(about: "test")
         for id in 2...last { try catalog.commit(Self.flush(id)).get() }
         return catalog
@@ -43,9 +41,9 @@ import Testing
         #expect(error?.kind == .corrupt && error?.message.contains("sigyn catalog rebuild") == true, sourceLocation: sourceLocation)
     }
 
-    @Test(.slow, arguments: [FormatLevel.initial, .lifecycle], [name(3), Checkpoint.name(2), "catalog/pointer.json"])
-    func `every flipped bit is detected or harmless`(format: FormatLevel, name: String) throws {
-        try write(through: 3, format: format, checkpointsEvery: 2)
+    @Test(.slow, arguments: [name(3), Checkpoint.name(2), "catalog/pointer.json"])
+    func `every flipped bit is detected or harmless`(name: String) throws {
+        try write(through: 3, checkpointsEvery: 2)
         let (expected, intact) = (try read().state, try #require(try bytes.get(name)).bytes)
         var detected = 0
         for bit in 0..<intact.count * 8 {
@@ -91,7 +89,7 @@ import Testing
         #expect(try rebuilt.load().segments.map(\.id) == [2, 3, 4, 5] && rebuilt.node > 7)
         #expect(
             try rebuilt.load().others == [
-                OtherServer(node: 1, address: "", flushedLog: 5, keepsLog: false, isFenced: true, format: .initial)
+                OtherServer(node: 1, address: "", flushedLog: 5, keepsLog: false, isFenced: true)
             ])
         #expect(running.commit(Self.flush(6)) != .done, "a node from before the rebuild is fenced")
         #expect(try rebuilt.load().segments.count == 4)

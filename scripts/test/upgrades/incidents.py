@@ -13,7 +13,6 @@ from listener import Receiver
 from node import Node
 from server_process import ROOT, until
 
-FIRST_RELEASE = (0, 6, 0)
 FAILED_REQUEST = ({"job": "aws_alb", "lb": "shop"}, "level=info GET /", {"status": "502"})
 OPENED = Counter(
     Plain=1,

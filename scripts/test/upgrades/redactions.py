@@ -142,18 +142,11 @@ def write_unflushed(caller: Caller) -> None:
         caller.push(stream, stream.unflushed)
 
 
-def check_processed(caller: Caller, has_late: bool, has_older_peers: bool = False) -> None:
+def check_processed(caller: Caller, has_late: bool) -> None:
     expected = ["processed"] * len([*PROCESSED, PARSED, DELETED])
     expect("the ended requests", _statuses(caller, PROCESSED_TENANT), expected)
     for stream, _, _ in PROCESSED:
-        if has_older_peers and stream is PARSED:
-            values = [(str(caller.time), line) for line in stream.changes]
-            body = {"streams": [{"stream": {"app": stream.app}, "values": values}]}
-            response = caller.node.request("POST", LOKI + "push", stream.tenant, body)
-            expect("the status of a retry that cannot be masked", response.status, 503)
-            caller.expect_lines(stream, stream.changes.values())
-        else:
-            caller.check_changed(stream, has_late)
+        caller.check_changed(stream, has_late)
     for stream in DELETED, SPARED:
         caller.expect_lines(stream, stream.changes.values())
 

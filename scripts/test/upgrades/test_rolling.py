@@ -1,16 +1,13 @@
-"""Upgrades stores of a released program under load, then starts the release on them again.
+"""Upgrades stores of the previous release under load, then starts the release on them again.
 
 If the format level has risen, it must refuse and change nothing. Otherwise it must return every line.
 A cluster is upgraded node by node, with merges, kills and a delete request while both programs run.
-From 0.6.0 on, redactions are pending throughout, and are cancelled or carried out afterwards.
+Redactions are pending throughout, and are cancelled or carried out afterwards.
 A further node is upgraded with open incidents.
 """
 import contextlib
 import json
 import os
-import re
-import subprocess
-import time
 from dataclasses import replace
 from pathlib import Path
 from random import Random
@@ -38,8 +35,6 @@ SETTINGS = {
     "server.log_level": "info", "storage.head_age_max": "2s", "cluster.dead_after": "3s",
     "s3.orphan_grace": f"{ORPHAN_GRACE_SECONDS}s", "limits.query_timeout": f"{ORPHAN_GRACE_SECONDS - 1}s",
 }
-FIRST_RELEASE_WITH_REDACTIONS = (0, 6, 0)
-FIRST_RELEASE_WITH_TAGS = (0, 7, 0)
 
 
 def start_load(round: Round, seed: int) -> None:
@@ -78,18 +73,9 @@ def merge_everywhere(round: Round, chance: Random) -> None:
     round.workload.wait(problem)
 
 
-def version_of(program: Program) -> tuple[int, ...]:
-    text = subprocess.check_output([program.path, "--version"], text=True)
-    return tuple(map(int, re.findall(r"\d+", text)[:3]))
-
-
 def set_deletion_mode(round: Round, mode: str) -> None:
     round.other_overrides[redactions.PENDING_TENANT] = {"deletion_mode": mode}
     round.set_overrides()
-
-
-def has_redactions(round: Round) -> bool:
-    return redactions.PENDING_TENANT in round.other_overrides
 
 
 def request_redactions(round: Round) -> None:
@@ -115,11 +101,7 @@ def check_pending_redactions(round: Round) -> None:
     for node in round.nodes:
         caller = Caller(round.workload, node)
         redactions.check_pending(caller)
-        # The first node is upgraded first, and the last one last.
-        has_older_peers = node.binary == round.nodes[0].binary != round.nodes[-1].binary
-        oldest = replace(round.deployment.program, path=round.nodes[-1].binary)
-        has_older_peers = has_older_peers and version_of(oldest) < FIRST_RELEASE_WITH_TAGS
-        redactions.check_processed(caller, has_late=True, has_older_peers=has_older_peers)
+        redactions.check_processed(caller, has_late=True)
 
 
 def remaining_secret(round: Round) -> str | None:
@@ -148,8 +130,7 @@ def upgrade(round: Round, node: Member, new: Program, kill: bool) -> None:
     node.binary = new.path
     round.restart(node, kill)
     round.verify()
-    if has_redactions(round):
-        check_pending_redactions(round)
+    check_pending_redactions(round)
 
 
 def roll_cluster(round: Round, chance: Random, new: Program, level: int) -> None:
@@ -216,31 +197,9 @@ def roll_back(round: Round, chance: Random, old: Program) -> None:
     print("    the format level is unchanged, and the old program returns every line")
 
 
-def describe_old_stray(round: Round, old: Program) -> None:
-    """The release does not know `owner.json`, so this is reported and not judged. It may damage the store, and therefore comes last."""
-    round.stop()
-    stray = round.deployment.create_node("stray")
-    stray.binary, stray.settings["catalog.store"] = old.path, None
-    before = stored_state(round)
-    has_started = stray.try_start()
-    if has_started:
-        time.sleep(ORPHAN_GRACE_SECONDS + 3)
-        stray.stop()
-    after = stored_state(round)
-    outcome = "starts" if has_started else f"stops ({stray.last_message()})"
-    counts = f"writes {len(after.keys() - before.keys())} objects and deletes {len(before.keys() - after.keys())}"
-    try:
-        problems = [node.last_message() for node in round.deployment.try_start()] + round.workload.observe()
-    except DataFailure as failure:
-        problems = [str(failure)]
-    print(f"    note: an old node without catalog.store {outcome}, {counts}; afterwards: {problems[0] if problems else 'all lines'}")
-
-
 def upgrade_under_load(round: Round, seed: int, old: Program, new: Program, old_level: int, new_level: int) -> None:
     chance, workload = Random(seed), round.workload
-    if version_of(old) >= FIRST_RELEASE_WITH_REDACTIONS:
-        request_redactions(round)
-    # One after the other: nodes of 0.2.0 that create a catalog together may take it for damaged.
+    request_redactions(round)
     for node in round.nodes:
         node.start()
     start_load(round, seed)
@@ -251,8 +210,7 @@ def upgrade_under_load(round: Round, seed: int, old: Program, new: Program, old_
         round.erase(chance)
         upgrade(round, round.nodes[0], new, kill=True)
     merge_everywhere(round, chance)
-    if has_redactions(round):
-        finish_redactions(round)
+    finish_redactions(round)
     workload.wait(lambda: workload.poll_erasures(checks_objects=False))
     workload.wait(workload.erased_copies, DataFailure)
     workload.stop()
@@ -263,8 +221,6 @@ def upgrade_under_load(round: Round, seed: int, old: Program, new: Program, old_
         roll_back(round, chance, old)
         return
     reject_old_node(round, chance, old)
-    if round.deployment.layout.is_cluster:
-        describe_old_stray(round, old)
 
 
 @pytest.fixture
@@ -282,12 +238,8 @@ def test_every_line_survives(old: Program, program: Program, layout: Layout, tmp
     deployment = Deployment(old, directory, layout, 3 if layout.is_cluster else 1)
     deployment.settings.update(SETTINGS)
     with round_on(deployment) as round:
-        # Version 0.2.0 may apply the global period before the overrides when it starts, which no later release can prevent.
-        deployment.settings["retention.period"] = "365d"
         upgrade_under_load(round, parameters.seed(1), old, program, *levels)
 
 
 def test_open_incidents_are_neither_repeated_nor_dropped(old: Program, program: Program) -> None:
-    if version_of(old) < incidents.FIRST_RELEASE:
-        pytest.xfail("the old release predates these incidents")
     incidents.check(work_directory("upgrade/incidents") / "node", str(old.path.parent), str(program.path.parent))

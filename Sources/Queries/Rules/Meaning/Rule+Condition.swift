@@ -32,17 +32,6 @@ extension Rule {
         (split(Self.searchPrefix) ?? split(Self.sourcePrefix))?.query ?? expression
     }
 
-    /// Whether its expression has syntax that nodes of 0.6.0 cannot parse.
-    public var needsUpgradedNodes: Bool {
-        bareExpression.contains(/unwrap\s+quantity\w*\(|[(,]\s*field\("/)
-    }
-
-    /// Whether its expression reads outcomes, which nodes of 0.7.0 cannot parse.
-    public var readsOutcomes: Bool {
-        // A stored rule is valid.
-        (try? Query(parsing: expression))?.logQueries.contains(where: \.readsOutcomes) == true
-    }
-
     public mutating func setSource(_ source: JSONValue) {
         set(bareExpression, Self.sourcePrefix, source)
     }

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// Adds TLS to a connection whose first byte begins a handshake. Plain HTTP comes from local clients, and peers of an older release.
+/// Adds TLS to a connection whose first byte begins a handshake. Plain HTTP comes from local clients.
 final class TLSDetector: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
 

@@ -63,7 +63,7 @@ final class Cluster: Sendable {
     /// For the store.
     func neighbours(logs: any DeletableStore, keepsLog: Bool) -> Neighbours {
         var neighbours = Neighbours(logs: logs, keepsLog: keepsLog, ask: client.rows) { [log] in Restart.now(log) }
-        (neighbours.askLog, neighbours.listing) = (client.log, session.takeListing)
+        neighbours.listing = session.takeListing
         neighbours.rollbackWatch = session.rollbackWatch
         // A backup does not hold the key, so a restored cluster has a new one.
         neighbours.incarnation = { [session] in session.key?.pin ?? "" }
@@ -74,7 +74,7 @@ final class Cluster: Sendable {
     func distributor(of data: QueryData, in store: LogStore) -> (any QueryDistributor)? {
         let working = store.cluster.work.living
         let peers = store.cluster.neighbours.filter {
-            $0.format >= .lifecycle && !$0.isFenced && working.contains($0.node) && !client.isSilent($0.node)
+            !$0.isFenced && working.contains($0.node) && !client.isSilent($0.node)
         }
         if peers.isEmpty { return nil }
         return ClusterDistributor(
@@ -165,54 +165,51 @@ final class Cluster: Sendable {
 
     func runningQueries(in store: LogStore) -> (queries: [RunningQuery], problems: [String]) {
         let found = collect("queries", in: store) { [client] peer in
-            try client.runningQueries(of: peer).map { try RunningQuery.decode($0, of: peer.node) }
+            try RunningQuery.decode(client.runningQueries(of: peer), of: peer.node)
         }
         return (found.items, found.problems)
     }
 
     func rejections(in store: LogStore) -> (rejections: [Rejection], problems: [String]) {
         let found = collect("rejected pushes", in: store) { [client] peer in
-            try client.rejections(of: peer).map(RejectionRoutes.rejections(inMessage:))
+            try RejectionRoutes.rejections(inMessage: client.rejections(of: peer))
         }
         return (found.items, found.problems)
     }
 
     func activity(in store: LogStore) -> (items: [(DocumentKey, TenantActivity)], problems: [String]) {
         collect("services", in: store) { [client] peer in
-            try client.services(of: peer).map { try ActivityTable.records(inMessage: $0, of: peer.node) }
+            try ActivityTable.records(inMessage: client.services(of: peer), of: peer.node)
         }
     }
 
     /// Returns the progress of the peers that answer.
     func progress(_ request: ProgressRequest, in store: LogStore) -> [(UInt64, TenantProgress)] {
-        collect("progress", in: store) { [client] peer -> [(UInt64, TenantProgress)]? in
+        collect("progress", in: store) { [client] peer -> [(UInt64, TenantProgress)] in
             if client.isSilent(peer.node) { return [] }
-            if let bytes = try client.progress(request.bytes, of: peer) {
-                return [(peer.node, try TenantProgress(JSONValue(parsing: bytes)))]
-            }
-            let rejections = try client.rejections(of: peer).map(RejectionRoutes.rejections(inMessage:))
-            return [(peer.node, TenantProgress(rejections: rejections ?? [], tenant: request.tenant))]
+            return [(peer.node, try TenantProgress(JSONValue(parsing: client.progress(request.bytes, of: peer))))]
         }.items
     }
 
     func tenants(in store: LogStore) -> (items: [String], problems: [String]) {
         collect("tenants", in: store) { [client] peer in
-            try client.tenants(of: peer).flatMap { try JSONValue(parsing: $0).array?.compactMap(\.string) }
+            guard let names = try JSONValue(parsing: client.tenants(of: peer)).array else {
+                throw ServerError("invalid response: expected an array")
+            }
+            return names.compactMap(\.string)
         }
     }
 
     /// Asks all peers at once; blocks.
     ///
-    /// - Parameter list: returns nil if the peer's release has no such list.
     /// - Returns: also a sentence for each peer whose items are missing.
     private func collect<Item: Sendable>(
-        _ name: String, in store: LogStore, _ list: @escaping @Sendable (OtherServer) throws -> [Item]?
+        _ name: String, in store: LogStore, _ list: @escaping @Sendable (OtherServer) throws -> [Item]
     ) -> (items: [Item], problems: [String]) {
         let peers = store.cluster.neighbours.filter { !$0.isFenced }
         let results = OwnThread.map(peers, threads: peers.count) { (peer) throws(Never) -> ([Item], String?) in
             do {
-                guard let items = try list(peer) else { return ([], "node \(peer.node) runs a release that cannot list its \(name)") }
-                return (items, nil)
+                return (try list(peer), nil)
             } catch { return ([], "cannot list the \(name) of node \(peer.node): \(error)") }
         }
         return (results.flatMap(\.0), results.compactMap(\.1))

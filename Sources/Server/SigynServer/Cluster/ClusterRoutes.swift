@@ -2,7 +2,6 @@ import HTTPServer
 import HTTPTypes
 import LogModel
 import LogStorage
-import LogWAL
 import LokiAPI
 import NIOCore
 import PeerClient
@@ -23,18 +22,15 @@ struct ClusterRoutes: Sendable {
 
     func answer(_ request: RouteRequest) async -> Reply {
         guard let session = context.cluster?.session, let key = session.key else { return Self.starting }
-        let isEncrypted = Connection.current?.isEncrypted == true
         let target = request.query.isEmpty ? request.path : request.path + "?" + request.query
         let isSigned = key.accepts(request.header("Authorization"), request.method.rawValue, target, at: WallClock.system.now())
         guard isSigned else {
             return Reply(
                 APIError(401, "peer authentication failed: nodes need the key from the same bucket, and clocks within five minutes"))
         }
-        if isEncrypted && request.method == .post && request.path == "/cluster/v2/joined" { return noteJoin(request, session) }
+        guard Connection.current?.isEncrypted == true else { return Reply(APIError(403, "requests between nodes need TLS")) }
+        if request.method == .post && request.path == "/cluster/v2/joined" { return noteJoin(request, session) }
         guard let services = context.services else { return Self.starting }
-        guard isEncrypted || request.path.hasPrefix("/cluster/v1/") && services.store.cluster.mayHaveOlderPeers else {
-            return Reply(APIError(403, "requests between nodes need TLS"))
-        }
         guard let form = try? FormValues(query: request.query, body: nil), let node = form["node"].flatMap({ UInt64($0) }),
             node == services.store.cluster.node
         else { return Reply(APIError(410, "a different node now runs at this address")) }
@@ -104,11 +100,6 @@ struct ClusterRoutes: Sendable {
     private func answer(_ request: RouteRequest, _ form: FormValues, _ services: Services, node: UInt64) async -> Reply {
         switch (request.method, request.path) {
         case (.get, "/cluster/v1/alive"): return .text(services.cluster?.reportedHealth(services.store).rawValue ?? "")
-        case (.get, "/cluster/v1/log"):
-            guard let number = form["file"].flatMap({ UInt64($0) }), let length = form["length"].flatMap({ Int($0) }),
-                let excerpt = services.store.cluster.excerpt(behind: LogPlace(number: number, length: length), of: node)
-            else { return Reply(APIError(400, "the parameters file and length are required")) }
-            return Reply(.ok, contentType: "application/octet-stream", body: .bytes(excerpt.bytes))
         case (.post, "/cluster/v1/flush"):
             let result = await Blocking.run { () throws(StorageError) in try services.deletes.flush() }
             if case .failure(let error) = result { return Reply(APIError(error)) }

@@ -49,19 +49,16 @@ final class FailureDetector: Sendable {
         let beating: [UInt64: Heartbeat]
         let silent: [OtherServer]
         let ended: [UInt64]
-        var health = health
         do {
             (beating, silent, ended) = try readHeartbeats()
-            // A peer that does not compare clocks would not understand the value, and would leave work to this node.
-            if health == .wrongClock && beating.values.contains(where: { $0.milliseconds == nil }) { health = .cannotRead }
             // After the reading, so that a node that can only write the catalog falls silent.
-            try beat(health, beside: beating)
+            try beat(health)
         } catch {
             seen.withLock { $0 = [:] }
             throw error
         }
         unconfirmedSince.withLock { $0 = nil }
-        let candidates = [(store.cluster.node, health)] + beating.sorted { $0.key < $1.key }.map { ($0.key, $0.value.health ?? .healthy) }
+        let candidates = [(store.cluster.node, health)] + beating.sorted { $0.key < $1.key }.map { ($0.key, $0.value.health) }
         let best = candidates.map(\.1).min()
         store.cluster.share(among: candidates.filter { $0.1 == best }.map(\.0))
         var failures: [(peer: OtherServer, error: StorageError)] = []
@@ -74,12 +71,9 @@ final class FailureDetector: Sendable {
         return failures
     }
 
-    private func beat(_ health: Health, beside peers: [UInt64: Heartbeat]) throws {
-        // Earlier releases take over work only from a node whose heartbeat stands still.
-        let standsStill = health != .healthy && peers.values.contains { $0.health == nil }
-        var heartbeat = Heartbeat(count: count.add(standsStill ? 0 : 1, ordering: .relaxed).newValue, health: health)
-        if !standsStill { heartbeat.milliseconds = clock.now() / 1_000_000 }
-        try catalog.beat(heartbeat.text)
+    private func beat(_ health: Health) throws {
+        let number = count.add(1, ordering: .relaxed).newValue
+        try catalog.beat(Heartbeat(count: number, health: health, milliseconds: clock.now() / 1_000_000).text)
     }
 
     /// Returns the heartbeats that have changed recently, the other peers, and the ended nodes that have left a heartbeat behind.

@@ -21,22 +21,21 @@ enum Health: String, Comparable, Sendable {
     static func < (left: Health, right: Health) -> Bool { left.severity < right.severity }
 }
 
-/// The text that a node writes to the catalog at each interval: `17 healthy 1798000000123`. Earlier releases write fewer words.
+/// The text that a node writes to the catalog at each interval: `17 healthy 1798000000123`.
 struct Heartbeat: Equatable {
     var count: Int
-    /// Nil: the node does not report it, and does not read it from others.
-    var health: Health?
-    /// The node's wall clock, in Unix milliseconds. Nil: the node does not compare clocks.
+    var health: Health
+    /// The node's wall clock, in Unix milliseconds. Nil: unknown.
     var milliseconds: Int64?
 
-    var text: String { [String(count), health?.rawValue, milliseconds.map { String($0) }].compactMap(\.self).joined(separator: " ") }
+    var text: String { [String(count), health.rawValue, milliseconds.map { String($0) }].compactMap(\.self).joined(separator: " ") }
 }
 
 extension Heartbeat {
     init?(_ text: String) {
         let words = text.split(separator: " ")
         guard let count = words.first.flatMap({ Int($0) }) else { return nil }
-        self.init(count: count, health: words.dropFirst().first.flatMap { Health(rawValue: String($0)) })
+        self.init(count: count, health: words.dropFirst().first.flatMap { Health(rawValue: String($0)) } ?? .healthy)
         milliseconds = words.dropFirst(2).first.flatMap { Int64($0) }
     }
 }

@@ -62,17 +62,15 @@ struct StoreDiagnosis {
         }
         guard case .present(let catalog) = condition else { return nil }
         selfAlerts { try catalog.rules() }
-        do { findings += try PeerDiagnosis(loaded.config, catalog: catalog, clock: clock).findings } catch {
-            add(.warning, "cannot call the nodes: \(error)")
-        }
         let survey = try ClusterSurvey(store.objects, after: catalog.load())
         let known = try catalog.load()
         try examineDiskWALs(survey.diskWALs, of: store, in: catalog.state)
-        guard known.format >= .lifecycle else {
-            add(
-                .warning,
-                "the cluster still uses the format of an earlier release: upgraded nodes delete no segments until every node is upgraded")
+        guard known.format >= .oldestWritten else {
+            add(.warning, "the cluster has the format of a release before 0.8.0: stop all nodes before you start an upgraded one")
             return StoreAdmin(loaded.config, objects: store.objects, shared: catalog, clock: clock)
+        }
+        do { findings += try PeerDiagnosis(loaded.config, catalog: catalog, clock: clock).findings } catch {
+            add(.warning, "cannot call the nodes: \(error)")
         }
         for node in try survey.unaccountedWALs(known) {
             add(

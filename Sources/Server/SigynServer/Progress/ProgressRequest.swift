@@ -23,19 +23,3 @@ extension ProgressRequest {
         self.init(tenant: tenant, keys: hashes?.map(StreamKey.init(hash:)))
     }
 }
-
-extension TenantProgress {
-    /// For a peer of 0.6.0 or earlier, which only counts rejections by client. It cannot tell whose
-    /// lines were throttled, nor when the latest outage began.
-    init(rejections: [Rejection], tenant: String) {
-        self.init()
-        for rejection in rejections where rejection.source.tenant == tenant {
-            guard let cause = Outage.Cause(rawValue: rejection.source.reason), !cause.isThrottling
-            else { continue }
-            let earliest = rejection.last.saturatingSubtract(Outage.retryTimeMax)
-            let start = max(rejection.first, earliest)
-            outages.append(Outage(cause: cause, start: start, end: rejection.last))
-        }
-        outages = outages.lastJoined.map { [$0] } ?? []
-    }
-}

@@ -35,9 +35,7 @@ struct UpgradeOffer: Sendable {
             return "they come from the file \(file) in ruler.directory: "
                 + "replace it with the one in this release's config/rules"
         }
-        if upgrades.isEmpty { return nil }
-        return try call.ready().store.cluster.allReadOutcomes
-            ? nil : "the cluster has nodes of an earlier release: upgrade all nodes first"
+        return nil
     }
 
     func groups(replacingEdited: Bool) -> [(namespace: String, group: RuleGroup)] {

@@ -25,9 +25,6 @@ enum AgentRoutes {
 
     private static func report(_ call: Call) throws -> Reply {
         let senders = try call.ready().senders
-        guard senders.canStore else {
-            throw APIError(409, "cannot store agent reports until all nodes are upgraded\n")
-        }
         guard call.body.readableBytes <= AgentReport.bytesMax else {
             throw APIError(413, "invalid report: expected at most \(AgentReport.bytesMax) bytes\n")
         }

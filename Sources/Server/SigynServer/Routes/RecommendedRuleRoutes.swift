@@ -33,7 +33,6 @@ enum RecommendedRuleRoutes {
                 var isInstalled = stored.contains { $0.name == group.name }
                 let needsUpgrade = upgrades.contains { $0.creates(group.name) }
                 if !isInstalled && !needsUpgrade && call.request.method == .post {
-                    try call.checkAllNodesParse(group)
                     call.trace.update { $0.queries += group.expressions }
                     try await ruler.set(group, in: view, namespace: namespace)
                     isInstalled = true

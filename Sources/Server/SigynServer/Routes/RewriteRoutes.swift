@@ -28,14 +28,6 @@ enum RewriteRoutes {
         let (services, tenant) = try DeleteRoutes.enabled(call)
         try services.requireActive(to: "redact lines")
         let redaction = try await redaction(call)
-        let earlier = await Blocking.run {
-            services.cluster?.session.catalog?.state.node(
-                unableToRead: RecordKind.redaction.rawValue, version: RecordKind.redaction.version)
-        }
-        if let node = earlier.get() {
-            throw APIError(
-                409, "cannot redact while node \(node) runs an earlier release: upgrade it first\n")
-        }
         let policy = call.scope.streams(of: tenant)
         let notes = try redaction.notes()
         let id = try await services.deletes.create(redaction, tenant: tenant, within: policy)

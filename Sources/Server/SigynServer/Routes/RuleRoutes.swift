@@ -180,19 +180,7 @@ extension Call {
         do throws(RuleMistake) { group = try RuleGroupReader(hasServiceNames: hasServiceNames, editor: editor).group(yaml).group } catch {
             throw APIError(400, "\(error)\n")
         }
-        try checkAllNodesParse(group)
         return group
-    }
-
-    /// An older node would evaluate none of the group's rules.
-    func checkAllNodesParse(_ group: RuleGroup) throws(APIError) {
-        let cluster = try ready().store.cluster
-        if !cluster.deduplicatesByTags && group.rules.contains(where: \.needsUpgradedNodes) {
-            throw APIError(409, "cannot store a rule that measures a field until all nodes are upgraded\n")
-        }
-        if !cluster.allReadOutcomes && group.rules.contains(where: \.readsOutcomes) {
-            throw APIError(409, "cannot store a rule on outcomes until all nodes are upgraded\n")
-        }
     }
 }
 

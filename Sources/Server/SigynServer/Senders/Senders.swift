@@ -31,9 +31,6 @@ final class Senders: Sendable {
         self.log = log
     }
 
-    /// False while a cluster has nodes of 0.6.0. Tags and typed records share a format level.
-    var canStore: Bool { store.cluster.deduplicatesByTags }
-
     /// - Parameter isCutOff: whether reports may miss this node, or its view of the catalog.
     func start(isCutOff: @escaping @Sendable () -> Bool) -> PeriodicTask {
         var rounds = 0
@@ -51,7 +48,7 @@ final class Senders: Sendable {
     }
 
     private func save(includesActivity: Bool) {
-        guard canStore, store.fault == nil else { return }
+        guard store.fault == nil else { return }
         do throws(CatalogError) {
             try agents.save()
             if includesActivity { try activity.save() }

@@ -29,7 +29,7 @@ public struct DeletePass: Sendable {
         clearMemoryCachesIfDue()
         let pending = requests.tenantsWithPending()
         if !pending.isEmpty { requests.ruleState?.applyErasures() }
-        for tenant in pending where store.cluster.work.isOurs(tenant) && store.erasure.canErase {
+        for tenant in pending where store.cluster.work.isOurs(tenant) {
             logging(tenant) {
                 try requests.cancelOrphans(of: tenant)
                 if !InternalTenant.isInternal(tenant) { try requests.extendPending(of: tenant, isStopping: isStopping) }
@@ -38,7 +38,7 @@ public struct DeletePass: Sendable {
         let tenants = requests.tenantsWithWork().filter(store.cluster.work.isOurs)
         let due = tenants.map { (tenant: $0, ids: Set(requests.due($0).map(\.record.id))) }
         // All rewrites come first, so that the other segments of a shared object are moved once for all of its tenants.
-        for (tenant, ids) in due where store.erasure.canErase && store.cluster.work.isOurs(tenant) {
+        for (tenant, ids) in due where store.cluster.work.isOurs(tenant) {
             logging(tenant) { try rewrite(ids, tenant) }
         }
         for (tenant, ids) in due where store.cluster.work.isOurs(tenant) {
@@ -47,7 +47,6 @@ public struct DeletePass: Sendable {
             clearMemoryCachesIfDue()
         }
         if store.cluster.work.isOurs("@journal") { logging(nil, purgeJournal) }
-        guard store.erasure.canErase else { return }
         logging(nil) { try requests.forgetOld() }
         guard let rules = requests.ageRules else { return }
         var aging = self

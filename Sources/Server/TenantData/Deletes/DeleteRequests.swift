@@ -201,20 +201,9 @@ public final class DeleteRequests: Sendable {
             + "or cancel some and join their filters with `or` in one request"
     }
 
-    /// A node of 0.7.0 would go on showing the lines.
-    func checkAllNodesParse(_ query: LogQuery) throws(APIError) {
-        guard query.readsOutcomes && !store.cluster.allReadOutcomes else { return }
-        throw APIError(409, "cannot select lines by their outcome until all nodes are upgraded\n")
-    }
-
     /// The id of the new request. Its entries are hidden when this returns, and its record is durable.
     public func create(_ parameters: DeleteParameters, tenant: String) async throws(APIError) -> String {
         let tombstone = try Self.tombstone(parameters.query, parameters.start, parameters.end)
-        // A node of 0.6.0 cannot parse the stage, and would go on showing the lines.
-        if tombstone.query.stages.contains(.fingerprintVariant) && !store.cluster.deduplicatesByTags {
-            throw APIError(409, "cannot delete by an error's variant until all nodes are upgraded\n")
-        }
-        try checkAllNodesParse(tombstone.query)
         try checkSelectsStoredText(tombstone.query, in: tombstone.time, tenant: tenant)
         let kinds = InternalStream.selected(by: tombstone.query.matchers)
         let created = store.retention.latestTime

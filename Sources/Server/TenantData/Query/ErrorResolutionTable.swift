@@ -61,7 +61,6 @@ public struct ErrorResolutionTable: Sendable {
         changed.set(keys, isResolved: isResolved, at: time)
         let all = changed.marks.map { Resolution($0, $1) }
         do throws(CatalogError) {
-            // A cluster with an earlier release rejects the first, and then nothing has changed.
             try store(all.filter { !$0.key.variant.isEmpty }, in: variants, tenant: tenant)
             try store(all.filter { $0.key.variant.isEmpty }, in: fingerprints, tenant: tenant)
         } catch { throw APIError(503, error.message + "\n") }

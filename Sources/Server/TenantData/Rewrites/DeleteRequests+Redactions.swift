@@ -53,7 +53,6 @@ extension DeleteRequests {
         guard mayErase(tenant), let ledger else {
             throw APIError(403, "cannot redact: limits.deletion_mode must be filter-and-delete\n")
         }
-        try checkAllNodesParse(redaction.query)
         try checkSelectsStoredText(redaction.query, in: redaction.rewrite.time, tenant: tenant)
         let key = try await blocking { () throws(StorageError) in try ledger.key(of: tenant) }
         let id = makeID()
@@ -150,7 +149,7 @@ extension DeleteRequests {
         // The search for results decides on labels, since other lines may supply them.
         if ruleState != nil { settings["keep_labels"] = "true" }
         var copy = record
-        copy.id = LegacyForms.idOfCopy(of: record.id) + suffix
+        copy.id = record.id + "-history" + suffix
         copy.parent = record.id
         copy.tenant = InternalTenant.alertHistory.name(of: record.tenant)
         copy.end = record.created.saturatingAdd(cancelPeriod).saturatingAdd(Self.historyMargin)

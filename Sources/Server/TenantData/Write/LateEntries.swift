@@ -65,10 +65,6 @@ struct LateEntries: Sendable {
         }
         if concerned.isEmpty { return }
         if let tag = concerned.first(where: { !$0.masksLateEntries })?.tag {
-            // A node of 0.6.0 would show a retry unmasked.
-            guard requests.store.cluster.deduplicatesByTags else {
-                throw StorageError(.unavailable, "retry once all nodes are upgraded")
-            }
             let masked = Set(requests.ledger?.masked(of: tenant) ?? [])
             let retries = entries.rows { masked.contains(entries.identity(ofRow: $0, in: $1, tag)) }
             entries = entries.removing(retries)

@@ -85,7 +85,7 @@ struct BackgroundWork: Sendable {
     /// One flush; whoever waits for it is told. After a failure it rests, from a second up to 15: the disk may come back.
     func flushSealed() {
         do throws(StorageError) {
-            if let flushed = try flusher.flushOldest() { releaseWAL(of: flushed) }
+            if try flusher.flushOldest() != nil { collector.collectOwnWAL() }
             answerFlushWaiters(nil)
         } catch {
             report(StorageEvent(.error, "flush failed", ["error": error.message]))
@@ -100,18 +100,12 @@ struct BackgroundWork: Sendable {
         }
     }
 
-    func releaseWAL(of flushed: Head) {
-        cluster.copies.flushed(through: flushed.flushedLog)
-        collector.collectOwnWAL()
-    }
-
     /// Verifies ownership and follows changes by other processes. Returns false when the store stops.
     func catalogPass() -> Bool {
         guard pause() else { return false }
         // Other programs may have filled the disk.
         diskPlan.makeRoom(for: .cache)
         cluster.peers.sweep()
-        if state.withLock({ $0.cluster.format >= .lifecycle }) { cluster.copies.disable() }
         do throws(StorageError) {
             try catalog.verifyOwnership()
             try following.follow()

@@ -62,7 +62,6 @@ struct Flusher: Sendable {
         var time: TimeRange
         /// Of all entries of the tenant.
         var bytes: Int
-        var version: UInt32
     }
 
     /// Entries of a head as segments that no catalog names yet.
@@ -71,17 +70,11 @@ struct Flusher: Sendable {
     func write(_ head: Head, after earlier: SegmentRecord? = nil) throws(StorageError) -> [SegmentRecord] {
         try repair.ensureStarted()
         let (cluster, highest) = state.withLock { ($0.cluster, max($0.segments.index.highestOrder, earlier?.order ?? 0)) }
-        let hasOlderReaders = cluster.format < .lifecycle
-        let order = ArrivalOrder.ofFlush(after: highest, node: cluster.node, isCluster: cluster.node > 0 && !hasOlderReaders)
+        let order = ArrivalOrder.ofFlush(after: highest, node: cluster.node, isCluster: cluster.node > 0)
         var parts = head.tenants.keys.sorted().flatMap { tenant in
             let entries = head.tenants[tenant]!
             let bytes = entries.streams.reduce(0) { $0 + $1.bytes }
-            var names = NumberedTexts()
-            for stream in entries.streams { stream.labels.forEach({ name, _ in _ = names.number(of: name) }) }
-            let version = SegmentFormat.version(names: names.count, streams: entries.streams.count, newest: cluster.format.segmentVersion)
-            return entries.dayGroups(countMax: Self.segmentsPerTenantMax).map {
-                Part(tenant: tenant, time: $0, bytes: bytes, version: version)
-            }
+            return entries.dayGroups(countMax: Self.segmentsPerTenantMax).map { Part(tenant: tenant, time: $0, bytes: bytes) }
         }
         // Small ones share objects, and stand together for it.
         let large = parts.partition { $0.bytes >= SegmentBatch.smallBytes }
@@ -96,7 +89,7 @@ struct Flusher: Sendable {
                 for part in parts {
                     let origin = { (id: UInt64) in SegmentOrigin.flushed(id, log: head.lastLog, logBytes: head.lastLogBytes, order: order) }
                     _ = try batch.write(
-                        tenant: part.tenant, bytes: part.bytes, options: options.writing, version: part.version, origin: origin
+                        tenant: part.tenant, bytes: part.bytes, options: options.writing, origin: origin
                     ) {
                         var entries = head.tenants[part.tenant]!
                         entries.tagKey = catalog.cache.tagKey(of: part.tenant)

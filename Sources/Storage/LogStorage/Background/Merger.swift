@@ -56,7 +56,6 @@ struct Merger: Sendable {
     func moveSome(of urgent: Set<UInt64>? = nil) throws(StorageError) -> Bool {
         try maintain { () throws(StorageError) in
             let (set, cluster) = state.withLock { ($0.segments, $0.cluster) }
-            guard cluster.format >= .lifecycle else { return false }
             let (room, now, retired) = (try room(), catalog.now, Dictionary(grouping: set.lifecycle.retired.values, by: \.object))
             // After a merge the other segments of the object usually follow soon.
             let isDue = { (old: Retirement) in old.reason != .replaced || now.saturatingSubtract(old.time) >= 3600 * .nanosecondsPerSecond }
@@ -236,7 +235,7 @@ struct Merger: Sendable {
 
     /// Segments of which nothing is kept have none in their place. Nil: a group needs too much memory, and nothing was written.
     private func merge(_ groups: [Group]) throws -> [SegmentRecord]? {
-        let (retention, format) = state.withLock { ($0.retention.deletable($0.cluster, clock: clock), $0.cluster.format) }
+        let retention = state.withLock { $0.retention.deletable($0.cluster, clock: clock) }
         // Small ones share objects, and stand together for it.
         let sorted = groups.map { ($0, $0.sources.reduce(0) { $0 + $1.record.rawBytes }) }.sorted { $0.1 < $1.1 }
         let log = state.withLock { $0.wal.flushedLog }
@@ -257,12 +256,6 @@ struct Merger: Sendable {
                     batch.abandon()
                     return nil
                 }
-                var names = NumberedTexts()
-                for texts in readers.map(\.directory.streams.names) {
-                    for name in 0..<texts.count { texts.withBytes(name) { _ = names.number(of: $0) } }
-                }
-                let streams = readers.reduce(0) { $0 + $1.directory.streams.count }
-                let version = SegmentFormat.version(names: names.count, streams: streams, newest: format.segmentVersion)
                 let readAhead = readers.map { SequentialReadAhead($0, bytes: options.readAheadBytes(sources: readers.count)) }
                 let cursors = try zip(readers, readAhead).map { try SegmentCursor($0, readAhead: $1) }
                 let parts = zip(group.sources, cursors).map { ($0.record.id, $0.record.order, $1.reader.directory.origin) }
@@ -270,7 +263,7 @@ struct Merger: Sendable {
                 let key = catalog.cache.tagKey(of: tenant)
                 let fill = { (writer: SegmentWriter) in try SegmentMerge.write(cursors, to: writer, key: key, keptSince: keptSince) }
                 _ = try batch.write(
-                    tenant: tenant, bytes: bytes, options: options.writing, version: version, origin: { _ in origin }, fill: fill)
+                    tenant: tenant, bytes: bytes, options: options.writing, origin: { _ in origin }, fill: fill)
             }
             return try batch.finish()
         } catch {

@@ -85,7 +85,7 @@ public struct RetentionEnforcer: Sendable {
 
     private func historyChange() -> CatalogChange? {
         let (retention, cluster, isReconciled) = state.withLock { ($0.retention, $0.cluster, $0.segments.unidentified != nil) }
-        guard isReconciled, cluster.format >= .lifecycle, let history = retention.updatedHistory(cluster, clock: clock),
+        guard isReconciled, let history = retention.updatedHistory(cluster, clock: clock),
             history != retention.history
         else { return nil }
         var change = CatalogChange()

@@ -11,7 +11,6 @@ public struct ClusterMember: Sendable {
     let state: Monitor<StoreState>
     let committer: LogCommitter
     let peers: PeerReader
-    let copies: LogCopies
     let failover: Failover
     let clock: WallClock
 
@@ -41,20 +40,6 @@ public struct ClusterMember: Sendable {
 
     /// Takes what others have changed in the catalog, and leaves their newest lines to who asks for them. Blocks within the current budget.
     public func readCatalog() throws(StorageError) { try peers.readings.read() }
-
-    /// What this server's log has behind a place, for peers of an older release.
-    ///
-    /// - Parameter node: whose log is meant. Nil: it is not this server's.
-    public func excerpt(behind place: LogPlace, of node: UInt64) -> LogExcerpt? {
-        state.withLock { $0.cluster.node } == node ? copies.excerpt(behind: place) : nil
-    }
-
-    public var mayHaveOlderPeers: Bool { state.withLock { $0.cluster.format < .lifecycle } }
-
-    public var deduplicatesByTags: Bool { state.withLock { $0.cluster.format >= .records } }
-
-    /// Whether every node can parse a stored query that reads outcomes.
-    public var allReadOutcomes: Bool { neighbours.allSatisfy { $0.readsOutcomes || $0.isFenced } }
 
     /// The other servers, as of the last reading of the catalog.
     public var neighbours: [OtherServer] { state.withLock { $0.cluster.peers } }

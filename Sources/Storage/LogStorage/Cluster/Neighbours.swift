@@ -10,8 +10,6 @@ public struct Neighbours: Sendable {
     public var keepsLog: Bool
     /// Asks a peer for unflushed entries; nil: it does not answer.
     public var ask: @Sendable (OtherServer, RowRequest) -> RowExcerpt?
-    /// Asks a node of an older release for all of its WAL after a place.
-    public var askLog: @Sendable (OtherServer, LogPlace) -> LogExcerpt? = { _, _ in nil }
     /// Returns, once, the listing of the store that was made when this node joined.
     public var listing: @Sendable () -> SegmentListing? = { nil }
     /// Returns, once this node has joined, a text that changes when the cluster is restored from a backup.

@@ -79,18 +79,16 @@ final class LogCommitter: Sendable {
     private let options: StorageOptions
     private let clock: WallClock
     private let report: @Sendable (StorageEvent) -> Void
-    private let copies: LogCopies
     /// Told when another server has taken the log over.
     private let onTakenOver: @Sendable () -> Void
 
     init(
-        state: Monitor<StoreState>, options: StorageOptions, clock: WallClock, copies: LogCopies, failures: FailureRecord,
+        state: Monitor<StoreState>, options: StorageOptions, clock: WallClock, failures: FailureRecord,
         report: @escaping @Sendable (StorageEvent) -> Void, onTakenOver: @escaping @Sendable () -> Void
     ) {
         self.state = state
         self.options = options
         self.clock = clock
-        self.copies = copies
         self.failures = failures
         self.report = report
         self.onTakenOver = onTakenOver
@@ -259,7 +257,6 @@ final class LogCommitter: Sendable {
         let end = log.end
         failures.record(.wal, error: nil)
         queue.withLock { $0.lastWrite = clock.monotonic() }
-        copies.add(appends.map(\.record), end: end)
         let now = clock.now()
         var readers: [CheckedContinuation<Void, Never>] = []
         let full = state.withLock { state in

@@ -38,8 +38,6 @@ final class DerivedWriter: Sendable {
     }
 
     func isWanted(_ object: DerivedObject) -> Bool {
-        // An older release would not delete it together with the erased lines.
-        guard catalog.state.withLock({ $0.cluster.format >= .lifecycle }) else { return false }
         let record = object.records[0]
         let isLocal = catalog.objects.isLocal
         if case .labelSummary = object.kind { return !isLocal }
@@ -131,7 +129,7 @@ final class DerivedWriter: Sendable {
             )
         }
         let failures = catalog.cache.derived.takeFailures()
-        guard isReady, cluster.format >= .lifecycle else { return false }
+        guard isReady else { return false }
         let now = catalog.clock.monotonic()
         let quiet = now.saturatingAdd(options.maintenanceInterval)
         if backlog.withLock({ $0.work }) != cluster.work {

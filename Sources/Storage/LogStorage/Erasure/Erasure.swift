@@ -17,9 +17,6 @@ public struct Erasure: Sendable {
     let options: StorageOptions
     let report: @Sendable (StorageEvent) -> Void
 
-    /// False while a node of an older release is in the cluster: until then the catalog cannot record pending deletions.
-    public var canErase: Bool { state.withLock { $0.cluster.format >= .lifecycle } }
-
     /// Whether processed delete requests may be forgotten. They are what keeps unknown objects with erased lines from being adopted.
     public var mayForgetErasures: Bool {
         state.withLock { $0.cluster.isCoordinator && $0.segments.undecided.isEmpty && $0.segments.unidentified?.isEmpty == true }

@@ -16,12 +16,10 @@ struct TailPosition {
         let node: UInt64
         let keepsLog: Bool
         private(set) var place = LogPlace(after: 0)
-        /// The start of the last poll that the peer itself answered.
-        var answeredAt: Int64
         var failingSince: Int64?
 
-        init(_ peer: OtherServer, after place: LogPlace, now: Int64) {
-            (node, keepsLog, answeredAt) = (peer.node, peer.keepsLog, now)
+        init(_ peer: OtherServer, after place: LogPlace) {
+            (node, keepsLog) = (peer.node, peer.keepsLog)
             advance(to: place)
         }
 
@@ -40,16 +38,16 @@ struct TailPosition {
     private var readings: (count: Int, since: Int64)?
 
     /// Continues after a snapshot that has these rows, and the segments of this state of the cluster.
-    init(after rows: PeerRows, in cluster: Membership, now: Int64) {
+    init(after rows: PeerRows, in cluster: Membership) {
         self.cluster = cluster
         cursors = cluster.peers.map { peer in
             let flushed = LogPlace(after: peer.flushedLog)
-            return Cursor(peer, after: max(rows.logs[peer.node]?.end ?? flushed, flushed), now: now)
+            return Cursor(peer, after: max(rows.logs[peer.node]?.end ?? flushed, flushed))
         }
     }
 
     /// Adds the nodes that have joined, and removes those that have left and are read to their end.
-    mutating func follow(_ current: Membership, now: Int64) throws(TailGap) {
+    mutating func follow(_ current: Membership) throws(TailGap) {
         cursors.removeAll { $0.place == .endOfWAL && current.peer($0.node) == nil }
         // Its next run serves the same WAL under another number, from a position that is not known.
         if let gone = cursors.first(where: { $0.keepsLog && current.peer($0.node) == nil }) {
@@ -58,7 +56,7 @@ struct TailPosition {
         for node in cluster.nextNode..<max(cluster.nextNode, current.nextNode) {
             guard let peer = current.peer(node) else { throw .flushed(node) }
             // Not its flushed position, which may have advanced since it joined.
-            cursors.append(Cursor(peer, after: LogPlace(after: peer.keepsLog ? 0 : cluster.highestFlushedLog), now: now))
+            cursors.append(Cursor(peer, after: LogPlace(after: peer.keepsLog ? 0 : cluster.highestFlushedLog)))
         }
         cluster = current
     }

@@ -39,7 +39,7 @@ struct TailReader: Sendable {
         do throws(Failure) {
             let entries: Entries
             if let peer, let answered = try ask(peer, after: cursor, for: feed) {
-                (entries, cursor.answeredAt) = (answered, start)
+                entries = answered
             } else if let peer {
                 entries = try readSilent(peer, after: cursor, for: feed)
             } else {
@@ -62,16 +62,9 @@ struct TailReader: Sendable {
 
     /// Returns nil if the peer does not answer.
     private func ask(_ peer: OtherServer, after cursor: TailPosition.Cursor, for feed: BatchFeed) throws(Failure) -> Entries? {
-        guard peer.format >= .lifecycle else {
-            guard let excerpt = neighbours.askLog(peer, cursor.place) else { return nil }
-            try checkContinuity(cursor, flushedLog: excerpt.flushedLog, forgottenLog: nil)
-            let pieces = excerpt.pieces.filter { $0.end > cursor.place }
-            let end = max(pieces.last?.end ?? cursor.place, LogPlace(after: excerpt.flushedLog))
-            return Entries(pushes: try select(from: pieces, of: peer.node, for: feed), end: end)
-        }
         let request = RowRequest(tenant: feed.tenant, demand: feed.demand, after: cursor.place, isTail: true)
         guard let excerpt = neighbours.ask(peer, request) else { return nil }
-        try checkContinuity(cursor, flushedLog: excerpt.flushedLog, forgottenLog: excerpt.forgottenLog)
+        if cursor.place < LogPlace(after: excerpt.forgottenLog ?? excerpt.flushedLog) { throw .gap(.flushed(cursor.node)) }
         var entries = Entries(pushes: [], end: max(excerpt.end, LogPlace(after: excerpt.flushedLog)))
         do throws(StorageError) {
             for piece in excerpt.pieces {
@@ -80,13 +73,6 @@ struct TailReader: Sendable {
             }
         } catch { throw .unavailable(error.message) }
         return entries
-    }
-
-    /// A peer of an earlier release does not tell what it has forgotten. It keeps what it has flushed since a recent poll.
-    private func checkContinuity(_ cursor: TailPosition.Cursor, flushedLog: UInt64, forgottenLog: UInt64?) throws(Failure) {
-        let isRecent = clock.monotonic() - cursor.answeredAt < FlushedHeads.staysFor
-        let forgotten = forgottenLog ?? (isRecent ? 0 : flushedLog)
-        if cursor.place < LogPlace(after: forgotten) { throw .gap(.flushed(cursor.node)) }
     }
 
     private func readSilent(_ peer: OtherServer, after cursor: TailPosition.Cursor, for feed: BatchFeed) throws(Failure) -> Entries {

@@ -45,7 +45,7 @@ public struct Tails: Sendable {
         guard var position = feed.position else { return }
         if state.withLock({ $0.fault != nil }) { throw TailGap(reason: "the catalog was restored or replaced") }
         try position.checkCatalog(successfulReadings: readings.successes, now: clock.monotonic())
-        try position.follow(cluster, now: clock.monotonic())
+        try position.follow(cluster)
         position.cursors = try OwnThread.map(position.cursors, threads: 32) { [reader] cursor throws(TailGap) in
             try reader.poll(cursor, peer: cluster.peer(cursor.node), lastLog: endedWALs[cursor.node], into: feed)
         }

@@ -12,7 +12,6 @@ final class CatalogRepair: Sendable {
         /// The first segment id of this process; nil before the first run.
         var firstID: UInt64?
         var lastRun: Int64 = 0
-        var format = FormatLevel.initial
     }
 
     /// Ids that a single node reserves in a bucket, where uploads of a killed process may still arrive.
@@ -34,9 +33,7 @@ final class CatalogRepair: Sendable {
     func runIfDue() throws(StorageError) {
         try ensureStarted()
         let (cluster, last) = (catalog.state.withLock { $0.cluster }, progress.withLock { $0 })
-        if cluster.isCoordinator && (cluster.format > last.format || catalog.clock.monotonic() - last.lastRun >= Self.interval) {
-            try run()
-        }
+        if cluster.isCoordinator && catalog.clock.monotonic() - last.lastRun >= Self.interval { try run() }
     }
 
     /// - Parameters:
@@ -79,7 +76,7 @@ final class CatalogRepair: Sendable {
                     state.wal.skip(to: result.change.flushedLog ?? 0)
                     if !result.change.adding.isEmpty { state.retention.isNewStore = false }
                 }
-                progress = Progress(firstID: firstID, lastRun: catalog.clock.monotonic(), format: known.format)
+                progress = Progress(firstID: firstID, lastRun: catalog.clock.monotonic())
                 try discardCachedPages(of: result.missing)
                 log(result, isNewCatalog: known.segments.isEmpty && known.flushedLog == 0)
             }

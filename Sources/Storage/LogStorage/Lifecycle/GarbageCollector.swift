@@ -80,7 +80,6 @@ final class GarbageCollector: Sendable {
                 logging { try deleteEndedWALs(&progress) }
             }
             logging { try retireAbandoned() }
-            logging { try retireRemovedDuringUpgrade() }
             logging { try deleteRetired(&progress, count: &count) }
             logging { try deleteEarlierReservations(&progress) }
             // A summary becomes stale when a segment of its day is retired.
@@ -167,7 +166,7 @@ final class GarbageCollector: Sendable {
     /// - Parameter isExhaustive: lists all of every WAL, however recently it was deleted.
     private func deleteEndedWALs(_ progress: inout Progress, isExhaustive: Bool = false) throws {
         let interval = isExhaustive ? 0 : grace
-        let (all, format) = catalog.state.withLock { ($0.segments.lifecycle.endedWALs, $0.cluster.format) }
+        let all = catalog.state.withLock { $0.segments.lifecycle.endedWALs }
         let now = catalog.clock.monotonic()
         progress.sweeps = progress.sweeps.filter { all[$0.key] != nil }
         let due = all.filter { node, _ in progress.sweeps[node].map { now - $0.last >= interval } != false }.sorted { $0.key < $1.key }
@@ -176,7 +175,7 @@ final class GarbageCollector: Sendable {
         var change = CatalogChange()
         for (node, last) in due {
             let first = progress.sweeps[node]?.first ?? now
-            let isFinal = now - first >= lateUploadMax && format >= .lifecycle
+            let isFinal = now - first >= lateUploadMax
             let list = BucketLog(objects: walObjects, node: node).numbers(behind:)
             let start = try progress.sweeps[node]?.after ?? NumberedObjects.remaining(through: last, list: list).after
             try deleteWAL(of: node, after: isFinal || isExhaustive ? 0 : start, through: last, isEnded: true)
@@ -251,8 +250,7 @@ final class GarbageCollector: Sendable {
         if abandoned.isEmpty { return }
         // A commit that seemed to fail may have succeeded.
         try following.follow()
-        let (set, format) = catalog.state.withLock { ($0.segments, $0.cluster.format) }
-        guard format >= .lifecycle else { return }
+        let set = catalog.state.withLock { $0.segments }
         let known = set.index.segments(inObjects: abandoned).map(\.objectID) + set.lifecycle.retired.values.map(\.object)
         var change = CatalogChange()
         change.lifecycle.retiring = abandoned.subtracting(known).sorted().map { object in
@@ -260,19 +258,6 @@ final class GarbageCollector: Sendable {
         }
         if !change.isEmpty { try catalog.commit(change) }
         catalog.objects.forget(abandoned)
-    }
-
-    /// A node of an older release may have left before it has deleted them, and reconciliation examines only the objects of ended nodes.
-    private func retireRemovedDuringUpgrade() throws {
-        let (records, set) = catalog.state.withLock { ($0.cluster.format >= .lifecycle ? $0.unretired : [], $0.segments) }
-        if records.isEmpty { return }
-        var change = CatalogChange()
-        // An older node may have erased some of their lines, so they must never be reinstated.
-        change.lifecycle.retiring = records.filter { !set.index.contains(id: $0.id) && set.lifecycle.retired[$0.id] == nil }.map {
-            Retirement($0, .erased, at: catalog.now)
-        }
-        if !change.isEmpty { try catalog.commit(change) }
-        catalog.state.withLock { $0.unretired = [] }
     }
 
     private func deleteRetired(_ progress: inout Progress, count: inout Int) throws {

@@ -159,14 +159,12 @@ struct WALRecovery {
     private mutating func replay(_ file: File, next: WALReplay.Header?) throws -> LogPlace {
         let name = WALFormat.fileName(file.number)
         let limit = next.flatMap { $0.previous == file.number ? $0.previousLength : nil }
-        let keepsCopies = known.node > 0 && known.format < .lifecycle
         firstLog = firstLog ?? file.number
         store.state.withLock { $0.retention.isNewStore = false }
         let contents = try WALReplay.read(file.window, file: name, limit: limit, isLast: next == nil) { record, range in
             let end = LogPlace(number: file.number, length: range.upperBound)
             try makeRoom()
             insert(record, bytes: range.count, end: end)
-            if keepsCopies { store.cluster.copies.add([Array(try file.window.bytes(range))], end: end) }
         }
         if contents.end < limit ?? 0 { noteDamage(file.number) }
         for damage in contents.damage { try handle(damage, in: file) }
@@ -203,8 +201,8 @@ struct WALRecovery {
             }
             try reconcile()
             do throws(StorageError) {
-                guard let flushed = try store.flusher.flushOldest() else { return }
-                store.background.releaseWAL(of: flushed)
+                guard try store.flusher.flushOldest() != nil else { return }
+                store.collector.collectOwnWAL()
             } catch {
                 flushFailure = error
                 store.report(StorageEvent(.warning, "cannot flush during the WAL replay", ["error": error.message]))

@@ -13,7 +13,7 @@ import Synchronization
 final class PeerReader: Sendable {
     private enum Response: Sendable {
         case rows(RowExcerpt)
-        case wholeLog(LogExcerpt)
+        case wholeLog([LogPiece])
         /// A part of the WAL has gone from the bucket.
         case moved
         case failed(StorageError)
@@ -22,8 +22,8 @@ final class PeerReader: Sendable {
         var flushedLog: UInt64? {
             switch self {
             case .rows(let excerpt): excerpt.flushedLog
-            case .wholeLog(let excerpt): excerpt.flushedLog == .max ? nil : excerpt.flushedLog
-            case .moved: nil
+            // The end of a WAL in the bucket may have gone before it was listed.
+            case .wholeLog, .moved: nil
             case .failed: 0
             }
         }
@@ -59,7 +59,7 @@ final class PeerReader: Sendable {
         (rollback, ask) = (failover.rollback, neighbours.ask)
         readings = CatalogReadings { () throws(StorageError) in try following.follow() }
         (state, subscriptions) = (catalog.state, Subscriptions(bytesMax: bytesMax, clock: catalog.clock))
-        wholeLogs = WholeLogs(failover, askLog: neighbours.askLog, pool: subscriptions.pool)
+        wholeLogs = WholeLogs(failover, pool: subscriptions.pool)
     }
 
     private var peers: [OtherServer] { state.withLock { $0.cluster.peers } }
@@ -139,7 +139,7 @@ final class PeerReader: Sendable {
                 case .moved: continue
                 case .failed(let error): failure = failure ?? error
                 case .rows(let excerpt): try take(excerpt, of: peer, into: &fetch)
-                case .wholeLog(let excerpt): try take(excerpt, of: peer, into: &fetch)
+                case .wholeLog(let pieces): try take(pieces, of: peer, into: &fetch)
                 }
                 taken.insert(peer.node)
             }
@@ -147,10 +147,10 @@ final class PeerReader: Sendable {
         throw StorageError(.unavailable, "the WALs of peers change faster than they can be read: retry this query")
     }
 
-    /// Has nil for a peer that does not answer, or cannot.
+    /// Has nil for a peer that does not answer.
     private func askDirectly(_ peers: [OtherServer], _ fetch: Fetch) -> [UInt64: RowExcerpt?] {
         let requests = peers.map { (peer: $0, request: fetch.request(to: $0)) }
-        let excerpts = OwnThread.map(requests, threads: 32) { [ask] in $0.peer.format >= .lifecycle ? ask($0.peer, $0.request) : nil }
+        let excerpts = OwnThread.map(requests, threads: 32) { [ask] in ask($0.peer, $0.request) }
         return Dictionary(uniqueKeysWithValues: zip(peers.map(\.node), excerpts))
     }
 
@@ -162,7 +162,7 @@ final class PeerReader: Sendable {
             return try OwnThread.runUnderBudget {
                 OwnThread.map(Array(zip(peers, told)), threads: 16) { peer, told -> Response in
                     if let told { return told }
-                    do throws(StorageError) { return try wholeLogs.excerpt(of: peer).map(Response.wholeLog) ?? .moved } catch {
+                    do throws(StorageError) { return try wholeLogs.pieces(of: peer).map(Response.wholeLog) ?? .moved } catch {
                         return .failed(error)
                     }
                 }
@@ -189,15 +189,15 @@ final class PeerReader: Sendable {
         append(pieces, through: excerpt.end, of: peer, to: &fetch)
     }
 
-    private func take(_ excerpt: LogExcerpt, of peer: OtherServer, into fetch: inout Fetch) throws(StorageError) {
+    private func take(_ wal: [LogPiece], of peer: OtherServer, into fetch: inout Fetch) throws(StorageError) {
         let (request, selector) = (fetch.request(to: peer), try RowSelector(fetch.request.demand))
         var pieces: [PeerLog.Piece] = []
-        for piece in excerpt.pieces where piece.end > request.after {
+        for piece in wal where piece.end > request.after {
             try selector.select(from: piece, ofNode: peer.node, tenant: request.tenant) { entries throws(StorageError) in
                 pieces.append(PeerLog.Piece(log: piece.end.number, entries: entries, memory: try reserve(entries.memoryBytes, &fetch)))
             }
         }
-        append(pieces, through: excerpt.pieces.last?.end ?? request.after, of: peer, to: &fetch)
+        append(pieces, through: wal.last?.end ?? request.after, of: peer, to: &fetch)
     }
 
     private func reserve(_ entryBytes: Int, _ fetch: inout Fetch) throws(StorageError) -> Reservation {

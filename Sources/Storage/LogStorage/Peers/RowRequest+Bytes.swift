@@ -71,7 +71,6 @@ extension RowExcerpt {
             out.reserveCapacity(self.pieces.reduce(64) { $0 + $1.record.count + 32 })
             out.append(varint: flushedLog)
             out.append(place: end)
-            // A piece without a record, which earlier releases skip.
             let pieces = (forgottenLog.map { [Piece(log: $0, memoryBytes: 0, record: [])] } ?? []) + self.pieces
             out.append(varint: pieces.count)
             for piece in pieces {

@@ -26,6 +26,6 @@ public struct RowExcerpt: Equatable, Sendable {
     /// It has all requested entries up to here that are not in those segments.
     var end: LogPlace
     var pieces: [Piece] = []
-    /// For a tail: it also has the entries that are in those segments, except those of WAL files up to this number. Earlier releases omit it.
+    /// For a tail: it also has the entries that are in those segments, except those of WAL files up to this number.
     var forgottenLog: UInt64?
 }

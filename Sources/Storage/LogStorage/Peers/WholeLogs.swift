@@ -3,8 +3,7 @@ import LogModel
 import LogWAL
 import Synchronization
 
-/// The WALs of peers that cannot select entries themselves: a silent one's is read from the bucket, and an older release sends all of it. They
-/// are cached, so that each query reads only what is new. All calls block.
+/// The WALs of silent peers, read from the bucket. They are cached, so that each query reads only what is new. All calls block.
 final class WholeLogs: Sendable {
     private struct Cached {
         var pieces: [(piece: LogPiece, memory: Reservation)] = []
@@ -12,17 +11,14 @@ final class WholeLogs: Sendable {
     }
 
     private let failover: Failover
-    private let askLog: @Sendable (OtherServer, LogPlace) -> LogExcerpt?
     private let pool: MemoryPool
     private let cached = Mutex<[UInt64: Cached]>([:])
     private let turns = Mutex<[UInt64: Turn]>([:])
 
-    init(_ failover: Failover, askLog: @escaping @Sendable (OtherServer, LogPlace) -> LogExcerpt?, pool: MemoryPool) {
-        (self.failover, self.askLog, self.pool) = (failover, askLog, pool)
-    }
+    init(_ failover: Failover, pool: MemoryPool) { (self.failover, self.pool) = (failover, pool) }
 
     /// Returns nil if a part of it has gone, since it is in segments.
-    func excerpt(of peer: OtherServer) throws(StorageError) -> LogExcerpt? {
+    func pieces(of peer: OtherServer) throws(StorageError) -> [LogPiece]? {
         let turn = turns.withLock { turns in
             if let known = turns[peer.node] { return known }
             let made = Turn()
@@ -32,10 +28,9 @@ final class WholeLogs: Sendable {
         try StorageError.underBudget(turn.take)
         defer { turn.release() }
         var held = cached.withLock { $0[peer.node] } ?? Cached(end: LogPlace(after: peer.flushedLog))
-        let told = peer.format < .lifecycle ? askLog(peer, held.end) : nil
-        guard var excerpt = told != nil ? told : try readBucket(peer, after: held.end) else { return nil }
-        let new = excerpt.pieces.filter { $0.end > held.end }
-        excerpt.pieces = held.pieces.map(\.piece) + new
+        guard let read = try readBucket(peer, after: held.end) else { return nil }
+        let new = read.filter { $0.end > held.end }
+        let pieces = held.pieces.map(\.piece) + new
         for piece in new {
             let memory = Reservation(in: pool)
             guard memory.reserveIfPossible(piece.records.count + 128) else { break }
@@ -43,10 +38,10 @@ final class WholeLogs: Sendable {
             held.end = piece.end
         }
         cached.withLock { [held] in $0[peer.node] = held }
-        return excerpt
+        return pieces
     }
 
-    private func readBucket(_ peer: OtherServer, after place: LogPlace) throws(StorageError) -> LogExcerpt? {
+    private func readBucket(_ peer: OtherServer, after place: LogPlace) throws(StorageError) -> [LogPiece]? {
         if peer.keepsLog {
             let name = peer.address.isEmpty ? "node \(peer.node)" : peer.address
             throw StorageError(
@@ -62,8 +57,7 @@ final class WholeLogs: Sendable {
             return nil
         }
         if contents.pieces.isEmpty { try failover.rollback.verifyFlushes(ofSilent: peer) }
-        // Its end may have gone before we looked: the catalog has to be read once more in any case.
-        return LogExcerpt(flushedLog: .max, pieces: contents.pieces + [LogPiece(end: LogPlace(after: contents.last), records: [])])
+        return contents.pieces + [LogPiece(end: LogPlace(after: contents.last), records: [])]
     }
 
     func sweep(peers: [OtherServer]) {

@@ -21,15 +21,12 @@ struct StoreState {
     /// Set while the store belongs to another process or the catalog has been replaced: nothing is read, written or deleted.
     var fault: StorageError?
     var stopping = false
-    /// This node's segments that were removed while the catalog's format could not record their retirement.
-    var unretired: [SegmentRecord] = []
 
     /// Applies a change that this node has committed.
     mutating func apply(_ change: CatalogChange, clock: WallClock) {
         let removed = segments.replace(change.removing, with: change.adding, now: clock.monotonic())
         note(added: change.adding, removed: removed, isFlush: change.flushedLog != nil, isRewrite: !removed.isEmpty)
         if let node = change.takenLog?.of { cluster.remove(node) }
-        guard cluster.format >= .lifecycle else { return }
         var lifecycle = segments.lifecycle
         lifecycle.apply(change.lifecycle)
         follow(lifecycle, clock: clock)
@@ -56,9 +53,6 @@ struct StoreState {
     /// - Parameter isRewrite: the added segments are known to have only entries of the removed ones.
     private mutating func note(added: [SegmentRecord], removed: [SegmentRecord], isFlush: Bool, isRewrite: Bool) {
         retention.forget(removed.map(\.id))
-        if cluster.format < .lifecycle {
-            unretired += removed.filter { [node = cluster.node] in OtherServer.node(ofSegment: $0.id) == node }
-        }
         if isFlush { return }
         let (before, after) = (Dictionary(grouping: removed, by: \.tenant), Dictionary(grouping: added, by: \.tenant))
         for tenant in Set(before.keys).union(after.keys) {

@@ -37,7 +37,7 @@ public struct TenantView: Sendable {
         var added: Arrivals?
         (stored, heads, horizon, gaps) = store.state.withLock { state in
             if let follower {
-                follower.position = TailPosition(after: peers, in: state.cluster, now: store.clock.monotonic())
+                follower.position = TailPosition(after: peers, in: state.cluster)
                 state.subscribers.followers[tenant, default: []].append(follower)
             }
             (nodes, arrivals) = (state.cluster.peers, state.subscribers.watchArrivals(of: tenant))

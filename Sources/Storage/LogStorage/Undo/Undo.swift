@@ -123,15 +123,11 @@ public struct Undo {
         _ segment: LiveSegment, origin: (UInt64) -> SegmentOrigin, omitting isOmitted: RowTest
     ) throws -> [SegmentRecord] {
         let cursor = try SegmentCursor(segment.open(Scratch()))
-        let streams = cursor.reader.directory.streams
-        let version = SegmentFormat.version(
-            names: streams.names.count, streams: streams.count,
-            newest: FormatLevel.current.segmentVersion)
         let batch = SegmentBatch(store.objects, ids: try store.catalog.ids.take(1))
         do {
             _ = try batch.write(
                 tenant: segment.record.tenant, bytes: segment.record.rawBytes,
-                options: store.options.writing, version: version, origin: origin
+                options: store.options.writing, origin: origin
             ) { try write(cursor, to: $0, omitting: isOmitted) }
             return try batch.finish()
         } catch {

@@ -21,7 +21,7 @@ enum Checkpoint {
         let rows = CatalogRows(
             requests: Array(state.deletes.values), retention: state.lifecycle.retention, ruleStates: state.memories,
             records: RecordChange(putting: state.records.values)
-        ).encoded(at: state.format)
+        ).encoded()
         var lifecycle = LifecycleChange(copying: state.lifecycle)
         lifecycle.retention = rows.retention
         var head = JSONMembers()
@@ -33,13 +33,11 @@ enum Checkpoint {
         head.set("sought", state.sought.sorted().map { .number("\($0)") })
         if state.isClosed { head.set("closed", .boolean(true)) }
         if state.purgeBefore > 0 { head.set("purge_before", state.purgeBefore) }
-        if state.format >= .lifecycle {
-            head.set("epoch", state.epoch)
-            head.set("last_entry", state.lastEntry)
-            head.set("lifecycle", lifecycle.json)
-            let ended = state.lifecycle.endedWALs.sorted { $0.key < $1.key }
-            head.set("ended_wals", ended.map { .array([.number("\($0.key)"), .number("\($0.value)")]) })
-        }
+        head.set("epoch", state.epoch)
+        head.set("last_entry", state.lastEntry)
+        head.set("lifecycle", lifecycle.json)
+        let ended = state.lifecycle.endedWALs.sorted { $0.key < $1.key }
+        head.set("ended_wals", ended.map { .array([.number("\($0.key)"), .number("\($0.value)")]) })
         var (text, packed) = (head.value.text + "\n", [UInt8]())
         func line(_ kind: String, _ value: JSONValue) { text += JSONValue.members([(kind, value)]).text + "\n" }
         for (number, node) in state.nodes.sorted(by: { $0.key < $1.key }) {
@@ -47,7 +45,7 @@ enum Checkpoint {
             json.set("node", number)
             json.set("seq", node.sequence)
             json.set("log", node.log)
-            json.set(about: node.about, node.abilities, at: state.format)
+            json.set(about: node.about, node.abilities)
             if !node.address.isEmpty { json.set("address", .text(node.address)) }
             if node.keepsLog { json.set("keeps_log", .boolean(true)) }
             json.set("since", .text(node.since))

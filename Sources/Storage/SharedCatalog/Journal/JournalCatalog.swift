@@ -165,17 +165,42 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         var isDue: Bool { held.withLock { $0.state.format < .current && $0.state.allNodesRead(.current) } }
         guard isDue else { return false }
         do throws(CatalogError) {
-            try change { _ in
-                var entry = self.entry("upgrade to format \(FormatLevel.current.rawValue)")
-                (entry.format, entry.lifecycle.storeID) = (.current, storeID)
-                return entry
-            }
+            try change { _ in self.upgradeEntry(storeID: storeID) }
         } catch {
             // An older node may just have joined.
             if isDue { throw error }
             return false
         }
         return true
+    }
+
+    /// Raises a level that this release does not write. The nodes that cannot read the new one can commit nothing after that,
+    /// but stay listed until their WAL is recovered.
+    ///
+    /// - Parameter stopped: the nodes that are known to have stopped. If another one has joined, nothing changes.
+    public func upgrade(fencing stopped: Set<UInt64>, storeID: Int64) throws(CatalogError) {
+        var isDue: Bool { state.format < .oldestWritten }
+        guard isDue else { return }
+        do throws(CatalogError) {
+            // The previous release cannot apply this entry, but can start from its checkpoint.
+            try change(forcesCheckpoint: true) { (state) throws(CatalogError) in
+                if let (number, node) = state.nodes.first(where: { !stopped.contains($0.key) }) {
+                    throw .earlierRelease(runsOn: number, about: node.about)
+                }
+                var entry = self.upgradeEntry(storeID: storeID)
+                entry.isFencing = true
+                return entry
+            }
+        } catch {
+            // Another upgraded node may have been first.
+            if isDue { throw error }
+        }
+    }
+
+    private func upgradeEntry(storeID: Int64) -> JournalEntry {
+        var entry = entry("upgrade to format \(FormatLevel.current.rawValue)")
+        (entry.format, entry.lifecycle.storeID) = (.current, storeID)
+        return entry
     }
 
     // MARK: who writes
@@ -261,8 +286,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         return commit { (state) throws(CatalogError) in
             if let base = change.basedOn, base != state.number { throw .changedConcurrently }
             var entry = self.entry(JournalEntry.describe(change), of: node, in: state)
-            // Older nodes would lose it in their checkpoints. The reconciler finds the replaced segments after the upgrade.
-            if state.format >= .lifecycle { entry.lifecycle = change.lifecycle }
+            entry.lifecycle = change.lifecycle
             (entry.adding, entry.removing, entry.seeking) = (change.adding, change.removing, change.seeking)
             (entry.puttingDeletes, entry.removingDeletes) = (change.puttingDeletes, change.removingDeletes)
             let position = state.nodes[node]?.log ?? 0
@@ -298,7 +322,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
             var entry = self.entry(change.putting.isEmpty && change.removing.isEmpty ? subject : "rules", of: node, in: state)
             entry.rules = change
             (entry.rules.expecting, entry.rules.expectingRecords) = ([:], [:])
-            for (key, text) in change.remembering where state.format >= .lifecycle && !change.removing.contains(key) {
+            for (key, text) in change.remembering where !change.removing.contains(key) {
                 guard let edit = state.memories[key].flatMap({ PrefixEdit(from: $0, to: text) }) else { continue }
                 (entry.stateEdits[key], entry.rules.remembering[key]) = (edit, nil)
             }
@@ -318,8 +342,10 @@ public final class JournalCatalog: Catalog, RuleCatalog {
     }
 
     /// The same as ``commit(_:)-(_)`` for whoever can do nothing else meanwhile: what is unknown is asked for once more.
-    private func change(_ decide: (JournalState) throws(CatalogError) -> JournalEntry) throws(CatalogError) {
-        switch commit(decide) {
+    private func change(
+        forcesCheckpoint: Bool = false, _ decide: (JournalState) throws(CatalogError) -> JournalEntry
+    ) throws(CatalogError) {
+        switch commit(forcesCheckpoint: forcesCheckpoint, decide) {
         case .done: return
         case .refused(let error): throw error
         case .unknown(let error):
@@ -343,7 +369,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
                 do throws(CatalogError) {
                     var entry = try decide(held.state)
                     (entry.format, entry.previous) = (max(entry.format, held.state.format), held.state.lastEntry)
-                    if let objection = held.state.objection(to: entry) ?? held.state.objection(toRecordsOf: entry) {
+                    if let objection = held.state.objection(to: entry) ?? held.state.objection(toWriting: entry) {
                         if isFresh { return .refused(CatalogError(.unavailable, objection)) }
                         try refresh(&held)
                         isFresh = true

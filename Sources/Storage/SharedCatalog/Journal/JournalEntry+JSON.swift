@@ -5,7 +5,7 @@ extension JournalEntry {
     /// The text that lies in the table or the bucket.
     var text: [UInt8] {
         var stored = self
-        stored.rows = rows.encoded(at: format)
+        stored.rows = rows.encoded()
         return ChecksummedJSON.encode(stored.json)
     }
 
@@ -13,7 +13,7 @@ extension JournalEntry {
         var json = JSONMembers()
         json.set("v", format.rawValue)
         json.set("id", .text(Self.hex(id)))
-        if format >= .lifecycle { json.set("prev", .text(Self.hex(previous))) }
+        json.set("prev", .text(Self.hex(previous)))
         json.set("at", .text(at))
         json.set("what", .text(what))
         if node > 0 {
@@ -23,7 +23,7 @@ extension JournalEntry {
         if let begin {
             var members = JSONMembers()
             members.set("node", begin.node)
-            members.set(about: begin.about, begin.abilities, at: format)
+            members.set(about: begin.about, begin.abilities)
             if !begin.address.isEmpty { members.set("address", .text(begin.address)) }
             if begin.keepsLog { members.set("keeps_log", .boolean(true)) }
             if let former = begin.continues { members.set("continues", former) }
@@ -51,6 +51,7 @@ extension JournalEntry {
             stateEdits.sorted { $0.key < $1.key }.map { .array([$0.key.json, .text($0.value.prefix), .number("\($0.value.kept)")]) })
         json.set("records", rules.records.sorted.map(\.json))
         json.set("records_gone", rules.records.removing.sorted().map(\.members.value))
+        if isFencing { json.set("fence", .boolean(true)) }
         if isClosing { json.set("close", .boolean(true)) }
         if !lifecycle.isEmpty { json.set("lifecycle", lifecycle.json) }
         return json.value
@@ -121,6 +122,7 @@ extension JournalEntry {
             }
             stateEdits[key] = PrefixEdit(prefix: prefix, kept: Int(clamping: kept))
         }
+        isFencing = json["fence"] == .boolean(true)
         isClosing = json["close"] == .boolean(true)
     }
 

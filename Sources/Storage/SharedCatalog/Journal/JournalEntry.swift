@@ -51,6 +51,8 @@ public struct JournalEntry: Equatable, Sendable {
     var lifecycle = LifecycleChange()
     /// An entry of a higher level than the catalog's raises that level.
     var format = FormatLevel.initial
+    /// Raises the level although stopped nodes that cannot read it are still listed.
+    var isFencing = false
     /// The id of the preceding entry, which reveals a lost or replaced one.
     var previous: UInt64 = 0
 

@@ -62,7 +62,9 @@ public struct JournalState: Equatable, Sendable {
         if entry.format < format || (format >= .lifecycle && entry.previous != lastEntry) {
             return "the preceding entry is a different one"
         }
-        if entry.format > format && !allNodesRead(entry.format) { return "a node does not read format \(entry.format.rawValue)" }
+        if entry.format > format && !entry.isFencing && !allNodesRead(entry.format) {
+            return "a node does not read format \(entry.format.rawValue)"
+        }
         if entry.node > 0 {
             guard let node = nodes[entry.node], entry.node >= epoch else { return "node \(entry.node) was declared dead, or has left" }
             if entry.sequence <= node.sequence { return "change \(entry.sequence) of node \(entry.node) is already committed" }
@@ -88,20 +90,27 @@ public struct JournalState: Equatable, Sendable {
     /// Returns whether a node has joined and ended since the last rebuild. An earlier number may be one that the rebuild has skipped.
     public func hasRecordedEnd(of node: UInt64) -> Bool { node >= epoch && node < nextNode && nodes[node] == nil }
 
+    /// The nodes that can still commit. The others are listed only until their WAL is recovered.
+    private var writers: [UInt64: Node] {
+        nodes.filter { $0.key >= epoch && $0.value.abilities.format >= format.rawValue }
+    }
+
     func allNodesRead(_ level: FormatLevel) -> Bool { nodes.values.allSatisfy { $0.abilities.format >= level.rawValue } }
+
+    /// Whether the level is one that this release does not write, and listed nodes keep it from rising.
+    public var isHeldByEarlierRelease: Bool { format < .oldestWritten && !allNodesRead(.current) }
 
     /// Returns a running node that cannot read a kind of record that must be understood.
     public func node(unableToRead kind: String, version: Int) -> UInt64? {
-        nodes.filter { $0.key >= epoch && $0.value.abilities.records[kind, default: 0] < version }.keys.min()
+        writers.filter { $0.value.abilities.records[kind, default: 0] < version }.keys.min()
     }
 
-    /// Returns why a record of the entry cannot be written yet: another node would lose it, or stop.
-    func objection(toRecordsOf entry: JournalEntry) -> String? {
-        guard entry.format >= .records else {
-            let record = entry.rules.records.sorted.first { !LegacyForms.canEncode($0) }
-            return record.map { "cannot store \($0.summary), until all nodes are upgraded" }
+    /// Returns why this release cannot write the entry yet: another node would misread it, or stop.
+    func objection(toWriting entry: JournalEntry) -> String? {
+        if entry.format < .oldestWritten {
+            return "the catalog still has the format of an earlier release: stop all nodes, and start an upgraded one"
         }
-        for record in entry.rows.encoded(at: entry.format).records.sorted where record.mustUnderstand {
+        for record in entry.rows.encoded().records.sorted where record.mustUnderstand {
             guard let node = node(unableToRead: record.key.kind, version: record.version) else { continue }
             return "cannot store \(record.summary), until node \(node) is upgraded"
         }
@@ -171,11 +180,8 @@ public struct JournalState: Equatable, Sendable {
         state.node = nodes[node] == nil || node < epoch ? 0 : node
         (state.nextNode, state.format, state.lifecycle) = (nextNode, format, lifecycle)
         state.others = nodes.lazy.filter { $0.key != node }.sorted { $0.key < $1.key }.map { number, other in
-            var server = OtherServer(
-                node: number, address: other.address, flushedLog: other.log, keepsLog: other.keepsLog, isFenced: number < epoch,
-                format: FormatLevel(rawValue: other.abilities.format) ?? .current)
-            server.readsOutcomes = other.abilities.readsOutcomes
-            return server
+            OtherServer(
+                node: number, address: other.address, flushedLog: other.log, keepsLog: other.keepsLog, isFenced: number < epoch)
         }
         return state
     }

@@ -92,8 +92,7 @@ extension CatalogRecord {
 }
 
 extension JSONMembers {
-    mutating func set(about: String, _ abilities: NodeAbilities, at level: FormatLevel) {
-        guard level >= .records else { return set("about", .text(LegacyForms.encode(about: about, abilities))) }
+    mutating func set(about: String, _ abilities: NodeAbilities) {
         set("about", .text(about))
         set("format", abilities.format)
         set("records", .members(abilities.records.sorted { $0.key < $1.key }.map { ($0.key, .number("\($0.value)")) }))

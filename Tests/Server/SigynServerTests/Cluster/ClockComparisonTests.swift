@@ -39,8 +39,8 @@ import Testing
         #expect(compare([[-50], [-50], [-50]]).differences == [2: -45 * Self.second])
     }
 
-    @Test(arguments: ["17", "17 cannot-write", "17 wrong-clock 1798000000123"])
-    func `heartbeats of every release are read`(text: String) {
+    @Test(arguments: ["17 cannot-write", "17 wrong-clock 1798000000123"])
+    func `a heartbeat is read with or without its clock`(text: String) {
         #expect(Heartbeat(text)?.text == text)
     }
 }

@@ -1,11 +1,13 @@
 import LogCatalog
 import LogModel
+import LogScan
 import LogWAL
 import Logging
 import TestSupport
 import Testing
 
 @testable import HTTPTransport
+@testable import LogStorage
 @testable import PeerClient
 
 @Suite struct PeerConnectionTests {
@@ -16,12 +18,12 @@ import Testing
     private func client() throws -> ClusterClient {
         let key = try ClusterKey(bytes: Array(repeating: 1, count: 32))
         let log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
-        return ClusterClient(key: { key }, clock: clock, timeout: Int64(Loopback.patienceSeconds) * .nanosecondsPerSecond, log: log)
+        let timeout = Int64(Loopback.patienceSeconds) * .nanosecondsPerSecond
+        return ClusterClient(key: { key }, clock: clock, timeout: timeout, log: log, scheme: "http")
     }
 
-    /// The first format speaks plain HTTP.
     private static func peer(_ node: UInt64, at server: CannedServer) -> OtherServer {
-        OtherServer(node: node, address: "127.0.0.1:\(server.port)", flushedLog: 0, keepsLog: false, format: .initial)
+        OtherServer(node: node, address: "127.0.0.1:\(server.port)", flushedLog: 0, keepsLog: false)
     }
 
     @Test func `the connections to former peers are released`() throws {
@@ -36,11 +38,11 @@ import Testing
     @Test func `a silent peer is asked again as soon as it passes a probe`() async throws {
         let client = try client()
         let peer = Self.peer(1, at: CannedServer([(503, "request"), (503, "probe"), (204, "")]))
-        let start = LogPlace(number: 0, length: 0)
-        #expect(client.log(of: peer, behind: start) == nil)
+        let request = RowRequest(tenant: "t", demand: RowDemand([], in: .all, .lengths), after: LogPlace(number: 0, length: 0))
+        #expect(client.rows(of: peer, request) == nil)
         try await eventuallyAsync { client.isSilent(1) }
         time.change { $0 += .nanosecondsPerSecond }
-        try await eventuallyAsync { !client.isSilent(1) || client.log(of: peer, behind: start) != nil }
+        try await eventuallyAsync { !client.isSilent(1) || client.rows(of: peer, request) != nil }
         #expect(!client.isSilent(1))
     }
 

@@ -26,9 +26,8 @@ import Testing
     }
 
     /// Returns the lines that follow the history, and why the tail has ended.
-    private static func run(isPeerOlder: Bool = false, _ events: (Scene) throws -> Void) -> (lines: [String], gap: String?) {
+    private static func run(_ events: (Scene) throws -> Void) -> (lines: [String], gap: String?) {
         let cluster = SimulatedCluster(seed: 3, isUnsure: false)
-        cluster.omitsForgottenLog = isPeerOlder
         var result: (lines: [String], gap: String?) = ([], nil)
         cluster.simulation.run {
             defer { cluster.killAll() }
@@ -48,9 +47,8 @@ import Testing
         return result
     }
 
-    @Test(arguments: [false, true])
-    func `what a stalled peer has flushed between two polls arrives when it answers again`(isPeerOlder: Bool) {
-        let (lines, gap) = Self.run(isPeerOlder: isPeerOlder) { scene in
+    @Test func `what a stalled peer has flushed between two polls arrives when it answers again`() {
+        let (lines, gap) = Self.run { scene in
             scene.cluster.unanswering = [scene.peer.catalog.node]
             scene.pauseHome()
             try scene.push("one", to: scene.peer, flushes: true)
@@ -135,12 +133,12 @@ import Testing
         var (catalog, cluster) = (CatalogState(), Membership())
         catalog.others = [OtherServer(node: 2, address: "", flushedLog: 7, keepsLog: true)]
         cluster.follow(catalog)
-        var crashed = TailPosition(after: PeerRows(), in: cluster, now: 0)
+        var crashed = TailPosition(after: PeerRows(), in: cluster)
         var stopped = crashed
         stopped.cursors[0].advance(to: .endOfWAL)
         cluster.remove(2)
-        #expect(throws: TailGap.self) { try crashed.follow(cluster, now: 1) }
-        try stopped.follow(cluster, now: 1)
+        #expect(throws: TailGap.self) { try crashed.follow(cluster) }
+        try stopped.follow(cluster)
         #expect(stopped.cursors.isEmpty)
     }
 }

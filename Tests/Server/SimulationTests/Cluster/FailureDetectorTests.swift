@@ -47,25 +47,6 @@ import Testing
         }
     }
 
-    @Test func `beside an earlier release, an unhealthy node's heartbeat stands still until that node falls silent`() throws {
-        let cluster = ManualCluster()
-        let (node, old) = (try cluster.join(), try cluster.openCatalog())
-        try old.begin(about: "old")
-        try old.beat("1")
-        let detector = try detector(of: node, in: cluster)
-        func beat(_ health: Health) throws -> String? {
-            _ = try detector.step(health: health)
-            return try old.beats()[node.store.cluster.node]
-        }
-        let time = { cluster.time.clock.now() / 1_000_000 }
-        #expect(try [beat(.healthy), beat(.healthy)] == ["1 healthy \(time())", "2 healthy \(time())"])
-        #expect(try [beat(.cannotRead), beat(.wrongClock)] == ["2 cannot-read", "2 cannot-read"])
-        #expect(node.store.cluster.work.living == [old.node])
-        node.turn(hour)
-        #expect(try beat(.cannotRead) == "3 cannot-read \(time())")
-        #expect(node.store.cluster.work.living == [node.store.cluster.node])
-    }
-
     @Test func `a heartbeat that cannot be deleted does not prevent a failover`() async throws {
         let cluster = ManualCluster(bytes: UndeletableBytes())
         let ended = try cluster.openCatalog()

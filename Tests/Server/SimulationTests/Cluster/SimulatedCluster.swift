@@ -35,8 +35,6 @@ final class SimulatedCluster: @unchecked Sendable {
     private(set) var isUnsure = true
     /// Nodes that work, but do not answer requests for rows.
     var unanswering = Set<UInt64>()
-    /// As nodes of release 0.3 do.
-    var omitsForgottenLog = false
     /// Nil: the run has no age rules and no redaction.
     private(set) var rewrites: SimulatedRewrites?
     private(set) var faults: [String] = []
@@ -121,7 +119,6 @@ final class SimulatedCluster: @unchecked Sendable {
         if broken == .subscriptionsLeaveNoGap { excerpt.end = LogPlace(after: excerpt.end.number + 1) }
         // Otherwise the late positions of `flushedLinesLeave` would be taken for a restored catalog, and queries would fail.
         if broken == .movedLogsAreNoticed || broken == .flushedLinesLeave { excerpt.flushedLog = 0 }
-        if omitsForgottenLog { excerpt.forgottenLog = nil }
         count("asked")
         return excerpt
     }

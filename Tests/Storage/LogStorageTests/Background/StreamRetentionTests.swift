@@ -59,7 +59,7 @@ import Testing
 
     private func flush(_ store: LogStore) async throws {
         await withCheckedContinuation { done in store.committer.seal { done.resume() } }
-        while let head = try store.flusher.flushOldest() { store.background.releaseWAL(of: head) }
+        while try store.flusher.flushOldest() != nil { store.collector.collectOwnWAL() }
     }
 
     private func counts(_ store: LogStore, tenant: String = "t") throws -> [String: Int] {

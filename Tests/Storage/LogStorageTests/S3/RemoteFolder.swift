@@ -64,6 +64,6 @@ final class RemoteFolder: Sendable {
 
     func flush(_ store: LogStore) async throws {
         await seal(store)
-        while let head = try store.flusher.flushOldest() { store.background.releaseWAL(of: head) }
+        while try store.flusher.flushOldest() != nil { store.collector.collectOwnWAL() }
     }
 }

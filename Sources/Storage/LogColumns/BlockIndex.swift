@@ -11,7 +11,7 @@ public struct BlockIndex: Sendable {
     }
 
     /// Of the segment.
-    var version: UInt32
+    var version = SegmentFormat.version
     public var frames: [ColumnFrames.Range] = []
     public var templates: [Template] = []
     /// For each row its place in `templates`.
@@ -51,11 +51,7 @@ public struct BlockIndex: Sendable {
             out.append(varint: frame.storedBytes)
         }
         out.append(varint: templates.count)
-        for template in templates {
-            out.append(varint: template.number)
-            if version >= SegmentFormat.shapesVersion { continue }
-            for column in template.columns { out.append(varint: column) }
-        }
+        for template in templates { out.append(varint: template.number) }
         codes.encode(&out)
         out.append(varint: columns.count)
         for column in columns {

@@ -15,8 +15,7 @@ public final class ColumnBlockEncoder {
         public var isMoved = false
         /// For each row the place of its template; nil if none is a shape.
         public var shapeCodes: [UInt16]?
-        /// Nil before version 6.
-        var survey: BlockSurvey?
+        var survey: BlockSurvey
     }
 
     /// How the texts of a block are cut.
@@ -33,14 +32,8 @@ public final class ColumnBlockEncoder {
     private var miner = TemplateMiner()
     private let zstd: Zstd
     private let level: Int32
-    public let version: UInt32
-    private let indexesIDs: Bool
 
-    public init(zstd: Zstd, level: Int32, version: UInt32 = SegmentFormat.version, indexesIDs: Bool = false) {
-        (self.zstd, self.level, self.version, self.indexesIDs) = (zstd, level, version, indexesIDs)
-        parser.cutsNestedLines = version >= LineParser.nestedVersion
-        parser.cutsShapes = version >= SegmentFormat.shapesVersion
-    }
+    public init(zstd: Zstd, level: Int32) { (self.zstd, self.level) = (zstd, level) }
 
     /// Of the segment, in the order they came.
     public var templates: [LineTemplate] { layout.known }
@@ -50,12 +43,11 @@ public final class ColumnBlockEncoder {
         lines.withUnsafeBufferPointer { buffer in
             times.withUnsafeBufferPointer { timesBuffer -> Encoded? in
                 guard let base = buffer.baseAddress, let firstTime = timesBuffer.baseAddress else { return nil }
-                var encoder = columnEncoder(lines: base, times: firstTime)
+                var encoder = ColumnEncoder(lines: base, times: firstTime)
                 Self.cut(base, ends, cut, &parser, &miner)
                 layout.beginBlock(lineBytes: lines.count)
                 let codes = miner.codes(&layout)
-                var index = BlockIndex(
-                    version: version, templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
+                var index = BlockIndex(templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
                 miner.forEachColumn(layout, codes: codes, ends: ends) { [whole = layout.wholeColumn] values in
                     let syntax = index.columns.count == whole ? cut.syntax : nil
                     index.columns.append(syntax.map { encoder.encode(whole: values, $0) } ?? encoder.encode(values))
@@ -70,13 +62,12 @@ public final class ColumnBlockEncoder {
     public func encode(_ rows: MovedRows, lineBytes: Int, times: [Timestamp], as cut: Cut = .lines) -> Encoded? {
         // Cursors point into their blocks.
         defer { withExtendedLifetime(rows) {} }
-        guard rows.areAll(ofVersion: version) else { return nil }
+        guard rows.areOfCurrentVersion else { return nil }
         layout.beginBlock(lineBytes: lineBytes)
         guard let codes = rows.codes(&layout), rows.times == times else { return nil }
         return try? times.withUnsafeBufferPointer { timesBuffer -> Encoded? in
-            var encoder = columnEncoder(lines: Stored<UInt8>.none.buffer.baseAddress!, times: timesBuffer.baseAddress!)
-            var index = BlockIndex(
-                version: version, templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
+            var encoder = ColumnEncoder(lines: Stored<UInt8>.none.buffer.baseAddress!, times: timesBuffer.baseAddress!)
+            var index = BlockIndex(templates: layout.templates, codes: PackedIntegers.encode(codes, into: &encoder.frames))
             let columns = try rows.values(layout, codes: codes, lineBytes: lineBytes)
             for values in columns {
                 index.columns.append(try encoder.encode(values, whole: index.columns.count == layout.wholeColumn ? cut.syntax : nil))
@@ -115,13 +106,6 @@ public final class ColumnBlockEncoder {
         }
     }
 
-    private func columnEncoder(lines: UnsafePointer<UInt8>, times: UnsafePointer<Timestamp>) -> ColumnEncoder {
-        var encoder = ColumnEncoder(lines: lines, times: times, version: version)
-        encoder.keys.indexesIDs = indexesIDs
-        encoder.keys.indexesRuns = indexesIDs && version >= SegmentFormat.runsVersion
-        return encoder
-    }
-
     private func packed(_ block: ColumnBlock, lines: [UInt8], ends: [UInt32], _ encoder: inout ColumnEncoder, isMoved: Bool) -> Encoded {
         var index = block.index
         var stored: [UInt8] = []
@@ -135,15 +119,11 @@ public final class ColumnBlockEncoder {
             stored.append(contentsOf: bytes)
         }
         let grams = encoder.grams.finish()
-        var survey: BlockSurvey?
-        if version >= SegmentFormat.summaryVersion {
-            var columns = BlockSurvey(block, grams: encoder.grams, keys: &encoder.keys)
-            var texts = lines.withUnsafeBytes { KeySurvey($0, ends: ends, storedBytes: stored.count + grams.count, keys: encoder.keys) }
-            texts.finishIDs(&columns.texts)
-            texts.finishWords(&columns.texts)
-            encoder.keys = texts.keys
-            survey = columns
-        }
+        var survey = BlockSurvey(block, grams: encoder.grams)
+        var texts = lines.withUnsafeBytes { KeySurvey($0, ends: ends, storedBytes: stored.count + grams.count, keys: encoder.keys) }
+        texts.finishIDs(&survey.texts)
+        texts.finishWords(&survey.texts)
+        encoder.keys = texts.keys
         let hasShapes = index.templates.contains { block.templates[$0.number].text.isShape }
         return Encoded(
             stored: stored, index: index, grams: grams, keys: encoder.keys.finish(), ids: encoder.keys.ids, isMoved: isMoved,

@@ -9,18 +9,11 @@ struct ColumnEncoder {
     var grams = GramBuilder()
     var keys = KeyBuilder()
 
-    private let version: UInt32
-
-    init(lines: UnsafePointer<UInt8>, times: UnsafePointer<Timestamp>, version: UInt32 = SegmentFormat.version) {
-        (self.lines, self.times, self.version) = (lines, times, version)
-    }
-
-    var keepsBounds: Bool { version >= SegmentFormat.shapesVersion }
+    init(lines: UnsafePointer<UInt8>, times: UnsafePointer<Timestamp>) { (self.lines, self.times) = (lines, times) }
 
     /// The values of the template that takes whole lines.
     mutating func encode(whole values: SlotValues, _ syntax: FieldsForm.Syntax) -> Column {
-        guard version >= SegmentFormat.fieldsVersion else { return encode(values) }
-        return ConstantForm.column(values, &self) ?? FieldsForm.column(values, syntax, &self) ?? encode(values)
+        ConstantForm.column(values, &self) ?? FieldsForm.column(values, syntax, &self) ?? encode(values)
     }
 
     mutating func encode(_ values: SlotValues, depth: Int = 0) -> Column {
@@ -38,7 +31,7 @@ struct ColumnEncoder {
         if let distinct, let column = DictionaryForm.sharedIDs(distinct.values, distinct.codes, &self) { return column }
         if mayBeIDs, let column = numbers(values) { return column }
         if let distinct { return DictionaryForm.column(distinct.values, distinct.codes, &self) }
-        if version >= SegmentFormat.fieldsVersion, let column = BlobsForm.column(values, &self) { return column }
+        if let column = BlobsForm.column(values, &self) { return column }
         if depth < Column.depthMax - 1, let column = ShapeForm.column(values, depth: depth, &self) { return column }
         return StringsForm.column(values.ranges, &self)
     }

@@ -80,7 +80,7 @@ public final class ColumnIndex: Sendable {
             guard index.grams.upperBound <= limits.trigrams && index.keys.upperBound <= limits.bloom else {
                 throw FormatError(.invalid("a filter outside of its range"), at: range.lowerBound)
             }
-            if version >= SegmentFormat.summaryVersion {
+            if version >= SegmentFormat.framesVersion {
                 index.checksums = try index.frames.map { _ throws(FormatError) in try reader.uint32() }
             }
             guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes after an index"), at: range.upperBound) }

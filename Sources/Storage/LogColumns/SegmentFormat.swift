@@ -6,31 +6,20 @@
 public enum SegmentFormat {
     /// "SIGYNSEG": first bytes of the file and last of the footer.
     public static let magic: [UInt8] = Array("SIGYNSEG".utf8)
+    /// The only one that is written.
     public static let version: UInt32 = 8
-    /// Adds columns of fields and of blobs, sparse stream tables, and the ID index.
+    /// Adds columns of fields and of blobs, and sparse stream tables.
     public static let fieldsVersion: UInt32 = 5
-    /// Adds the summary, addresses in the ID index, and a checksum for each frame.
-    public static let summaryVersion: UInt32 = 6
-    /// Counts rows by block and level, in several tables.
-    public static let countTablesVersion: UInt32 = 7
-    /// Replaces the keys of hexadecimal columns and of long words with those of runs.
-    public static let runsVersion: UInt32 = 7
+    /// Adds a checksum for each frame, and moves templates and Bloom filters out of the directory and the trigram filters.
+    public static let framesVersion: UInt32 = 6
+    /// The first whose summary, filters, ID index and counts are used. Earlier segments are scanned.
+    public static let indexedVersion: UInt32 = 7
     /// Adds shapes, the names of slots, and the bounds of numeric columns.
     public static let shapesVersion: UInt32 = 8
     /// What readers know.
     public static let versions: ClosedRange<UInt32> = 3...8
 
-    /// Returns the version for a segment with at most so many label names and streams.
-    ///
-    /// - Parameter newest: the newest version that every node reads. It is exceeded only for a table that version 4 would hardly manage to write.
-    public static func version(names: Int, streams: Int, newest: UInt32) -> UInt32 {
-        names <= 64 || names * streams <= 1 << 26 ? newest : max(newest, fieldsVersion)
-    }
-
-    /// Shorter values are in the Bloom filter of their block: an entry in the ID index would be a large part of their size.
-    public static let idDigitsMin = 12
-
-    /// With keys of runs, only hexadecimal columns of these widths are in the Bloom filter.
+    /// Only hexadecimal columns of these widths are in the Bloom filter.
     static let shortHexWidths = 5..<16
 
     /// magic, version u32, zero u32

@@ -33,10 +33,9 @@ final class BlockEncoder {
     /// Queries read columns so much faster that the alternative has to be below this percentage of their size.
     private static let alternativePercent = 75
 
-    init(options: SegmentOptions, version: UInt32, zstd: Zstd = Zstd()) {
+    init(options: SegmentOptions, zstd: Zstd = Zstd()) {
         (self.options, self.zstd) = (options, zstd)
-        encoder = ColumnBlockEncoder(
-            zstd: zstd, level: options.compressionLevel, version: version, indexesIDs: version >= SegmentFormat.fieldsVersion)
+        encoder = ColumnBlockEncoder(zstd: zstd, level: options.compressionLevel)
     }
 
     func encode(_ block: inout BlockBuilder) throws(FormatError) -> Block {
@@ -45,7 +44,7 @@ final class BlockEncoder {
         let times = Packed(codec: .planes, stored: stored.count < planes.bytes.count ? stored : planes.bytes, rawBytes: planes.bytes.count)
         let lines = try lineColumns(&block).map { [packed([]), $0] } ?? [packed(block.lengthsColumn()), packed(block.lines)]
         let metadata = metadataColumns(block) ?? packed(block.metadataColumn())
-        let sets = try MetadataSurvey(block.metadataSets, codes: block.codes, areColumns: metadata.columns != nil, version: encoder.version)
+        let sets = try MetadataSurvey(block.metadataSets, codes: block.codes, areColumns: metadata.columns != nil)
         return Block(ranges: [times] + lines + [metadata], sets: sets)
     }
 

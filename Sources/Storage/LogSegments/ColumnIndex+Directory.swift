@@ -12,7 +12,7 @@ extension ColumnIndex {
             var reader = ByteReader(bytes)
             var templates = TemplateTable(directory.templates.map { LineTemplate($0) })
             // The range is empty if no block has columns.
-            if directory.summary != nil && !reader.atEnd {
+            if directory.version >= SegmentFormat.framesVersion && !reader.atEnd {
                 templates = try TemplateTable(&reader, version: directory.version, sharing: cache?.recentTemplates ?? [])
             }
             let start = reader.offset

@@ -10,19 +10,16 @@ enum DirectoryCodec {
         out.append(varint: directory.rawBytes)
         out.append(varint: Varint.zigzag(directory.first))
         out.append(varint: Varint.zigzag(directory.last))
-        StreamTableCodec.encode(directory.streams, version: directory.version, &out)
+        StreamTableCodec.encode(directory.streams, &out)
         out.append(varint: directory.blocks.count)
         for block in directory.blocks { encode(block, &out) }
         encodeCuts(directory.blocks, &out)
-        if directory.summary == nil { encodeTemplates(directory.templates, &out) }
         encode(directory.filters, &out)
         encode(directory.indexes, &out)
         directory.origin?.encode(&out)
         encodeCounts(of: directory, &out)
-        if let summary = directory.summary {
-            encode(directory.bloomFilters, &out)
-            summary.encode(&out)
-        }
+        encode(directory.bloomFilters, &out)
+        directory.summary?.encode(&out)
         for group in directory.idGroups {
             for number in [group.blocks.lowerBound, group.blocks.count, group.pages.count] { out.append(varint: number) }
             for page in group.pages { encode(page, &out) }
@@ -31,7 +28,6 @@ enum DirectoryCodec {
     }
 
     private static func encodeCounts(of directory: SegmentDirectory, _ out: inout [UInt8]) {
-        if directory.version < SegmentFormat.countTablesVersion { return encode(directory.counts.first?.stored ?? .none, &out) }
         out.append(varint: directory.counts.count)
         for counts in directory.counts {
             counts.layout.encode(&out)
@@ -39,19 +35,10 @@ enum DirectoryCodec {
         }
     }
 
-    private static func decodeCounts(_ reader: inout ByteReader, version: UInt32) throws(FormatError) -> [SegmentDirectory.Counts] {
-        if version < SegmentFormat.countTablesVersion {
-            let stored = try decodeRange(&reader)
-            return stored.rawBytes == 0 ? [] : [SegmentDirectory.Counts(layout: .minutes, stored: stored)]
-        }
-        return try (0..<reader.elementCount()).map { _ throws(FormatError) in
+    private static func decodeCounts(_ reader: inout ByteReader) throws(FormatError) -> [SegmentDirectory.Counts] {
+        try (0..<reader.elementCount()).map { _ throws(FormatError) in
             SegmentDirectory.Counts(layout: try CountLayout.decode(&reader), stored: try decodeRange(&reader))
         }
-    }
-
-    private static func encodeTemplates(_ templates: [[UInt8]], _ out: inout [UInt8]) {
-        out.append(varint: templates.count)
-        for template in templates { out.append(counted: template) }
     }
 
     private static func decodeTemplates(_ reader: inout ByteReader) throws(FormatError) -> [[UInt8]] {
@@ -94,19 +81,23 @@ enum DirectoryCodec {
             directory.last = Varint.unzigzag(try reader.varint())
             directory.streams = try StreamTableCodec.decode(&reader, version: version, memory: memory)
             try decodeBlocks(&reader, into: &directory)
-            if version < SegmentFormat.summaryVersion { directory.templates = try decodeTemplates(&reader) }
+            if version < SegmentFormat.framesVersion { directory.templates = try decodeTemplates(&reader) }
             directory.filters = try decodeRange(&reader)
             directory.indexes = try decodeRange(&reader)
-            if version >= 4 {
-                directory.origin = try SegmentOrigin.decode(&reader)
-                directory.counts = try decodeCounts(&reader, version: version)
+            if version >= 4 { directory.origin = try SegmentOrigin.decode(&reader) }
+            guard directory.isIndexed else {
+                // Block indexes name ranges of the Bloom filters, which follow one range of counts.
+                if version == SegmentFormat.framesVersion {
+                    _ = try decodeRange(&reader)
+                    directory.bloomFilters = try decodeRange(&reader)
+                }
+                return directory
             }
-            if version >= SegmentFormat.summaryVersion {
-                directory.bloomFilters = try decodeRange(&reader)
-                directory.summary = try SegmentSummary.decode(
-                    &reader, blocks: directory.blocks.count, keyBytes: directory.bloomFilters.rawBytes, version: version)
-            }
-            while version >= SegmentFormat.fieldsVersion && !reader.atEnd {
+            directory.counts = try decodeCounts(&reader)
+            directory.bloomFilters = try decodeRange(&reader)
+            directory.summary = try SegmentSummary.decode(
+                &reader, blocks: directory.blocks.count, keyBytes: directory.bloomFilters.rawBytes)
+            while !reader.atEnd {
                 let (first, count, pages) = (try reader.wholeNumber(), try reader.wholeNumber(), try reader.elementCount())
                 guard pages > 0 && first + count <= directory.blocks.count else {
                     throw FormatError(.invalid("a group of the ID index"), at: reader.offset)
@@ -114,7 +105,6 @@ enum DirectoryCodec {
                 let ranges = try (0..<pages).map { _ throws(FormatError) in try decodeRange(&reader) }
                 directory.idGroups.append(IDIndex.Group(blocks: first..<first + count, pages: ranges))
             }
-            guard reader.atEnd else { throw FormatError(.invalid("\(reader.left) bytes after the segment index"), at: reader.offset) }
             return directory
         }
     }

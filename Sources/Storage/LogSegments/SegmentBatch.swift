@@ -42,7 +42,7 @@ public final class SegmentBatch {
     ///   - fill: writes the rows; nothing is left of a segment without any.
     /// - Returns: whether there is one.
     public func write(
-        tenant: String, bytes: Int, options: SegmentOptions, version: UInt32 = SegmentFormat.version, origin: (UInt64) -> SegmentOrigin,
+        tenant: String, bytes: Int, options: SegmentOptions, origin: (UInt64) -> SegmentOrigin,
         fill: (SegmentWriter) throws -> Void
     ) throws -> Bool {
         precondition(next < end, "more segments than numbers")
@@ -50,7 +50,7 @@ public final class SegmentBatch {
         if !isSmall { try close() }
         let part = PartWriter()
         let object = isSmall ? part : try store.write(SegmentRecord.objectName(next), isCached: isCached)
-        let writer = try SegmentWriter(object, tenant: tenant, options: options, version: version, zstd: zstd, threads: threads)
+        let writer = try SegmentWriter(object, tenant: tenant, options: options, zstd: zstd, threads: threads)
         do {
             try fill(writer)
             if writer.rows == 0 {

@@ -67,16 +67,18 @@ public struct SegmentDirectory: Equatable, Sendable {
     public var indexes = ColumnRange.none
     /// Since version 6 `filters` has only the trigram filters.
     public var bloomFilters = ColumnRange.none
-    /// Nil before version 6.
+    /// Nil unless ``isIndexed``.
     public var summary: SegmentSummary?
     public var counts: [Counts] = []
-    /// Empty: the Bloom filters of the blocks have all hexadecimal values.
     public var idGroups: [IDIndex.Group] = []
     /// Nil: written by a version that did not tell.
     public var origin: SegmentOrigin?
 
+    /// False: its summary, filters, ID index and counts are of an earlier kind, and are ignored.
+    var isIndexed: Bool { version >= SegmentFormat.indexedVersion }
+
     /// The range that has all filters of a kind.
-    func filters(_ kind: FilterKind) -> ColumnRange { kind == .bloom && summary != nil ? bloomFilters : filters }
+    func filters(_ kind: FilterKind) -> ColumnRange { kind == .bloom && version >= SegmentFormat.framesVersion ? bloomFilters : filters }
 
     /// What the catalog keeps of the segment.
     func record(id: UInt64, origin: SegmentOrigin, storedBytes: Int, tailOffset: Int) -> SegmentRecord {

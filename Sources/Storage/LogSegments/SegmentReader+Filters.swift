@@ -14,25 +14,17 @@ final class SegmentFilters: SkipFilters {
     /// False: only what is in memory is consulted.
     var loads = true
     /// What a dry run has found to be missing.
-    private(set) var missing = (filters: Set<FilterKind>(), ids: Set<UInt64>())
+    private(set) var missing = Set<FilterKind>()
 
     init(_ reader: SegmentReader, block: Int, scratch: Scratch, isDryRun: Bool = false) {
         (self.reader, self.block, self.scratch, self.isDryRun) = (reader, block, scratch, isDryRun)
     }
 
-    var indexesIDs: Bool { !reader.directory.idGroups.isEmpty }
-    var indexesRuns: Bool { reader.directory.version >= SegmentFormat.runsVersion }
-
     func bytes(_ kind: FilterKind) -> [UInt8]? {
+        guard reader.directory.isIndexed else { return nil }
         if let known = reader.loadedFilters(kind) { return known }
-        if isDryRun { missing.filters.insert(kind) }
+        if isDryRun { missing.insert(kind) }
         return load { () throws(StorageError) in try reader.filters(kind, scratch) }
-    }
-
-    func mayHaveID(_ hash: UInt64) -> Bool {
-        if let blocks = reader.knownIDs.withLock({ $0[hash] }) { return blocks.contains(block) }
-        if isDryRun { missing.ids.insert(hash) }
-        return load { () throws(StorageError) in try reader.blocks(holding: hash) }?.contains(block) ?? !isDryRun
     }
 
     func mayHaveMarkers(of needle: LineNeedle) -> Bool { reader.directory.summary?.mayHaveMarkers(of: needle, in: block) ?? true }
@@ -80,7 +72,7 @@ extension SegmentReader {
     public func prefetchIndex(for request: ScanRequest) -> [Prefetch] {
         let filters = directory.filters(.trigrams).range
         let hasNeedles = request.predicate.leaves.contains { if case .line = $0 { true } else { $0.label?.cues != nil } }
-        let addsFilters = !unloadedIndex.isEmpty && hasNeedles && filters.count <= 256 << 10
+        let addsFilters = directory.isIndexed && !unloadedIndex.isEmpty && hasNeedles && filters.count <= 256 << 10
         return prefetch(addsFilters ? [unloadedIndex, filters] : [unloadedIndex])
     }
 
@@ -90,15 +82,13 @@ extension SegmentReader {
     public func prefetchFilters(
         of blocks: [(number: Int, request: ScanRequest)], kinds: inout Set<FilterKind>, scratch: Scratch
     ) throws(StorageError) -> [Prefetch] {
-        var ids = Set<UInt64>()
         for place in stride(from: 0, to: blocks.count, by: max(4, blocks.count / 16)) {
             let (number, request) = blocks[place]
             let filters = SegmentFilters(self, block: number, scratch: scratch, isDryRun: true)
             _ = try ruledOut(number, by: request, filters, scratch)
-            kinds.formUnion(filters.missing.filters)
-            ids.formUnion(filters.missing.ids)
+            kinds.formUnion(filters.missing)
         }
-        return prefetchFilters(kinds) + prefetchIDs(Array(ids))
+        return prefetchFilters(kinds)
     }
 
     public func prefetchFilters(_ kinds: Set<FilterKind>) -> [Prefetch] {

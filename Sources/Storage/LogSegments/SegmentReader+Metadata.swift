@@ -79,7 +79,7 @@ extension SegmentReader {
         let block = try columnBlock(number, .metadata, times: times, readsAll: false, scratch)
         let filters = SegmentFilters(self, block: number, scratch: scratch)
         var search = ColumnSearch(
-            block: block, filters: MetadataSearch.usable(filters, for: blockIndex), lineBytes: range.rawBytes, map: index.map)
+            block: block, filters: filters, lineBytes: range.rawBytes, map: index.map)
         let found = try MetadataSearch.rows(holding: factors, of: rows, in: &search)
         try filters.check()
         return found

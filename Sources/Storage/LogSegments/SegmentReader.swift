@@ -272,7 +272,7 @@ public final class SegmentReader: Sendable {
     }
 
     /// A request to a bucket costs more than the frames that it would skip.
-    private var readsFrames: Bool { remote == nil && directory.version >= SegmentFormat.summaryVersion }
+    private var readsFrames: Bool { remote == nil && directory.version >= SegmentFormat.framesVersion }
 
     /// - Parameter readsAll: all columns will be opened.
     func columnBlock(_ number: Int, _ column: SegmentFormat.Column = .lines, times: [Timestamp], readsAll: Bool = true, _ scratch: Scratch)

@@ -28,11 +28,8 @@ public final class SegmentWriter {
     private var indexes: [UInt8] = []
     private var filters: [UInt8] = []
     private var bloomFilters: [UInt8] = []
-    /// Nil before version 6.
-    private var summary: SummaryBuilder?
-    /// The first since version 7, and the second before.
-    private var counts: CountTableBuilder?
-    private var minuteCounts = MinuteCounts()
+    private var summary = SummaryBuilder()
+    private var counts: CountTableBuilder
     private var ids = IDIndex.Builder()
     /// The first block that `ids` covers.
     private var idsStart = 0
@@ -42,24 +39,21 @@ public final class SegmentWriter {
     /// Rows taken so far.
     public var rows: Int { directory.rows }
 
-    public convenience init(
-        _ store: any ObjectStore, name: String, tenant: String, options: SegmentOptions, version: UInt32 = SegmentFormat.version
-    ) throws(ObjectStoreError) {
-        try self.init(store.write(name), tenant: tenant, options: options, version: version)
+    public convenience init(_ store: any ObjectStore, name: String, tenant: String, options: SegmentOptions) throws(ObjectStoreError) {
+        try self.init(store.write(name), tenant: tenant, options: options)
     }
 
     /// - Parameter threads: that encode blocks; more than one only for rows that are not moved from other blocks.
-    init(_ object: any ObjectWriter, tenant: String, options: SegmentOptions, version: UInt32, zstd: Zstd = Zstd(), threads: Int = 1)
+    init(_ object: any ObjectWriter, tenant: String, options: SegmentOptions, zstd: Zstd = Zstd(), threads: Int = 1)
         throws(ObjectStoreError)
     {
         (self.object, self.zstd) = (object, zstd)
         self.options = options
-        (encoders, self.threads) = ([BlockEncoder(options: options, version: version, zstd: zstd)], threads)
-        (directory.tenant, directory.version) = (tenant, version)
-        if version >= SegmentFormat.countTablesVersion { counts = CountTableBuilder(share: options.countsShare) }
-        if version >= SegmentFormat.summaryVersion { summary = SummaryBuilder(version: version) }
+        (encoders, self.threads) = ([BlockEncoder(options: options, zstd: zstd)], threads)
+        directory.tenant = tenant
+        counts = CountTableBuilder(share: options.countsShare)
         var header = SegmentFormat.magic
-        header.append(uint32: version)
+        header.append(uint32: directory.version)
         header.append(uint32: 0)
         try write(header)
     }
@@ -124,7 +118,7 @@ public final class SegmentWriter {
     private func encodeWaiting() throws(ObjectStoreError) {
         guard !waiting.isEmpty else { return }
         do throws(BudgetError) { try Budget.check() } catch { throw ObjectStoreError(.unavailable, error.description) }
-        while encoders.count < waiting.count { encoders.append(BlockEncoder(options: options, version: directory.version)) }
+        while encoders.count < waiting.count { encoders.append(BlockEncoder(options: options)) }
         let jobs = zip(exchange(&waiting, with: []), encoders).map(Job.init)
         let encoded: [BlockEncoder.Block]
         do throws(FormatError) {
@@ -132,7 +126,7 @@ public final class SegmentWriter {
         } catch { throw Self.unreadable(error) }
         for (job, packed) in zip(jobs, encoded) {
             let (columns, times) = (try packed.ranges.map { (range) throws(ObjectStoreError) in try write(range) }, job.block.timestamps)
-            summary?.add(lines: packed[.lines], metadata: packed[.metadata], sets: packed.sets)
+            summary.add(lines: packed[.lines], metadata: packed[.metadata], sets: packed.sets)
             ids.add(packed.sets.ids, block: directory.blocks.count - idsStart)
             directory.blocks.append(
                 SegmentDirectory.Block(rows: times.count, first: times.min()!, last: times.max()!, columns: columns, runs: job.block.runs))
@@ -156,13 +150,11 @@ public final class SegmentWriter {
 
     /// Counts the rows of the block that was written last.
     private func count(_ block: BlockBuilder, templates: [UInt16]?) {
-        if counts == nil { return minuteCounts.add(block) }
-        counts?.add(block, as: directory.blocks[directory.blocks.count - 1], templates: templates, segmentBytes: offset)
+        counts.add(block, as: directory.blocks[directory.blocks.count - 1], templates: templates, segmentBytes: offset)
     }
 
     private func writeCounts() throws(ObjectStoreError) {
-        var tables = counts?.finish(segmentBytes: offset) { encoders[0].packed($0) } ?? []
-        if let minutes = minuteCounts.encoded(for: directory) { tables = [(.minutes, encoders[0].packed(minutes))] }
+        let tables = counts.finish(segmentBytes: offset) { encoders[0].packed($0) }
         for (layout, packed) in tables {
             let stored = try write(packed)
             directory.counts.append(SegmentDirectory.Counts(layout: layout, stored: stored))
@@ -191,14 +183,9 @@ public final class SegmentWriter {
         }
         index.grams = filters.count..<filters.count + encoded.grams.count
         filters += encoded.grams
-        if summary == nil {
-            index.keys = filters.count..<filters.count + encoded.keys.count
-            filters += encoded.keys
-        } else {
-            index.keys = bloomFilters.count..<bloomFilters.count + encoded.keys.count
-            bloomFilters += encoded.keys
-            index.addChecksums(of: encoded.stored)
-        }
+        index.keys = bloomFilters.count..<bloomFilters.count + encoded.keys.count
+        bloomFilters += encoded.keys
+        index.addChecksums(of: encoded.stored)
         ids.add(encoded.ids, block: directory.blocks.count - idsStart)
         var bytes: [UInt8] = []
         index.encode(&bytes)
@@ -207,12 +194,8 @@ public final class SegmentWriter {
 
     private func writeIndexes() throws(ObjectStoreError) {
         var table: [UInt8] = []
-        if summary == nil {
-            directory.templates = templates.map(\.bytes)
-        } else {
-            directory.bloomFilters = try write(encoders[0].packed(bloomFilters))
-            TemplateTable.encode(templates, version: directory.version, &table)
-        }
+        directory.bloomFilters = try write(encoders[0].packed(bloomFilters))
+        TemplateTable.encode(templates, &table)
         directory.filters = try write(encoders[0].packed(filters))
         directory.indexes = try write(encoders[0].packed(table + indexes))
     }
@@ -224,7 +207,7 @@ public final class SegmentWriter {
         try encodeWaiting()
         try writeIDs()
         directory.streams = streams.finish()
-        directory.summary = summary?.finish(segmentBytes: offset)
+        directory.summary = summary.finish(segmentBytes: offset)
         if !indexes.isEmpty { try writeIndexes() }
         try writeCounts()
         let raw = DirectoryCodec.encode(directory)

@@ -6,9 +6,9 @@ enum StreamTableCodec {
     /// Times of streams are kept in milliseconds: nanoseconds would be most of the table, and stand in the blocks.
     private static let unit: Int64 = 1_000_000
 
-    static func encode(_ table: StreamTable, version: UInt32, _ out: inout [UInt8]) {
-        let isSparse = version >= SegmentFormat.fieldsVersion && table.names.count > 64 && table.names.count * table.count > 1 << 20
-        if version >= SegmentFormat.fieldsVersion { out.append(isSparse ? 1 : 0) }
+    static func encode(_ table: StreamTable, _ out: inout [UInt8]) {
+        let isSparse = table.names.count > 64 && table.names.count * table.count > 1 << 20
+        out.append(isSparse ? 1 : 0)
         out.append(varint: table.count)
         for rows in table.rows { out.append(varint: UInt64(rows)) }
         for bytes in table.rawBytes { out.append(varint: bytes) }

@@ -36,7 +36,7 @@ public enum ColumnProbe {
         encoded.index.keys = encoded.grams.count..<encoded.grams.count + encoded.keys.count
         var bytes: [UInt8] = [0]
         bytes.append(varint: lines.count)
-        TemplateTable.encode(encoder.templates, version: encoder.version, &bytes)
+        TemplateTable.encode(encoder.templates, &bytes)
         bytes.append(counted: encoded.grams + encoded.keys)
         var index: [UInt8] = []
         encoded.index.encode(&index)

@@ -42,7 +42,7 @@ struct DecimalsForm: ColumnForm {
             count: values.count,
             stamp: ColumnStamp(
                 classes: hasSign ? [.digit, .dot, .dash] : [.digit, .dot], shortest: shortest, longest: longest, longestWord: longest,
-                bounds: encoder.keepsBounds ? NumberBounds(decimals: numbers, scales: scales) : nil),
+                bounds: NumberBounds(decimals: numbers, scales: scales)),
             form: DecimalsForm(
                 numbers: PackedIntegers.encode(numbers, into: &encoder.frames), scales: PackedIntegers.encode(scales, into: &encoder.frames)
             ))

@@ -20,7 +20,7 @@ struct DigitsForm: ColumnForm {
             count: values.count,
             stamp: ColumnStamp(
                 classes: .digit, shortest: width, longest: width, longestWord: width,
-                bounds: encoder.keepsBounds ? NumberBounds(integers: numbers) : nil),
+                bounds: NumberBounds(integers: numbers)),
             form: DigitsForm(width: width, numbers: PackedIntegers.encode(numbers, into: &encoder.frames)))
     }
 

@@ -23,7 +23,7 @@ struct IntegersForm: ColumnForm {
             count: values.count,
             stamp: ColumnStamp(
                 classes: hasSign ? [.digit, .dash] : .digit, shortest: shortest, longest: longest, longestWord: longest,
-                bounds: encoder.keepsBounds ? NumberBounds(integers: numbers) : nil),
+                bounds: NumberBounds(integers: numbers)),
             form: IntegersForm(numbers: PackedIntegers.encode(numbers, into: &encoder.frames)))
     }
 

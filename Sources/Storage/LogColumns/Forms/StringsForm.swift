@@ -34,14 +34,12 @@ struct StringsForm: DictionaryTexts {
                 let value = lines + SlotValues.start(range)
                 let kinds = ColumnStamp.kinds(UnsafeBufferPointer(start: value, count: count), table)
                 (classes, longestWord) = (classes | kinds.classes, max(longestWord, kinds.longestWord))
-                guard isIndexed else { continue }
-                encoder.grams.add(value, count)
-                if kinds.longestWord >= WordGrams.windowBytes { encoder.keys.addWords(value, count) }
+                if isIndexed { encoder.grams.add(value, count) }
             }
         }
         stamp.classes = ByteClasses(rawValue: classes)
         stamp.longestWord = longestWord
-        if encoder.keepsBounds && stamp.mayBeNumbers { stamp.bounds = NumberBounds(texts: ranges, in: lines) }
+        if stamp.mayBeNumbers { stamp.bounds = NumberBounds(texts: ranges, in: lines) }
         let packed = PackedIntegers.encode(lengths, into: &encoder.frames)
         let place = encoder.frames.add(byteCount) { out in
             var at = 0

@@ -48,7 +48,6 @@ struct KeySurvey: KeyReceiver {
     mutating func finishIDs(_ texts: inout SegmentSummary.Texts) {
         if markers.escapesLiterals { texts.flags.insert(.escapes) }
         if !markers.hasFoldingSign { texts.flags.insert(.indexedIDs) }
-        guard keys.indexesRuns else { return }
         if !markers.hasFoldingSign {
             texts.flags.insert(.listedMarkers)
             texts.markers = markers.members
@@ -75,7 +74,7 @@ struct KeySurvey: KeyReceiver {
     mutating func add(word: UnsafeRawBufferPointer) { words.insert(word) }
 
     mutating func add(run: UnsafeRawBufferPointer, _ kind: RunKind, isInner: Bool) {
-        if keys.indexesRuns { runs[kind.rawValue].insert(run, &keys) }
+        runs[kind.rawValue].insert(run, &keys)
     }
 
     mutating func add(id: ShortID, isLast: Bool) {

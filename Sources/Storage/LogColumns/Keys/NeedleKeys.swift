@@ -42,10 +42,7 @@ struct NeedleKeys: Equatable, Sendable, KeyReceiver {
     private(set) var addresses: [UInt64] = []
     private(set) var shortIDs: [ID] = []
     private(set) var words: [UInt64] = []
-    /// The words without `_` and `@`, which are all that version 6 has.
-    private(set) var version6Words: [UInt64] = []
     var markers = Markers()
-    let version6Runs: [Version6Run]
     private let isDelimited: Bool
 
     var isEmpty: Bool {
@@ -57,7 +54,6 @@ struct NeedleKeys: Equatable, Sendable, KeyReceiver {
     init(_ needle: LineNeedle, isDelimited: Bool = false) {
         let bytes = needle.bytes
         self.isDelimited = isDelimited
-        version6Runs = Version6Run.all(in: bytes, isDelimited: isDelimited)
         for (start, bit) in GramFilter.bits(bytes[...]).enumerated() {
             let three = bytes[start..<start + 3].map(GramFilter.lowercased)
             if three.allSatisfy(Self.bytesOfNumbers.contains) { continue }
@@ -81,16 +77,8 @@ struct NeedleKeys: Equatable, Sendable, KeyReceiver {
     }
 
     mutating func add(word: UnsafeRawBufferPointer) {
-        Self.appendKeys(of: word[...], to: &words)
-        for letters in word.split(whereSeparator: "_@".utf8.contains) {
-            Self.appendKeys(of: letters, to: &version6Words)
-        }
-    }
-
-    private static func appendKeys(of word: Slice<UnsafeRawBufferPointer>, to keys: inout [UInt64])
-    {
-        WordCodes.forEachCode(of: word) { code in
-            if keys.count < wordsMax { keys.append(WordCodes.key(of: code)) }
+        WordCodes.forEachCode(of: word[...]) { code in
+            if words.count < Self.wordsMax { words.append(WordCodes.key(of: code)) }
         }
     }
 

@@ -71,7 +71,7 @@ public struct MetadataColumns {
         .Reason?
     {
         let name = Array(label.origin.name.utf8)
-        let value = MetadataSearch.usable(filters, for: block) == nil ? nil : label.onlyValue
+        let value = label.onlyValue
         let look = value.map { PieceProof(index.map(LineNeedle($0)), block, filters: filters) }
         for template in block.templates {
             let known = index.templates[template.number]

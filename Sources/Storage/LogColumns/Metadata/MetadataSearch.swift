@@ -68,12 +68,7 @@ public enum MetadataSearch {
         -> BlockSkips.Reason?
     {
         // Without a number, as the verdicts that are kept for a block are about its lines.
-        BlockProof(index: block, filters: usable(filters, for: block), map: index.map, number: nil)
+        BlockProof(index: block, filters: filters, map: index.map, number: nil)
             .ruledOut(by: [LineCondition(factors, isExact: false)])
-    }
-
-    /// Nil for metadata of version 3, which has no filters.
-    public static func usable(_ filters: any SkipFilters, for block: BlockIndex) -> (any SkipFilters)? {
-        block.grams.isEmpty && block.keys.isEmpty && !filters.indexesIDs ? nil : filters
     }
 }

@@ -34,7 +34,7 @@ public struct MovedRows {
     }
 
     /// Lines of another version are cut again, which upgrades them.
-    func areAll(ofVersion version: UInt32) -> Bool { blocks.allSatisfy { $0.index.version == version } }
+    var areOfCurrentVersion: Bool { blocks.allSatisfy { $0.index.version == SegmentFormat.version } }
 
     var times: [Timestamp] { pieces.reduce(into: []) { $0 += blocks[$1.block].times[$1.rows] } }
 

@@ -61,27 +61,20 @@ enum GramFilter {
     }
 }
 
-/// Whole values of hexadecimal columns, and the long words of texts (``WordGrams``), hashed: an id that is nowhere is known to be nowhere.
+/// The keys of a block's Bloom filter and of the ID index. Columns leave few of them, and a ``KeySurvey`` the others.
 struct KeyBuilder {
     private var hashes: [UInt64] = []
-    /// For the ``IDIndex``, if the segment has one.
+    /// For the ``IDIndex``.
     private(set) var ids: [UInt64] = []
-    var indexesIDs = false
-    /// A ``KeySurvey`` indexes runs, so columns leave neither IDs nor long words.
-    var indexesRuns = false
     private var recentIDs: [UInt64] = []
     private static let recentIDsMax = 1 << 14
 
     @inline(__always)
     mutating func add(_ packed: UnsafePointer<UInt8>, _ bytes: Int, width: Int) {
-        if indexesRuns && !SegmentFormat.shortHexWidths.contains(width) { return }
+        guard SegmentFormat.shortHexWidths.contains(width) else { return }
         let hash = KeyFilter.hash(packed, bytes, width: width)
         // Lines of one request stand together.
-        if indexesIDs && !indexesRuns && width >= SegmentFormat.idDigitsMin {
-            if ids.last != hash { ids.append(hash) }
-        } else if hashes.last != hash {
-            hashes.append(hash)
-        }
+        if hashes.last != hash { hashes.append(hash) }
     }
 
     mutating func add(_ hash: UInt64) { hashes.append(hash) }
@@ -93,14 +86,6 @@ struct KeyBuilder {
         if recentIDs[place] == hash && hash != 0 { return }
         recentIDs[place] = hash
         ids.append(hash)
-    }
-
-    mutating func addWords(_ text: UnsafePointer<UInt8>, _ count: Int) {
-        if indexesRuns { return }
-        WordGrams.visit(text, count) { hash in
-            hashes.append(hash)
-            return true
-        }
     }
 
     /// Six bits a key; empty: no key.
@@ -145,19 +130,6 @@ enum KeyFilter {
                 return hash(packed.baseAddress!, packed.count, width: digits.count)
             }
         }
-    }
-
-    /// Of the long words of a piece: every text that holds it has left them all.
-    static func words(_ piece: ArraySlice<UInt8>) -> [UInt64] {
-        var hashes: [UInt64] = []
-        piece.withUnsafeBufferPointer { piece in
-            guard let base = piece.baseAddress else { return }
-            WordGrams.visit(base, piece.count) { hash in
-                hashes.append(hash)
-                return true
-            }
-        }
-        return hashes
     }
 
     /// False: one of the hashes was not left by any value.

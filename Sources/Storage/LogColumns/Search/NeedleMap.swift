@@ -24,8 +24,6 @@ public final class NeedleMap: Sendable {
     let stamp: NeedleStamp
     /// Bits of its grams in a filter of the largest size.
     let grams: [Int]
-    /// Hashes of its long words.
-    let words: [UInt64]
     /// Its hash as a whole hexadecimal value; nil: it is none.
     let digits: UInt64?
     /// By block.
@@ -62,7 +60,6 @@ public final class NeedleMap: Sendable {
         ways = places.map { $0.isInText ? .inText : $0.isOpen ? .open : $0.alignments.isEmpty ? .nowhere : .across }
         stamp = NeedleStamp(needle.bytes[...], isFolded: needle.isFolded)
         grams = GramFilter.bits(needle.bytes[...])
-        words = KeyFilter.words(needle.bytes[...])
         digits = KeyFilter.hash(digits: needle.bytes[...])
     }
 

@@ -43,8 +43,6 @@ final class PieceProof {
 
     /// Whether the filters have the piece in some text of the block.
     func mayStandInTexts(_ piece: ArraySlice<UInt8>) -> Bool {
-        let words = filters?.indexesRuns == true ? [] : isAll(piece) ? map.words : KeyFilter.words(piece)
-        guard mayHaveKeys(words) || filters?.isDryRun == true else { return false }
         guard let bytes = filters?.bytes(.trigrams) else { return filters?.isDryRun != true }
         if GramFilter.mayHold(bytes[ranges.grams], isAll(piece) ? map.grams : GramFilter.bits(piece)) { return true }
         usedFilter = true
@@ -53,12 +51,9 @@ final class PieceProof {
 
     /// Whether the filters have it as a value of hexadecimal digits.
     func mayBeKey(_ piece: ArraySlice<UInt8>) -> Bool {
-        guard let hash = isAll(piece) ? map.digits : KeyFilter.hash(digits: piece) else { return true }
-        if filters?.indexesRuns == true { return !SegmentFormat.shortHexWidths.contains(piece.count) || mayHaveKeys([hash]) }
-        guard let filters, filters.indexesIDs, piece.count >= SegmentFormat.idDigitsMin else { return mayHaveKeys([hash]) }
-        if filters.mayHaveID(hash) { return true }
-        usedFilter = true
-        return false
+        guard SegmentFormat.shortHexWidths.contains(piece.count), let hash = isAll(piece) ? map.digits : KeyFilter.hash(digits: piece)
+        else { return true }
+        return mayHaveKeys([hash])
     }
 
     func mayHaveKeys(_ hashes: [UInt64]) -> Bool {

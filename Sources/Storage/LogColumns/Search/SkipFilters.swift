@@ -9,11 +9,6 @@ public enum FilterKind: Sendable, CaseIterable {
 public protocol SkipFilters {
     /// The filters of all blocks, in which ``BlockIndex`` has its ranges; nil: they are not available.
     func bytes(_ kind: FilterKind) -> [UInt8]?
-    /// Whether the segment has an ``IDIndex``.
-    var indexesIDs: Bool { get }
-    /// Whether the segment has keys of runs, which only its summary can look up.
-    var indexesRuns: Bool { get }
-    func mayHaveID(_ hash: UInt64) -> Bool
     /// False: the block lacks a color, an escape or a character of the needle. It loads nothing.
     func mayHaveMarkers(of needle: LineNeedle) -> Bool
     /// It only records what is consulted. Filters that are not available then rule everything out, so that the proof goes on to the next column.
@@ -23,9 +18,6 @@ public protocol SkipFilters {
 /// The filters of a block without a segment.
 extension [UInt8]: SkipFilters {
     public func bytes(_ kind: FilterKind) -> [UInt8]? { self }
-    public var indexesIDs: Bool { false }
-    public var indexesRuns: Bool { false }
-    public func mayHaveID(_ hash: UInt64) -> Bool { true }
     public func mayHaveMarkers(of needle: LineNeedle) -> Bool { true }
     public var isDryRun: Bool { false }
 }

@@ -16,9 +16,7 @@ public struct MetadataSurvey: Sendable {
     /// - Parameters:
     ///   - sets: distinct; the first is the empty one.
     ///   - codes: of each row the number of its set.
-    public init(_ sets: ByteTexts, codes: [UInt32], areColumns: Bool, version: UInt32)
-        throws(FormatError)
-    {
+    public init(_ sets: ByteTexts, codes: [UInt32], areColumns: Bool) throws(FormatError) {
         if codes.contains(0) { levels.insert(nil) }
         var values: [UInt8] = []
         try sets.bytes.withBytes { (bytes) throws(FormatError) in
@@ -30,25 +28,15 @@ public struct MetadataSurvey: Sendable {
                 }
             }
         }
-        if !values.isEmpty { texts = survey(values, version: version) }
+        if !values.isEmpty { texts = survey(values) }
     }
 
     /// - Parameter values: each is followed by a zero byte.
-    private mutating func survey(_ values: [UInt8], version: UInt32) -> SegmentSummary.Texts {
+    private mutating func survey(_ values: [UInt8]) -> SegmentSummary.Texts {
         var texts = SegmentSummary.Texts()
-        guard version >= SegmentFormat.runsVersion else {
-            var run = 0
-            for byte in values {
-                run = NeedleKeys.isHexDigit(byte) ? run + 1 : 0
-                texts.limits.otherHexLength = max(texts.limits.otherHexLength, run)
-            }
-            return texts
-        }
-        var keys = KeyBuilder()
-        keys.indexesRuns = true
         let storedBytes = max(values.count, Self.storedBytesMin)
         var survey = values.withUnsafeBytes {
-            KeySurvey($0, ends: [UInt32($0.count)], storedBytes: storedBytes, keys: keys)
+            KeySurvey($0, ends: [UInt32($0.count)], storedBytes: storedBytes, keys: KeyBuilder())
         }
         survey.finishIDs(&texts)
         ids = survey.keys.ids

@@ -18,10 +18,6 @@ public struct SegmentSummary: Equatable, Sendable {
             static let indexedIDs = Flags(rawValue: 8)
             /// All ``WordCodes`` are in the Bloom filter.
             static let indexedWords = Flags(rawValue: 16)
-            /// Version 6: the ID index has the pieces of numbers. On lines, it also means that the block lists its levels.
-            static let decimalPieces = Flags(rawValue: 32)
-            /// Version 6: the ID index has the pieces of hexadecimal runs.
-            static let hexPieces = Flags(rawValue: 64)
             static let listedMarkers = Flags(rawValue: 128)
         }
 
@@ -29,8 +25,6 @@ public struct SegmentSummary: Equatable, Sendable {
         /// The members of its ``Markers``.
         var markers = ByteSet()
         var runs = RunCoverage()
-        /// What version 6 has instead of `runs`.
-        var limits = Version6Run.Limits()
         /// The block's Bloom filter among those of the segment.
         var keys = 0..<0
 
@@ -83,15 +77,11 @@ public struct SegmentSummary: Equatable, Sendable {
         var afterSlots = ByteSet()
     }
 
-    /// Of the segment.
-    let version: UInt32
     var blocks: [Block] = []
     /// The trigram filter of all lines; empty: unknown.
     var grams: [UInt8] = []
     var borders = Borders()
     var hasNonASCII = false
-
-    var hasRuns: Bool { version >= SegmentFormat.runsVersion }
 
     public var memoryBytes: Int { blocks.count * MemoryLayout<Block>.stride + grams.count }
 
@@ -144,21 +134,9 @@ public struct SegmentSummary: Equatable, Sendable {
                     out.append(0)
                     continue
                 }
-                let flags = Int(texts.flags.rawValue) << 1 | 1
-                if hasRuns {
-                    out.append(varint: flags)
-                    texts.runs.encode(&out)
-                    texts.markers.encode(&out)
-                } else {
-                    out.append(UInt8(flags))
-                    let limits = texts.limits
-                    for number in [
-                        limits.hexWidth, limits.wordLength, limits.numberLength,
-                        limits.otherHexLength,
-                    ] {
-                        out.append(varint: number)
-                    }
-                }
+                out.append(varint: Int(texts.flags.rawValue) << 1 | 1)
+                texts.runs.encode(&out)
+                texts.markers.encode(&out)
                 out.append(varint: texts.keys.count)
             }
             block.storedNames.encode(&out)
@@ -171,19 +149,17 @@ public struct SegmentSummary: Equatable, Sendable {
 
     /// - Parameter keyBytes: the size of all Bloom filters.
     public static func decode(
-        _ reader: inout ByteReader, blocks: Int, keyBytes: Int, version: UInt32
+        _ reader: inout ByteReader, blocks: Int, keyBytes: Int
     ) throws(FormatError) -> SegmentSummary {
-        var summary = SegmentSummary(version: version)
+        var summary = SegmentSummary()
         summary.blocks.reserveCapacity(blocks)
         var keys = 0..<keyBytes
         for _ in 0..<blocks {
-            let lines = try summary.decodeTexts(&reader, keys: &keys)
-            let metadata = try summary.decodeTexts(&reader, keys: &keys)
+            let lines = try decodeTexts(&reader, keys: &keys)
+            let metadata = try decodeTexts(&reader, keys: &keys)
             var block = Block(
                 lines: lines, metadata: metadata, metadataNames: try ByteSet.decode(&reader))
-            if let lines, summary.hasRuns || lines.flags.contains(.decimalPieces) {
-                block.list(BlockLevels())
-            }
+            if lines != nil { block.list(BlockLevels()) }
             summary.blocks.append(block)
         }
         summary.hasNonASCII = try reader.uint8() != 0
@@ -198,21 +174,14 @@ public struct SegmentSummary: Equatable, Sendable {
     }
 
     /// - Parameter keys: the Bloom filters that no block has taken yet.
-    private func decodeTexts(_ reader: inout ByteReader, keys: inout Range<Int>) throws(FormatError)
-        -> Texts?
+    private static func decodeTexts(_ reader: inout ByteReader, keys: inout Range<Int>)
+        throws(FormatError) -> Texts?
     {
-        let first = hasRuns ? try reader.varint() : UInt64(try reader.uint8())
+        let first = try reader.varint()
         if first == 0 { return nil }
         var texts = Texts(flags: Texts.Flags(rawValue: UInt32(truncatingIfNeeded: first >> 1)))
-        if hasRuns {
-            texts.runs = try RunCoverage.decode(&reader)
-            texts.markers = try ByteSet.decode(&reader)
-        } else {
-            texts.limits.hexWidth = try reader.wholeNumber()
-            texts.limits.wordLength = try reader.wholeNumber()
-            texts.limits.numberLength = try reader.wholeNumber()
-            texts.limits.otherHexLength = try reader.wholeNumber()
-        }
+        texts.runs = try RunCoverage.decode(&reader)
+        texts.markers = try ByteSet.decode(&reader)
         let keyBytes = try reader.wholeNumber()
         guard keyBytes <= keys.count else {
             throw FormatError(.truncated(needed: keyBytes, left: keys.count), at: reader.offset)

@@ -5,11 +5,11 @@ public struct SummaryBuilder {
     /// The trigram filter is left out of a segment that is not so many times larger.
     private static let segmentBytesPerFilterByte = 50
 
-    private var summary: SegmentSummary
+    private var summary = SegmentSummary()
     private var grams = GramBuilder()
     private var keyBytes = 0
 
-    public init(version: UInt32) { summary = SegmentSummary(version: version) }
+    public init() {}
 
     /// Adds the next block; nil: that part of it is not stored as columns.
     public mutating func add(lines: ColumnBlockEncoder.Encoded?, metadata: ColumnBlockEncoder.Encoded?, sets: MetadataSurvey) {
@@ -25,12 +25,13 @@ public struct SummaryBuilder {
             block.metadata = texts
             block.metadata?.keys = keyBytes..<keyBytes
         }
-        if lines != nil && summary.hasRuns { block.list(sets.levels) }
+        if lines != nil { block.list(sets.levels) }
         summary.blocks.append(block)
     }
 
     private mutating func texts(of encoded: ColumnBlockEncoder.Encoded?) -> SegmentSummary.Texts? {
-        guard let encoded, var texts = encoded.survey?.texts else { return nil }
+        guard let encoded else { return nil }
+        var texts = encoded.survey.texts
         texts.keys = keyBytes..<keyBytes + encoded.keys.count
         keyBytes = texts.keys.upperBound
         return texts

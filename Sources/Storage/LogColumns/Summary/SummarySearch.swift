@@ -92,7 +92,6 @@ public struct SummarySearch {
         if keys.grams.contains(where: isAbsent) {
             left = left.filter { texts($0)?.flags.contains(.unindexedText) != false }
         }
-        if !summary.hasRuns { left = try holding(addresses: keys.addresses, among: left, texts) }
         return try holding(keys, among: left, texts)
     }
 
@@ -107,25 +106,19 @@ public struct SummarySearch {
 
     /// Returns the blocks that may hold all keys of a needle.
     private func holding(_ keys: NeedleKeys, among blocks: RowBits, _ texts: (Int) -> Texts?) throws(StorageError) -> RowBits {
-        var left = blocks
-        if summary.hasRuns {
-            left = left.filter { texts($0)?.mayHave(keys.markers) != false }
-            for run in keys.runs { left = try holding(run, among: left, texts) }
-            // Every UUID has its key, so further lookups would only cost requests.
-            if keys.runs.contains(where: { $0.kind == .uuid }) { return left }
-            left = try holding(addresses: keys.addresses, among: left, texts)
-        } else {
-            for run in keys.version6Runs { left = try holding(run, among: left, texts) }
-        }
+        var left = blocks.filter { texts($0)?.mayHave(keys.markers) != false }
+        for run in keys.runs { left = try holding(run, among: left, texts) }
+        // Every UUID has its key, so further lookups would only cost requests.
+        if keys.runs.contains(where: { $0.kind == .uuid }) { return left }
+        left = try holding(addresses: keys.addresses, among: left, texts)
         for id in keys.shortIDs {
             let indexed = left.filter { texts($0)?.flags.contains(.indexedIDs) == true }
             left.subtract(indexed.without(try holding(id, among: indexed)))
         }
-        let words = summary.hasRuns ? keys.words : keys.version6Words
-        if words.isEmpty { return left }
+        if keys.words.isEmpty { return left }
         let indexed = left.filter { texts($0)?.flags.contains(.indexedWords) == true }
         guard summary.keyBytes < indexed.population * Self.filterBytesPerBlock else { return left }
-        return left.without(indexed.without(try holding(bloomKeys: words, among: indexed, texts)))
+        return left.without(indexed.without(try holding(bloomKeys: keys.words, among: indexed, texts)))
     }
 
     private func holding(addresses: [UInt64], among blocks: RowBits, _ texts: (Int) -> Texts?) throws(StorageError) -> RowBits {
@@ -176,7 +169,7 @@ public struct SummarySearch {
     }
 
     /// Returns the blocks that have a piece of each window.
-    func holding(pieces windows: [[UInt64]], among blocks: RowBits) throws(StorageError) -> RowBits {
+    private func holding(pieces windows: [[UInt64]], among blocks: RowBits) throws(StorageError) -> RowBits {
         var left = blocks
         for window in windows where !left.isEmpty {
             var found = RowBits(none: blocks.count)
@@ -186,13 +179,13 @@ public struct SummarySearch {
         return left
     }
 
-    func holding(bloomKeys: [UInt64], among blocks: RowBits, _ texts: (Int) -> Texts?) throws(StorageError) -> RowBits {
+    private func holding(bloomKeys: [UInt64], among blocks: RowBits, _ texts: (Int) -> Texts?) throws(StorageError) -> RowBits {
         guard !blocks.isEmpty, let filters = try bloomFilters() else { return blocks }
         return blocks.filter { texts($0).map { KeyFilter.mayHold(filters[$0.keys], bloomKeys) } ?? true }
     }
 
     /// Returns the blocks that the ID index names for a key.
-    func named(_ key: UInt64, among blocks: RowBits) throws(StorageError) -> RowBits {
+    private func named(_ key: UInt64, among blocks: RowBits) throws(StorageError) -> RowBits {
         guard !blocks.isEmpty, let named = try blocksWithID(key) else { return blocks }
         var found = RowBits(none: blocks.count)
         for block in named where block < blocks.count && blocks[block] { found.insert(block) }

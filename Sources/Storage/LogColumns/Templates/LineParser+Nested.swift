@@ -8,9 +8,6 @@ import LogModel
 /// Queries rely on two properties of a string that was cut. All of its escapes are valid, and none spells a quote or a backslash in
 /// hexadecimal. A slot between escaped quotes is the whole content of a string of the nested line.
 extension LineParser {
-    /// The first segment version with such templates. Earlier releases take every slot in a string for the whole string.
-    static let nestedVersion: UInt32 = 6
-
     /// More slots come from lists, whose templates rarely repeat.
     private static let nestedSlotsMax = 128
     private static let quote = UInt8(ascii: "\"")

@@ -18,9 +18,6 @@ struct LineParser: ~Copyable {
     let slots = UnsafeMutablePointer<UInt32>.allocate(capacity: 2 * lineBytesMax + 2)
     private(set) var slotCount = 0
     private var textStart = 0
-    /// Whether lines that are nested in JSON strings are cut too.
-    var cutsNestedLines = false
-    var cutsShapes = false
     /// Whether the template is a shape.
     private(set) var isShape = false
     private var slotsMax = 0
@@ -42,12 +39,7 @@ struct LineParser: ~Copyable {
         let count = marks.count
         start()
         let isJSON = count >= 2 && line[0] == UInt8(ascii: "{") && line[count - 1] == UInt8(ascii: "}")
-        if !cutsShapes {
-            if !(isJSON && json(line, marks, from: 0, isInText: false) != nil) {
-                start()
-                guard version7Text(line, marks) else { return false }
-            }
-        } else if isJSON && (count == 2 || (1..<count).first { line[$0] > 0x20 }.map { line[$0] } == UInt8(ascii: "\"")) {
+        if isJSON && (count == 2 || (1..<count).first { line[$0] > 0x20 }.map { line[$0] } == UInt8(ascii: "\"")) {
             guard json(line, marks, from: 0, isInText: false) != nil else { return false }
         } else {
             isShape = true
@@ -138,7 +130,7 @@ struct LineParser: ~Copyable {
                     at = next + 1
                 } else {
                     if isInText && at == start + 1 { return nil }
-                    guard cutsNestedLines && nested(line, at + 1..<end, marks) || emit(line, at + 1, end) else { return nil }
+                    guard nested(line, at + 1..<end, marks) || emit(line, at + 1, end) else { return nil }
                     at = end + 1
                 }
             case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "a")...UInt8(ascii: "z"):

@@ -57,12 +57,8 @@ public struct TemplateTable: Sendable {
         }
     }
 
-    public static func encode(_ templates: [LineTemplate], version: UInt32, _ out: inout [UInt8]) {
+    public static func encode(_ templates: [LineTemplate], _ out: inout [UInt8]) {
         out.append(varint: templates.count)
-        guard version >= SegmentFormat.shapesVersion else {
-            for template in templates { out.append(counted: template.bytes) }
-            return
-        }
         for template in templates {
             out.append(varint: template.bytes.count << 1 | (template.text.isShape ? 1 : 0))
             out += template.bytes

@@ -11,35 +11,31 @@ public struct CountLayout: Hashable, Sendable {
     public static let setsMax = 256
     /// Blocks with other times have no counts, so that the bounds of slots cannot overflow.
     static let times: Range<Timestamp> = -(1 << 62)..<1 << 62
-    /// The counts of versions 4 to 6.
-    static let minutes = CountLayout(seconds: 60, hasBytes: true, hasInstants: false)
 
     var seconds: Int64
     public var hasLevels = false
     public var hasBytes = false
     /// Whether it tells the templates of a block apart. Since version 8.
     public var hasTemplates = false
-    /// False: only odd slots are used, and each includes the instant after it.
-    var hasInstants = true
 
     var width: Int64 { seconds &* 1_000_000_000 }
 
     func slot(of time: Timestamp) -> Int64 {
         let (quotient, rest) = time.quotientAndRemainder(dividingBy: width)
-        return 2 * quotient + (rest == 0 && !hasInstants ? -1 : rest.signum())
+        return 2 * quotient + rest.signum()
     }
 
     @inline(__always)
     func bounds(of slot: Int64) -> (first: Timestamp, last: Timestamp) {
         let start = (slot >> 1) &* width
         if slot & 1 == 0 { return (start, start) }
-        return (start &+ 1, start &+ width &- (hasInstants ? 1 : 0))
+        return (start &+ 1, start &+ width &- 1)
     }
 
     /// Whether this is the last time of a slot.
     public func endsSlot(at time: Timestamp) -> Bool {
         let rest = time % width
-        return rest == 0 || hasInstants && (rest == width - 1 || rest == -1)
+        return rest == 0 || rest == width - 1 || rest == -1
     }
 
     func encode(_ out: inout [UInt8]) {

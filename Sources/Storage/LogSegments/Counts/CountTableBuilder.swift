@@ -17,6 +17,8 @@ struct CountTableBuilder {
     private static let tableBytesMax = 8 << 20
     /// A table is not compressed if it would have to shrink by more than this factor.
     private static let ratioMax = 12
+    /// With fewer rows in an average cell, volumes take too much space beside the rows.
+    private static let rowsPerCellMin = 4
     /// The table of templates may be so many times as large as all others together.
     private static let templateRoomFactor = 3
 
@@ -176,7 +178,7 @@ struct CountTableBuilder {
 
         let layouts = hasShapes ? Self.templateWidths.map(Self.templates) : []
         let shapes = first(of: layouts, within: Self.templateRoomFactor * room)
-        let isDense = volumeCells > 0 && volumeCells * MinuteCounts.rowsPerCount <= rows
+        let isDense = volumeCells > 0 && volumeCells * Self.rowsPerCellMin <= rows
         var volumes = isDense ? first(of: [Self.volumes], within: .max) : nil
         var coarse = first(of: [Self.levelVolumes], within: size(volumes) + room / 3)
         if coarse == nil {

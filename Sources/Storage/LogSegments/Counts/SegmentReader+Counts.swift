@@ -15,8 +15,7 @@ extension SegmentReader {
         let counts = directory.counts[number]
         let memoryBytes = directory.memoryBytes(of: counts)
         let table = try reading("counts", bytes: memoryBytes) {
-            var bytes = Array(try unpack(counts.stored, scratch))
-            if counts.layout == .minutes { bytes = try MinuteCounts.table(bytes, of: directory) }
+            let bytes = Array(try unpack(counts.stored, scratch))
             return try CountTable(bytes, counts.layout, blocks: directory.blocks.count)
         }
         let earlier = knownCounts.withLock { $0.updateValue(table, forKey: number) }

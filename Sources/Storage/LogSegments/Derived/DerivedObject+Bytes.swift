@@ -24,7 +24,7 @@ extension DerivedObject {
             OutcomeSummaryObject.encode(summary, of: records[0], &body)
         case .errorSummary(let summary): summary.encode(&body)
         case .labelSummary(let table, let periods):
-            StreamTableCodec.encode(table, version: SegmentFormat.fieldsVersion, &body)
+            StreamTableCodec.encode(table, &body)
             periods?.encode(&body)
         }
         var raw: [UInt8] = []

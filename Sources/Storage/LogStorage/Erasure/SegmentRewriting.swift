@@ -199,7 +199,7 @@ public final class SegmentRewriting {
             let id = try erasure.catalog.ids.take(1).lowerBound
             let writer = try SegmentWriter(
                 erasure.objects, name: SegmentRecord.objectName(id), tenant: live.record.tenant,
-                options: erasure.options.writing, version: max(4, reader.directory.version))
+                options: erasure.options.writing)
             output = RewriteOutput(id: id, log: log, writer: writer)
         } catch { throw failure(error) }
         if readAhead == nil || nextBlock > 1 { startReadAhead() }

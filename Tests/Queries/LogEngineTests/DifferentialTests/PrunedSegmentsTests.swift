@@ -97,12 +97,9 @@ struct PrunedSegmentsTests {
         return try LogStore.open(directory: folder.path + "/data", options: options, clock: .system) { _ in }
     }
 
-    private static func flush(_ batches: [StreamBatch], to store: LogStore, at format: FormatLevel) async throws {
+    private static func flush(_ batches: [StreamBatch], to store: LogStore) async throws {
         try await store.append(batches, tenant: "t")
         try store.repair.ensureStarted()
-        var catalog = CatalogState()
-        catalog.format = format
-        store.state.withLock { $0.cluster.follow(catalog) }
         await withCheckedContinuation { done in store.committer.seal { done.resume() } }
         _ = try store.flusher.flushOldest()
     }
@@ -113,10 +110,9 @@ struct PrunedSegmentsTests {
         let (store, wanted) = (try Self.open(folder), Self.value(kind, &random))
         for segment in 0..<6 {
             let batches = (0..<2).map { Self.stream(2 * segment + $0, planting: random.oneIn(4) ? nil : wanted, kind: kind, &random) }
-            // Segments of version 5 have only the proofs of their blocks.
-            try await Self.flush(batches, to: store, at: segment == 0 ? .lifecycle : segment == 1 ? .segmentSummaries : .current)
+            try await Self.flush(batches, to: store)
             // The same entries again, as after a retry.
-            if segment > 0 && random.oneIn(4) { try await Self.flush(batches, to: store, at: .current) }
+            if segment > 0 && random.oneIn(4) { try await Self.flush(batches, to: store) }
         }
         if random.oneIn(3) { try store.mergeNow() }
         for query in Self.queries {
@@ -152,8 +148,8 @@ struct PrunedSegmentsTests {
         let escaped = ["id=\u{1B}[1A\(wanted)", #"{"log":"id=\u0027\#(wanted)\u0027"}"#, #"{"log":"id\u003d\#(wanted)"}"#]
         let lines = longer + plain + escaped + Self.lines(wanted, other: "1")
         let batches = lines.enumerated().map { Self.longRuns($0.offset, with: $0.element, &random) }
-        try await Self.flush(batches, to: store, at: .current)
-        try await Self.flush(Array(batches[4..<8]), to: store, at: .current)
+        try await Self.flush(batches, to: store)
+        try await Self.flush(Array(batches[4..<8]), to: store)
         for query in Self.queries {
             let text = #"{app=~".+"} "# + query.replacing("@", with: wanted)
             let isPartial = random.oneIn(3)
@@ -182,24 +178,14 @@ struct PrunedSegmentsTests {
                 entries.append(time: Self.start + Int64(row), line: line, metadata: [Label("level", "info")])
             }
             let batch = StreamBatch(labels: Labels([Label("app", "a")]), entries: entries)
-            try await Self.flush([batch], to: store, at: segment == 0 ? .lifecycle : .current)
+            try await Self.flush([batch], to: store)
         }
-        let versions = try store.state.withLock { $0.segments.index.inArrivalOrder }.map {
-            try store.cache.reader(LiveSegment($0, in: store.catalog.segmentObjects)).directory.version
-        }
-        #expect(versions == [5, 8, 8, 8, 8])
         let (streams, statistics) = try await Self.search("{app=`a`} | json | id=`\(values[300])`", in: store, plain: false)
-        // The block that has it, and the two of version 5 unless their indexes know the value as an ID.
         #expect(streams.count == 1 && statistics.linesProcessed == 400)
-        #expect(statistics.blocksRead == ([0, 8].contains(kind) ? 1 : 3))
-        if kind >= 8 {
-            // Version 5 aligns a UUID with the dashes of its column. With a prefix, there are more ways than it tries.
-            let dashes = values[300].utf8.filter { $0 == UInt8(ascii: "-") }.map { [$0] }
-            #expect(NeedlePlaces(LineNeedle(Array(values[300].utf8)), in: [[]] + dashes + [[]]).isOpen == (kind == 9))
-        }
+        #expect(statistics.blocksRead == 1)
         for filter in ["|=", "| search"] where kind >= 5 {
             let (streams, statistics) = try await Self.search("{app=`a`} \(filter) `\(values[300])`", in: store, plain: false)
-            #expect(streams.count == 1 && statistics.blocksRead <= 3, "\(filter)")
+            #expect(streams.count == 1 && statistics.blocksRead == 1, "\(filter)")
         }
         try store.close()
         withExtendedLifetime(folder) {}

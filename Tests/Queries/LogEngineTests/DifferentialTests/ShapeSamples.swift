@@ -49,8 +49,6 @@ struct ShapeSample {
     /// Nil if the line has no shape.
     init?(_ line: [UInt8]) {
         var parser = LineParser()
-        parser.cutsNestedLines = true
-        parser.cutsShapes = true
         let isCut = line.withUnsafeBufferPointer { bytes in
             var marks = ByteMarks(bytes)
             guard let start = bytes.baseAddress, let marked = marks.line(0..<bytes.count) else {

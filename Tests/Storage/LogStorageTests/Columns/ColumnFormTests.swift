@@ -141,12 +141,6 @@ import Testing
         let sample = try #require(try ColumnSample(lines, times: Array(0..<1200)))
         #expect(sample.encoded.index.columns.map(Self.name) == ["dictionary"] && sample.encoded.stored.count < 300 * 24 + 600)
         #expect(try sample.lines() == lines)
-        func isRuledOut(_ id: String) throws -> Bool {
-            let condition = LineCondition(.needle(LineNeedle(Array(id.utf8))), isExact: true)
-            return try #require(try sample.index.proof(0, filters: sample.filters)).ruledOut(by: [condition]) != nil
-        }
-        #expect(try ids.allSatisfy { try !isRuledOut($0) })
-        #expect(try isRuledOut(String(ids[0].reversed())))
     }
 
     /// JSON objects whose keys are optional and in any order.

@@ -37,7 +37,7 @@ struct ColumnSample {
         var head: [UInt8] = []
         encoded.index.encode(&head)
         var tableBytes: [UInt8] = []
-        TemplateTable.encode(templates, version: SegmentFormat.version, &tableBytes)
+        TemplateTable.encode(templates, &tableBytes)
         let table = try tableBytes.withBytes { (bytes) throws(FormatError) in
             var reader = ByteReader(bytes)
             return try TemplateTable(&reader, version: SegmentFormat.version, sharing: [])

@@ -10,15 +10,9 @@ import Testing
     /// Blocks with their summary and an exact ID index.
     private struct Segment {
         var lines: [[[UInt8]]] = []
-        private var builder: SummaryBuilder
-        private let version: UInt32
+        private var builder = SummaryBuilder()
         private var ids: [UInt64: [Int]] = [:]
         private var bloomFilters: [UInt8] = []
-
-        init(version: UInt32 = SegmentFormat.version) {
-            self.version = version
-            builder = SummaryBuilder(version: version)
-        }
 
         /// - Parameter isMoved: the block is made of the columns of another, as in a merge.
         mutating func add(_ texts: [String], isMoved: Bool = false) throws {
@@ -27,12 +21,12 @@ import Testing
             let ends = block.reduce(into: [UInt32]()) { $0.append(($0.last ?? 0) + UInt32($1.count)) }
             var moved = MovedRows()
             if isMoved { moved.append(block.indices, of: try ColumnSample(block, times: times)?.block()) }
-            let encoder = ColumnBlockEncoder(zstd: Zstd(), level: 1, version: version, indexesIDs: true)
+            let encoder = ColumnBlockEncoder(zstd: Zstd(), level: 1)
             let encoded = try #require(
                 encoder.encode(moved, lineBytes: block.joined().count, times: times)
                     ?? encoder.encode(lines: Array(block.joined()), ends: ends, times: times))
             builder.add(
-                lines: encoded, metadata: nil, sets: try MetadataSurvey(ByteTexts(), codes: [], areColumns: false, version: version))
+                lines: encoded, metadata: nil, sets: try MetadataSurvey(ByteTexts(), codes: [], areColumns: false))
             for id in encoded.ids { ids[id, default: []].append(lines.count) }
             bloomFilters += encoded.keys
             lines.append(block)
@@ -44,7 +38,7 @@ import Testing
             builder.finish(segmentBytes: .max).encode(&bytes)
             let summary = try bytes.withUnsafeBytes { bytes in
                 var reader = ByteReader(bytes)
-                return try SegmentSummary.decode(&reader, blocks: lines.count, keyBytes: bloomFilters.count, version: version)
+                return try SegmentSummary.decode(&reader, blocks: lines.count, keyBytes: bloomFilters.count)
             }
             return SummarySearch(summary, blocksWithID: { ids[$0] ?? [] }, bloomFilters: { bloomFilters })
         }
@@ -139,7 +133,7 @@ import Testing
 
     @Test(arguments: SeededRandom.seeds(80)) func `no block is ruled out for a part of one of its lines`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
-        var segment = Segment(version: seed.isMultiple(of: 4) ? 6 : SegmentFormat.version)
+        var segment = Segment()
         for _ in 0..<2 {
             // A block can afford all keys of few distinct lines.
             let lines = Self.block(&random)
@@ -199,16 +193,6 @@ import Testing
         for (number, text) in texts.enumerated() {
             #expect(try Self.candidates(LineNeedle(Array(text.utf8)), segment.search(), blocks: texts.count) == [number], "\(text)")
         }
-    }
-
-    @Test(arguments: [("123456789012", 0x9_2345_6789_0), ("00ABCDEF12345678", 0x8_CDEF_1234)] as [(String, UInt64)])
-    func `the pieces that release 0_6 has stored still prune`(needle: String, piece: UInt64) throws {
-        let texts = SegmentSummary.Texts(flags: [.decimalPieces, .hexPieces], limits: .init(otherHexLength: 64))
-        let block = SegmentSummary.Block(lines: texts, metadata: nil, metadataNames: ByteSet())
-        let key = ByteHash.mix(ByteHash.mix(piece ^ 0x3C6E_F372_FE94_F82B))
-        let search = SummarySearch(
-            SegmentSummary(version: 6, blocks: [block, block]), blocksWithID: { $0 == key ? [1] : [] }, bloomFilters: { [] })
-        #expect(try Self.candidates(LineNeedle(Array(needle.utf8)), search, blocks: 2) == [1])
     }
 
     @Test func `a short ID leaves the blocks with it or with a longer one`() throws {

@@ -20,7 +20,7 @@ import Testing
         #expect(layout.endsSlot(at: time) == (time == bounds.last))
     }
 
-    private static func segment(seed: UInt64, version: UInt32, levels: Int = 3) throws
+    private static func segment(seed: UInt64, levels: Int = 3) throws
         -> SegmentReader
     {
         var random = SeededRandom(seed: seed)
@@ -29,7 +29,7 @@ import Testing
         options.countsShare = [0.1, 0.3, 100].randomElement(using: &random)!
         let store = MemoryStore()
         let writer = try SegmentWriter(
-            store, name: "s", tenant: "t", options: options, version: version)
+            store, name: "s", tenant: "t", options: options)
         for stream in 0..<4 {
             var entries = EntryColumns()
             var time = Int64.random(in: -5...5, using: &random) * minute
@@ -46,10 +46,10 @@ import Testing
         return try SegmentReader(store, name: "s", scratch: Scratch())
     }
 
-    @Test(arguments: SeededRandom.seeds(12), [4, 6, SegmentFormat.version] as [UInt32])
-    func `each table has the rows of each block`(seed: UInt64, version: UInt32) throws {
+    @Test(arguments: SeededRandom.seeds(12))
+    func `each table has the rows of each block`(seed: UInt64) throws {
         let levels = seed % 3 == 0 ? 10_000 : 3
-        let reader = try Self.segment(seed: seed, version: version, levels: levels)
+        let reader = try Self.segment(seed: seed, levels: levels)
         let scratch = Scratch()
         var batch = LogBatch()
         #expect(!reader.directory.counts.isEmpty)
@@ -87,13 +87,11 @@ import Testing
         }
     }
 
-    @Test(arguments: [6, SegmentFormat.version] as [UInt32])
-    func `truncated counts are an error, and changed ones never trap`(version: UInt32) throws {
-        let reader = try Self.segment(seed: 1, version: version)
+    @Test func `truncated counts are an error, and changed ones never trap`() throws {
+        let reader = try Self.segment(seed: 1)
         let directory = reader.directory
         for counts in directory.counts {
-            func decode(_ stored: [UInt8]) throws {
-                let bytes = version < 7 ? try MinuteCounts.table(stored, of: directory) : stored
+            func decode(_ bytes: [UInt8]) throws {
                 let table = try CountTable(bytes, counts.layout, blocks: directory.blocks.count)
                 var totals: [CountTable.Total] = []
                 for (number, block) in directory.blocks.enumerated() {

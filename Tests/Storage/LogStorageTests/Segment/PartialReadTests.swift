@@ -62,9 +62,9 @@ import Testing
         #expect(cache.directoryBytes == before + index.memoryBytes && cache.directoryBytes == reader.memory?.bytes)
     }
 
-    @Test(arguments: [4, 5, 6] as [UInt32]) func `a segment without columns has an empty index`(version: UInt32) throws {
+    @Test func `a segment without columns has an empty index`() throws {
         let store = MemoryStore()
-        let writer = try SegmentWriter(store, name: "s", tenant: "t", options: SegmentOptions(), version: version)
+        let writer = try SegmentWriter(store, name: "s", tenant: "t", options: SegmentOptions())
         writer.begin(Labels([Label("app", "a")]))
         try writer.append(EntrySamples.columns([(1, "one line")]), rows: 0..<1)
         _ = try writer.finish(id: 1, origin: .flushed(1, log: 1, logBytes: 0))

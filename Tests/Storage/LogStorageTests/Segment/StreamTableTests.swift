@@ -37,7 +37,7 @@ import Testing
 
     @Test(arguments: SeededRandom.seeds(60)) func `a table comes back from its bytes, times as whole milliseconds`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
-        let (version, names) = (seed % 2 == 0 ? SegmentFormat.version : 4, [5, 40, 30_000][Int(seed / 2 % 3)])
+        let names = [5, 40, 30_000][Int(seed % 3)]
         var labels = Set<Labels>()
         let values = ["", "a", "b", "auth-00001", "auth-00012", "é", "e\u{301}", String(repeating: "x", count: 300)]
         for _ in 0..<Int.random(in: 0...(names > 64 ? 2000 : 400), using: &random) {
@@ -57,10 +57,10 @@ import Testing
                     first: times[0], last: times[1])
             })
         var bytes: [UInt8] = []
-        StreamTableCodec.encode(table, version: version, &bytes)
+        StreamTableCodec.encode(table, &bytes)
         let read = try bytes.withBytes { (buffer) throws(FormatError) in
             var reader = ByteReader(buffer)
-            let table = try StreamTableCodec.decode(&reader, version: version)
+            let table = try StreamTableCodec.decode(&reader, version: SegmentFormat.version)
             #expect(reader.atEnd)
             return table
         }
@@ -81,7 +81,7 @@ import Testing
             #expect(throws: FormatError.self) {
                 try Array(bytes[..<length]).withBytes { (buffer) throws(FormatError) in
                     var reader = ByteReader(buffer)
-                    _ = try StreamTableCodec.decode(&reader, version: version)
+                    _ = try StreamTableCodec.decode(&reader, version: SegmentFormat.version)
                 }
             }
         }
@@ -90,9 +90,8 @@ import Testing
     @Test func `distinct label names cost memory and bytes in proportion to their number`() {
         let table = Self.table((0..<20_000).map { Labels([Label("app", "shop"), Label("user_\($0)", "1")]) })
         var bytes: [UInt8] = []
-        StreamTableCodec.encode(table, version: SegmentFormat.version(names: 20_001, streams: 20_000, newest: 4), &bytes)
+        StreamTableCodec.encode(table, &bytes)
         #expect(table.memoryBytes < 20_000 * 100 && bytes.count < 20_000 * 50)
-        #expect(SegmentFormat.version(names: 40, streams: 1_000_000, newest: 4) == 4)
     }
 
     @Test func `a stream costs some bytes of memory, not objects`() {

@@ -211,8 +211,9 @@ let folders: KeyValuePairs<String, [Target]> = [
         module("LogSegments", .hot, uses: ["LogCatalog", "LogColumns", "LogModel", "LogScan", "ObjectStores"]),
         module("LogColumns", .hot, uses: ["CShims", "LogModel", "LogScan"], exclude: ["README.md"]),
         module("LogScan", .hot, uses: ["CShims", "LogModel"]),
-        module("SharedCatalog", .warm, uses: ["AWS", "CShims", "LogCatalog", "LogModel", "ObjectStores"]),
-        module("LogCatalog", .warm, uses: ["CSQLite", "CShims", "LogModel"]),
+        module("SharedCatalog", .warm, uses: ["AWS", "CShims", "LogCatalog", "LogModel", "Migrations", "ObjectStores"]),
+        module("LogCatalog", .warm, uses: ["CSQLite", "CShims", "LogModel", "Migrations"]),
+        module("Migrations", .warm, uses: ["LogModel"]),
         module("ObjectStores", .warm, uses: ["AWS", "CShims", "Delivery", "HTTPTransport", "LogModel"]),
         .target(name: "CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
     ],
@@ -286,7 +287,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "Rules", "TestSupport"]),
     ],
     "Tests/Storage": [
-        tests("LogCatalogTests", uses: ["LogCatalog", "LogModel", "ObjectStores", "TestSupport"], exclude: ["Fixtures"]),
+        tests("LogCatalogTests", uses: ["LogCatalog", "LogModel", "Migrations", "ObjectStores", "TestSupport"], exclude: ["Fixtures"]),
         tests(
             "LogStorageTests",
             uses: [

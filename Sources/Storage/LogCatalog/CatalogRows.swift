@@ -1,23 +1,20 @@
 import LogModel
 
-/// The parts of a catalog, or of a change, whose stored form depends on the format level.
+/// The parts of a catalog, or of a change, whose stored form differs from that in memory.
 ///
 /// In memory, redactions are among the requests and the retention history is in the lifecycle,
 /// because both change together with segments. In storage they are records.
 public struct CatalogRows: Equatable, Sendable {
     public var requests: [DeleteRecord]
     public var retention: String?
-    /// An empty text removes the state.
-    public var ruleStates: [RuleGroupRecord.Key: String]
     public var records: RecordChange
 
     public init(
         requests: [DeleteRecord] = [], retention: String? = nil,
-        ruleStates: [RuleGroupRecord.Key: String] = [:], records: RecordChange = RecordChange()
+        records: RecordChange = RecordChange()
     ) {
         self.requests = requests
         self.retention = retention
-        self.ruleStates = ruleStates
         self.records = records
     }
 
@@ -37,15 +34,8 @@ public struct CatalogRows: Equatable, Sendable {
     /// Returns the in-memory form of stored rows.
     ///
     /// - Throws: `.incompatible` for a record that must be understood, and is not.
-    public func decoded(from level: FormatLevel) throws(CatalogError) -> CatalogRows {
-        guard level >= .records else {
-            if let record = records.sorted.first {
-                throw .needsRebuild(
-                    "the catalog has \(record.summary), which its format does not allow")
-            }
-            return LegacyForms.decode(self)
-        }
-        var rows = CatalogRows(requests: requests, ruleStates: ruleStates)
+    public func decoded() throws(CatalogError) -> CatalogRows {
+        var rows = CatalogRows(requests: requests)
         for key in records.removing { rows.records.remove(key) }
         for record in records.sorted {
             switch record.understoodKind {

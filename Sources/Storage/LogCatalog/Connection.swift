@@ -19,17 +19,33 @@ final class Connection: @unchecked Sendable {
             guard let text = sqlite3_column_text(statement, column) else { return "" }
             return String(cString: text)
         }
+
+        var texts: [String] { (0..<sqlite3_column_count(statement)).map(text) }
     }
 
     private let handle: OpaquePointer
     let path: String
 
-    init(path: String, isReadOnly: Bool = false) throws(CatalogError) {
-        var opened: OpaquePointer?
+    convenience init(path: String, isReadOnly: Bool = false) throws(CatalogError) {
         // A crash before a new file is in WAL mode leaves a journal, which only a writer can roll back.
         let reading = access(path + "-journal", F_OK) == 0 ? SQLITE_OPEN_READWRITE : SQLITE_OPEN_READONLY
-        let mode = isReadOnly ? reading : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
-        let code = sqlite3_open_v2(path, &opened, mode | SQLITE_OPEN_NOMUTEX, nil)
+        try self.init(opening: path, mode: isReadOnly ? reading : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, path: path)
+    }
+
+    /// Copies one state of a database into memory.
+    convenience init(copying source: Connection) throws(CatalogError) {
+        try self.init(opening: ":memory:", mode: SQLITE_OPEN_READWRITE, path: source.path)
+        guard let backup = sqlite3_backup_init(handle, "main", source.handle, "main") else {
+            throw CatalogError(.unavailable, "catalog \(path): \(String(cString: sqlite3_errmsg(handle)))")
+        }
+        let step = sqlite3_backup_step(backup, -1)
+        try check(sqlite3_backup_finish(backup))
+        if step != SQLITE_DONE { throw CatalogError(.unavailable, "catalog \(path): \(String(cString: sqlite3_errstr(step)))") }
+    }
+
+    private init(opening name: String, mode: Int32, path: String) throws(CatalogError) {
+        var opened: OpaquePointer?
+        let code = sqlite3_open_v2(name, &opened, mode | SQLITE_OPEN_NOMUTEX, nil)
         guard code == SQLITE_OK, let opened else {
             sqlite3_close(opened)
             throw CatalogError(.unavailable, "catalog \(path): \(String(cString: sqlite3_errstr(code)))")
@@ -69,7 +85,7 @@ final class Connection: @unchecked Sendable {
         return result
     }
 
-    private func each(_ sql: String, _ values: [Value], _ body: (Row) -> Void) throws(CatalogError) {
+    func each(_ sql: String, _ values: [Value], _ body: (Row) -> Void) throws(CatalogError) {
         var prepared: OpaquePointer?
         try check(sqlite3_prepare_v2(handle, sql, -1, &prepared, nil))
         guard let statement = prepared else { return }

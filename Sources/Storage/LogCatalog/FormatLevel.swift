@@ -8,7 +8,7 @@ public enum FormatLevel: Int, Comparable, Sendable {
     case lifecycle = 2
     /// Segment version 6.
     case segmentSummaries = 3
-    /// ``CatalogRecord`` and ``NodeAbilities``, in place of the ``LegacyForms``, and segment version 7.
+    /// ``CatalogRecord`` and ``NodeAbilities``, and segment version 7.
     case records = 4
     /// Segment version 8.
     case shapes = 5

@@ -9,7 +9,6 @@ extension LifecycleChange {
         json.set("deleted_wals", deletedWALs.map { .number("\($0)") })
         json.set("damaged_wal", damagedWAL.map(\.json))
         json.set("dropped_wal", droppedWAL.map { .text($0) })
-        if let retention { json.set("retention", .text(retention)) }
         if drops > 0 { json.set("drops", drops) }
         return json.value
     }
@@ -19,7 +18,7 @@ extension LifecycleChange {
             let wals = json.list("deleted_wals", \.unsigned), let damaged = json.list("damaged_wal", WALDamage.init),
             let dropped = json.list("dropped_wal", \.string)
         else { return nil }
-        (storeID, retention, drops) = (json["store"]?.integer, json["retention"]?.string, json["drops"]?.unsigned ?? 0)
+        (storeID, drops) = (json["store"]?.integer, json["drops"]?.unsigned ?? 0)
         (self.retiring, deletedSegments, deletedWALs, damagedWAL, droppedWAL) = (retiring, deleted, wals, damaged, dropped)
     }
 }

@@ -1,12 +1,6 @@
 import LogModel
 
 extension SQLiteCatalog {
-    /// Added in version 5.
-    static let lifecycleTables = """
-        CREATE TABLE lifecycle (kind TEXT NOT NULL, key TEXT NOT NULL, body TEXT NOT NULL, PRIMARY KEY (kind, key)) STRICT, WITHOUT ROWID;
-        \(SQLiteChecksum.table)
-        """
-
     static func lifecycle(_ connection: Connection) throws(CatalogError) -> Lifecycle {
         var rows: [(kind: String, body: String)] = []
         try connection.query("SELECT kind, body FROM lifecycle") { rows.append(($0.text(0), $0.text(1))) }
@@ -23,8 +17,6 @@ extension SQLiteCatalog {
                 lifecycle.storeID = id
             } else if kind == "drops", let drops = json.unsigned {
                 lifecycle.drops = drops
-            } else if kind == "retention" {
-                lifecycle.retention = body
             } else {
                 throw invalid
             }

@@ -1,26 +1,14 @@
 extension SQLiteCatalog: RuleCatalog {
-    /// What version 4 added.
-    static let rulesTables = """
-        CREATE TABLE rule_groups (
-            tenant TEXT NOT NULL, namespace TEXT NOT NULL, name TEXT NOT NULL, body TEXT NOT NULL, changed INTEGER NOT NULL,
-            PRIMARY KEY (tenant, namespace, name)
-        ) STRICT;
-        CREATE TABLE rule_memories (
-            tenant TEXT NOT NULL, namespace TEXT NOT NULL, name TEXT NOT NULL, body TEXT NOT NULL,
-            PRIMARY KEY (tenant, namespace, name)
-        ) STRICT;
-        """
-
     public func rules() throws(CatalogError) -> RuleState {
         try reading { (connection) throws(CatalogError) in try Self.rules(connection) }
     }
 
-    /// What a catalog that a server may be using knows of rules; one of an older version knows none.
+    /// What a catalog that a server may be using knows of rules; a new file knows none.
     public static func readRules(path: String) throws(CatalogError) -> RuleState {
         let connection = try Connection(path: path, isReadOnly: true)
         try connection.execute("PRAGMA busy_timeout=2000")
-        return try connection.number("PRAGMA user_version") < 4
-            ? RuleState() : try rules(connection)
+        guard try connection.has(table: "positions") else { return RuleState() }
+        return try rules(Connection.reading(path).connection)
     }
 
     private static func rules(_ connection: Connection) throws(CatalogError) -> RuleState {
@@ -28,17 +16,15 @@ extension SQLiteCatalog: RuleCatalog {
         defer { try? connection.execute("COMMIT") }
         var state = RuleState()
         state.groups = try groups(connection)
-        let stored = CatalogRows(
-            ruleStates: try ruleStates(connection), records: try records(connection))
-        let rows = try stored.decoded(from: format(connection))
-        (state.memories, state.records) = (rows.ruleStates, rows.records.putting)
+        state.memories = try ruleStates(connection)
+        state.records = try CatalogRows(records: records(connection)).decoded().records.putting
         return state
     }
 
     /// Reads only the groups, which damage to other tables does not prevent.
     public static func salvageGroups(path: String) throws(CatalogError) -> [RuleGroupRecord] {
         let connection = try Connection(path: path, isReadOnly: true)
-        return try connection.number("PRAGMA user_version") < 4 ? [] : groups(connection)
+        return try connection.has(table: "rule_groups") ? groups(connection) : []
     }
 
     private static func groups(_ connection: Connection) throws(CatalogError) -> [RuleGroupRecord] {
@@ -51,8 +37,8 @@ extension SQLiteCatalog: RuleCatalog {
         return groups
     }
 
-    static func ruleStates(_ connection: Connection) throws(CatalogError) -> [RuleGroupRecord.Key:
-        String]
+    private static func ruleStates(_ connection: Connection) throws(CatalogError)
+        -> [RuleGroupRecord.Key: String]
     {
         var states: [RuleGroupRecord.Key: String] = [:]
         try connection.query("SELECT tenant, namespace, name, body FROM rule_memories") { row in
@@ -69,7 +55,8 @@ extension SQLiteCatalog: RuleCatalog {
         writing { (connection) throws(CatalogError) in try Self.apply(change, to: connection) }
     }
 
-    static func apply(_ change: RuleChange, to connection: Connection) throws(CatalogError) {
+    private static func apply(_ change: RuleChange, to connection: Connection) throws(CatalogError)
+    {
         for key in change.removing {
             let values: [Connection.Value] = [
                 .text(key.tenant), .text(key.namespace), .text(key.name),

@@ -1,41 +1,14 @@
 import CShims
 import Glibc
 import LogModel
+import Migrations
 import Synchronization
 
 /// The embedded catalog: one SQLite file in WAL mode, `synchronous=FULL`, so that a commit is durable when it returns.
 ///
 /// docs/format/catalog.md lists the tables.
 public final class SQLiteCatalog: Catalog {
-    /// Raised when a table changes; a file of a newer version is refused.
-    static let schemaVersion = 8
-    /// Files of this version can be read as they are.
-    private static let readableVersion = 3
-
-    /// As docs/format/catalog.md has them.
-    static let tables = """
-        CREATE TABLE segments (
-            id INTEGER PRIMARY KEY, tenant TEXT NOT NULL, arrival INTEGER NOT NULL, level INTEGER NOT NULL,
-            first_time INTEGER NOT NULL, last_time INTEGER NOT NULL, row_count INTEGER NOT NULL, streams INTEGER NOT NULL,
-            raw_bytes INTEGER NOT NULL, stored_bytes INTEGER NOT NULL, tail_offset INTEGER NOT NULL
-        ) STRICT;
-        CREATE TABLE positions (name TEXT PRIMARY KEY, value INTEGER NOT NULL) STRICT;
-        CREATE TABLE deletes (
-            id TEXT PRIMARY KEY, tenant TEXT NOT NULL, query TEXT NOT NULL, first_time INTEGER NOT NULL, last_time INTEGER NOT NULL,
-            created INTEGER NOT NULL, state INTEGER NOT NULL
-        ) STRICT;
-        \(rulesTables)
-        \(placesTable)
-        \(lifecycleTables)
-        \(recordsTable)
-        """
-
-    /// What version 4 added for segments that share an object.
-    private static let placesTable = """
-        CREATE TABLE places (
-            id INTEGER PRIMARY KEY, object INTEGER NOT NULL, start INTEGER NOT NULL, object_bytes INTEGER NOT NULL
-        ) STRICT;
-        """
+    static let schemaVersion = SQLiteMigration.versions.upperBound
 
     fileprivate struct Database {
         var connection: Connection?
@@ -64,37 +37,9 @@ public final class SQLiteCatalog: Catalog {
         try connection.execute("PRAGMA busy_timeout=2000")
         // Commits that a failed sync left in SQLite's log may have been read from the kernel's memory only: here they reach the disk.
         try connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
-        let version = try connection.number("PRAGMA user_version")
-        // A new file has version 0.
-        if version != 0 { try Self.checkSupport(of: version, path: path) }
-        // Without recursive triggers INSERT OR REPLACE does not report the replaced row to the checksum.
-        try connection.execute("PRAGMA temp_store=MEMORY; PRAGMA recursive_triggers=ON")
-        if version < Self.schemaVersion { try Self.migrate(connection, from: version, newID: newID) }
-        try SQLiteChecksum.maintain(connection)
+        let isNew = try connection.number("PRAGMA user_version") == SQLiteMigration.emptyVersion
+        try connection.migrate(from: isNew ? SQLiteMigration.emptyVersion : connection.supportedVersion(), newID: newID)
         try Self.assignMissingIdentity(newID, connection)
-    }
-
-    /// Runs as one transaction. A checksum that was wrong stays wrong.
-    private static func migrate(_ connection: Connection, from version: Int, newID: Int64) throws(CatalogError) {
-        // Versions 6 and 8 changed no table.
-        let migrations = [rulesTables + placesTable, lifecycleTables, "", recordsTable, ""]
-        let creation = "\(tables) INSERT INTO positions VALUES ('flushed_log', 0), ('next_segment', 1), ('id', \(newID));"
-        try connection.execute("BEGIN IMMEDIATE")
-        try connection.execute(version == 0 ? creation : migrations.dropFirst(version - readableVersion).joined())
-        if version < 5 { try connection.execute(SQLiteChecksum.initialize) }
-        try SQLiteChecksum.maintain(connection)
-        if (1..<7).contains(version) { try migrateToRecords(connection) }
-        try connection.execute("PRAGMA user_version=\(schemaVersion); COMMIT")
-    }
-
-    static func format(_ connection: Connection) throws(CatalogError) -> FormatLevel {
-        switch try connection.number("PRAGMA user_version") {
-        case ..<5: .initial
-        case 5: .lifecycle
-        case 6: .segmentSummaries
-        case 7: .records
-        default: .shapes
-        }
     }
 
     /// Opens the catalog of a data directory, with the space reserve for a full disk.
@@ -117,22 +62,10 @@ public final class SQLiteCatalog: Catalog {
 
     /// What a catalog holds that a server may be using: nothing of it is changed, and a file that is not there is not made.
     public static func read(path: String) throws(CatalogError) -> CatalogState {
-        let connection = try Connection(path: path, isReadOnly: true)
-        try connection.execute("PRAGMA busy_timeout=2000")
-        let version = try connection.number("PRAGMA user_version")
-        try checkSupport(of: version, path: path)
-        return try state(connection)
-    }
-
-    private static func checkSupport(of version: Int, path: String) throws(CatalogError) {
-        guard version <= schemaVersion else {
-            throw CatalogError(
-                .incompatible,
-                "catalog \(path) has version \(version), but this release supports up to \(schemaVersion): use a newer sigyn")
-        }
-        guard version >= readableVersion else {
-            throw .needsRebuild("catalog \(path) has version \(version), which no release has written")
-        }
+        let (connection, format) = try Connection.reading(path)
+        var state = try state(connection)
+        state.format = format
+        return state
     }
 
     /// Returns nil for a missing or empty file, in which a server creates a new catalog.
@@ -148,17 +81,12 @@ public final class SQLiteCatalog: Catalog {
         try connection.execute("BEGIN")
         defer { try? connection.execute("COMMIT") }
         var state = CatalogState()
-        state.format = try format(connection)
-        if state.format >= .lifecycle {
-            if Safeguard.checksums.isEnabled { try SQLiteChecksum.verify(connection, at: state.format) }
-            (state.lifecycle, state.number) = (try lifecycle(connection), try externalChanges(connection))
-        }
+        if Safeguard.checksums.isEnabled { try SQLiteChecksum.verify(connection) }
+        (state.lifecycle, state.number) = (try lifecycle(connection), try externalChanges(connection))
         var places: [UInt64: SegmentRecord.Place] = [:]
-        if try connection.number("PRAGMA user_version") >= 4 {
-            try connection.query("SELECT id, object, start, object_bytes FROM places") { row in
-                places[UInt64(bitPattern: row.integer(0))] = SegmentRecord.Place(
-                    object: UInt64(bitPattern: row.integer(1)), offset: Int(row.integer(2)), objectBytes: Int(row.integer(3)))
-            }
+        try connection.query("SELECT id, object, start, object_bytes FROM places") { row in
+            places[UInt64(bitPattern: row.integer(0))] = SegmentRecord.Place(
+                object: UInt64(bitPattern: row.integer(1)), offset: Int(row.integer(2)), objectBytes: Int(row.integer(3)))
         }
         try connection.query(
             """
@@ -175,8 +103,7 @@ public final class SQLiteCatalog: Catalog {
         }
         // The other records are no part of this state.
         let required = try records(connection, where: "must_understand")
-        let stored = CatalogRows(requests: try deletes(connection), retention: state.lifecycle.retention, records: required)
-        let rows = try stored.decoded(from: state.format)
+        let rows = try CatalogRows(requests: deletes(connection), records: required).decoded()
         state.deletes = rows.requests.sorted { ($0.created, $0.id) < ($1.created, $1.id) }
         state.lifecycle.retention = rows.retention
         state.flushedLog = UInt64(bitPattern: Int64(try connection.number("SELECT value FROM positions WHERE name='flushed_log'")))
@@ -187,7 +114,7 @@ public final class SQLiteCatalog: Catalog {
         return state
     }
 
-    static func deletes(_ connection: Connection) throws(CatalogError) -> [DeleteRecord] {
+    private static func deletes(_ connection: Connection) throws(CatalogError) -> [DeleteRecord] {
         var deletes: [DeleteRecord] = []
         try connection.query("SELECT id, tenant, query, first_time, last_time, created, state FROM deletes") { row in
             deletes.append(
@@ -200,7 +127,11 @@ public final class SQLiteCatalog: Catalog {
 
     /// Reads only the requests that are not records, without a checksum, to tell an operator what a corrupt catalog may have held.
     public static func salvageDeletes(path: String) throws(CatalogError) -> [DeleteRecord] {
-        LegacyForms.decode(CatalogRows(requests: try deletes(Connection(path: path, isReadOnly: true)))).requests
+        try deletes(Connection(path: path, isReadOnly: true)).map { request in
+            var request = request
+            if MigratedRecord.isRedaction(request.query) { request.kind = .redaction }
+            return request
+        }
     }
 
     public func commit(_ change: CatalogChange) -> CommitOutcome {

@@ -1,7 +1,5 @@
 /// The sum of the checksums of all rows. SQLite checks only its structure, and one flipped bit in a timestamp would expire a segment.
 enum SQLiteChecksum {
-    static let table = "CREATE TABLE checksum (value INTEGER NOT NULL) STRICT;"
-
     private static let columns = [
         "segments": "id tenant arrival level first_time last_time row_count streams raw_bytes stored_bytes tail_offset",
         "places": "id object start object_bytes", "positions": "name value", "lifecycle": "kind key body",
@@ -14,12 +12,11 @@ enum SQLiteChecksum {
         "row_checksum(" + columns.split(separator: " ").map { "\(row).\($0)" }.joined(separator: ", ") + ")"
     }
 
-    private static func total(at level: FormatLevel) -> String {
-        columns.filter { $0.key != "records" || level >= .records }
-            .map { "(SELECT coalesce(sum(\(checksum(of: $0, $1))), 0) FROM \($0))" }.joined(separator: " + ")
+    private static var total: String {
+        columns.map { "(SELECT coalesce(sum(\(checksum(of: $0, $1))), 0) FROM \($0))" }.joined(separator: " + ")
     }
 
-    static var initialize: String { "INSERT INTO checksum SELECT \(total(at: .current));" }
+    static var initialize: String { "INSERT INTO checksum SELECT \(total);" }
 
     /// Makes every change through this connection update the sum.
     static func maintain(_ connection: Connection) throws(CatalogError) {
@@ -49,9 +46,16 @@ enum SQLiteChecksum {
         try maintain(connection)
     }
 
-    static func verify(_ connection: Connection, at level: FormatLevel) throws(CatalogError) {
-        guard try connection.number("SELECT value = \(total(at: level)) FROM checksum") == 1,
-            try connection.number("SELECT min(integrity_check = 'ok') FROM pragma_integrity_check") == 1
-        else { throw .needsRebuild("catalog \(connection.path) is corrupt (checksum mismatch)") }
+    static func verify(_ connection: Connection) throws(CatalogError) {
+        guard try connection.number("SELECT value = \(total) FROM checksum") == 1 else { throw mismatch(connection) }
+        try verifyStructure(connection)
+    }
+
+    static func verifyStructure(_ connection: Connection) throws(CatalogError) {
+        guard try connection.number("SELECT min(integrity_check = 'ok') FROM pragma_integrity_check") == 1 else { throw mismatch(connection) }
+    }
+
+    private static func mismatch(_ connection: Connection) -> CatalogError {
+        .needsRebuild("catalog \(connection.path) is corrupt (checksum mismatch)")
     }
 }

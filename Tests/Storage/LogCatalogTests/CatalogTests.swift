@@ -1,4 +1,5 @@
 import LogModel
+import Migrations
 import ObjectStores
 import TestSupport
 import Testing
@@ -210,7 +211,7 @@ extension Catalog {
                 return String(characters[..<(end ?? characters.count)]).split(separator: " ").map(String.init)
             }
         }
-        #expect(words(sql) == words(SQLiteCatalog.tables.split(separator: "\n")))
+        #expect(words(sql) == words(SQLiteMigration.schema.split(separator: "\n")))
         #expect(!sql.isEmpty)
     }
 }

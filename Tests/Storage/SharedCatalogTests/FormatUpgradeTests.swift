@@ -105,6 +105,22 @@ import Testing
         #expect(try stored.catalog.rules() == RuleState())
     }
 
+    @Test func `a checkpoint is converted like the entries`() throws {
+        let request = #""tenant":"t","query":"redact v1 e30=","start":0,"end":1,"created":1"#
+        let text = """
+            {"v":3,"number":9,"next_node":2,"log":0,"segments":0,"lifecycle":{"retention":"{}"}}
+            {"node":{"node":1,"seq":1,"log":7,"about":"old rewrites=1 format=3"}}
+            {"delete":{"id":"a",\(request),"state":0}}
+            {"rules_state":{\(Self.oldName),"body":"b"}}
+            {"rules_state":{"tenant":"t","namespace":"n","name":"silence/g","body":"state"}}
+            """
+        let state = try Checkpoint.decode(Checkpoint.gzip(text), Checkpoint.name(9))
+        #expect(state.lifecycle.retention == "{}" && Array(state.memories.values) == ["state"])
+        #expect(state.deletes["a"]?.kind == .redaction && state.deletes["a"]?.query == "{}")
+        #expect(Array(state.records.values) == [CatalogRecord(key: Self.silence, body: "b")])
+        #expect(state.nodes[1]?.abilities == NodeAbilities(format: 3, records: ["redaction": 1]))
+    }
+
     @Test func `redactions, retention and abilities are the same after the upgrade`() throws {
         let stored = try Self.cluster(at: .segmentSummaries)
         try stored.append(#""begin":{"node":2,"about":"b records=credential:1 rewrites=1 format=4"}"#)

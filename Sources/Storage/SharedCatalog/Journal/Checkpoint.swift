@@ -2,6 +2,7 @@ import CShims
 import Glibc
 import LogCatalog
 import LogModel
+import Migrations
 
 /// A state written down: gzip of lines of JSON, the first about the whole, then one for each thing it has.
 enum Checkpoint {
@@ -19,11 +20,9 @@ enum Checkpoint {
 
     static func encode(_ state: JournalState) throws(CatalogError) -> [UInt8] {
         let rows = CatalogRows(
-            requests: Array(state.deletes.values), retention: state.lifecycle.retention, ruleStates: state.memories,
+            requests: Array(state.deletes.values), retention: state.lifecycle.retention,
             records: RecordChange(putting: state.records.values)
         ).encoded()
-        var lifecycle = LifecycleChange(copying: state.lifecycle)
-        lifecycle.retention = rows.retention
         var head = JSONMembers()
         head.set("v", state.format.rawValue)
         head.set("number", state.number)
@@ -35,7 +34,7 @@ enum Checkpoint {
         if state.purgeBefore > 0 { head.set("purge_before", state.purgeBefore) }
         head.set("epoch", state.epoch)
         head.set("last_entry", state.lastEntry)
-        head.set("lifecycle", lifecycle.json)
+        head.set("lifecycle", LifecycleChange(copying: state.lifecycle).json)
         let ended = state.lifecycle.endedWALs.sorted { $0.key < $1.key }
         head.set("ended_wals", ended.map { .array([.number("\($0.key)"), .number("\($0.value)")]) })
         var (text, packed) = (head.value.text + "\n", [UInt8]())
@@ -53,7 +52,7 @@ enum Checkpoint {
         }
         for record in rows.requests.sorted(by: { $0.id < $1.id }) { line("delete", record.json) }
         for record in state.rules.groups { line("rules", record.json) }
-        for (key, body) in rows.ruleStates.sorted(by: { $0.key < $1.key }) { line("rules_state", key.json(with: "body", body)) }
+        for (key, body) in state.memories.sorted(by: { $0.key < $1.key }) { line("rules_state", key.json(with: "body", body)) }
         for record in rows.records.sorted { line("record", record.json) }
         for record in state.segments {
             if text.utf8.count >= memberBytes { packed += try gzip(exchange(&text, with: "")) }
@@ -62,7 +61,7 @@ enum Checkpoint {
         return packed + (try gzip(text))
     }
 
-    private static func gzip(_ text: String) throws(CatalogError) -> [UInt8] {
+    static func gzip(_ text: String) throws(CatalogError) -> [UInt8] {
         var out: UnsafeMutablePointer<UInt8>?
         var count = 0
         let bytes = Array(text.utf8)
@@ -77,8 +76,12 @@ enum Checkpoint {
         var (head, state) = (JSONValue?.none, JournalState())
         var stored = CatalogRows()
         var isUnderstood = true
-        let isIntact = forEachLine(of: packed) { json in
-            if head == nil { head = json } else if !take(json, into: &state, &stored) { isUnderstood = false }
+        var level: Int?
+        let isIntact = forEachLine(of: packed) { line in
+            level = level ?? line["v"]?.integer.map(Int.init)
+            for json in JournalMigration.converted(line: line, from: level ?? .max) {
+                if head == nil { head = json } else if !take(json, into: &state, &stored) { isUnderstood = false }
+            }
         }
         let damaged = CatalogError.needsRebuild("\(name) is corrupt")
         guard isIntact, let head, let number = head["number"]?.unsigned, let next = head["next_node"]?.unsigned,
@@ -99,10 +102,9 @@ enum Checkpoint {
         state.purgeBefore = min(number, head["purge_before"]?.unsigned ?? 0)
         (state.number, state.nextNode, state.sought, state.isClosed) = (number, next, Set(sought), head["closed"] == .boolean(true))
         guard head["segments"]?.integer == Int64(state.segments.count) else { throw damaged }
-        stored.retention = lifecycle.retention
-        let rows = try stored.decoded(from: format)
+        let rows = try stored.decoded()
         state.deletes = Dictionary(rows.requests.map { ($0.id, $0) }) { $1 }
-        (state.lifecycle.retention, state.memories, state.records) = (rows.retention, rows.ruleStates, rows.records.putting)
+        (state.lifecycle.retention, state.records) = (rows.retention, rows.records.putting)
         return state
     }
 
@@ -143,7 +145,7 @@ enum Checkpoint {
         } else if let record = json["rules"].flatMap(RuleGroupRecord.init) {
             state.groups[record.key] = record
         } else if let memory = json["rules_state"], let key = RuleGroupRecord.Key(memory), let body = memory["body"]?.string {
-            rows.ruleStates[key] = body
+            state.memories[key] = body
         } else if let node = json["node"], let number = node["node"]?.unsigned, let sequence = node["seq"]?.unsigned,
             let log = node["log"]?.unsigned
         {

@@ -1,5 +1,6 @@
 import LogCatalog
 import LogModel
+import Migrations
 
 extension JournalEntry {
     /// The text that lies in the table or the bucket.
@@ -62,24 +63,16 @@ extension JournalEntry {
         let corrupt = CatalogError.needsRebuild("entry \(number) of the shared catalog is corrupt")
         let json: JSONValue
         do { json = try JSONValue(parsing: text) } catch { throw corrupt }
-        let hasNoChecksum = json["v"]?.integer == 1 && json.object?.allSatisfy { Self.initialMembers.contains($0.name) } == true
-        guard hasNoChecksum || ChecksummedJSON.isIntact(text), let version = json["v"]?.integer else { throw corrupt }
+        guard JournalMigration.predatesChecksums(json) || ChecksummedJSON.isIntact(text), let version = json["v"]?.integer else { throw corrupt }
         guard let format = FormatLevel(rawValue: Int(version)) else {
             throw CatalogError(
                 .incompatible, "the shared catalog has entries of a newer format version: upgrade sigyn")
         }
-        guard let entry = JournalEntry(json) else { throw corrupt }
+        guard let entry = JournalEntry(JournalMigration.converted(entry: json, from: format.rawValue)) else { throw corrupt }
         self = entry
         self.format = format
-        for key in rules.removing.compactMap(LegacyForms.recordKey) { rules.records.remove(key) }
-        rows = try rows.decoded(from: format)
+        rows = try rows.decoded()
     }
-
-    /// The members of entries by releases without checksums; any other name in such an entry is damage.
-    private static let initialMembers: Set = [
-        "v", "id", "at", "what", "node", "seq", "begin", "end", "log", "add", "remove", "seek", "delete", "forget", "rules", "rules_gone",
-        "rules_state", "close",
-    ]
 
     private init?(_ json: JSONValue) {
         guard let id = json["id"]?.string.flatMap({ UInt64($0, radix: 16) }), let lifecycle = LifecycleChange(json["lifecycle"] ?? .null)

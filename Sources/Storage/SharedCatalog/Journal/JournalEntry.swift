@@ -64,11 +64,11 @@ public struct JournalEntry: Equatable, Sendable {
 
     var rows: CatalogRows {
         get {
-            CatalogRows(requests: puttingDeletes, retention: lifecycle.retention, ruleStates: rules.remembering, records: rules.records)
+            CatalogRows(requests: puttingDeletes, retention: lifecycle.retention, records: rules.records)
         }
         set {
             (puttingDeletes, lifecycle.retention) = (newValue.requests, newValue.retention)
-            (rules.remembering, rules.records) = (newValue.ruleStates, newValue.records)
+            rules.records = newValue.records
         }
     }
 

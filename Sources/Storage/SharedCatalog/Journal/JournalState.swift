@@ -1,4 +1,5 @@
 import LogCatalog
+import Migrations
 
 /// What the entries of a journal up to a number come to. A value: writers ask it before they put, readers when they fold.
 public struct JournalState: Equatable, Sendable {
@@ -159,7 +160,10 @@ public struct JournalState: Equatable, Sendable {
         entry.rules.records.apply(to: &records)
         for (key, edit) in entry.stateEdits {
             memories[key] = memories[key].flatMap(edit.applied)
-            guard let record = LegacyForms.recordKey(of: key).flatMap({ records[$0] }) else { continue }
+            // Up to 0.6.0, records were rule state. An edit cannot be converted without the text that it changes.
+            guard let migrated = MigratedRecord(ruleState: key.name, namespace: key.namespace, tenant: key.tenant),
+                let record = records[CatalogRecord.Key(kind: migrated.kind, tenant: migrated.tenant, id: migrated.id)]
+            else { continue }
             if let body = edit.applied(to: record.body) { records[record.key]?.body = body } else { records[record.key] = nil }
         }
         if entry.isClosing { isClosed = true }

@@ -100,11 +100,10 @@ extension JSONMembers {
 }
 
 extension JSONValue {
-    /// The description and abilities of a node, at any format level.
+    /// The description and abilities of a node.
     var nodeDescription: (about: String, abilities: NodeAbilities) {
         let about = self["about"]?.string ?? ""
-        guard let format = self["format"]?.integer else { return LegacyForms.decode(about: about) }
-        var abilities = NodeAbilities(format: Int(format))
+        var abilities = NodeAbilities(format: Int(self["format"]?.integer ?? 1))
         for (kind, version) in self["records"]?.object ?? [] { abilities.records[kind] = version.integer.map { Int($0) } }
         return (about, abilities)
     }

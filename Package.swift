@@ -111,7 +111,7 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "APIParameters", "BuildInfo", "CJOSE", "CShims", "Delivery", "Documents", "ErrorResponses", "HTTPServer",
                 "HTTPTransport", "HTTPTypes",
                 "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogRetention",
-                "LogScan", "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient",
+                "LogScan", "LogStorage", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient",
                 "PlainSearch", "Ruler", "Rules", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData",
                 "WebPage", "WorkScheduling",
             ]),
@@ -138,7 +138,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         module(
             "PeerClient", .warm,
             uses: [
-                "HTTPServer", "HTTPTransport", "LogCatalog", "LogModel", "LogStorage", "LogWAL", "Logging", "ServerSupport",
+                "HTTPServer", "HTTPTransport", "LogCatalog", "LogModel", "LogStorage", "Logging", "ServerSupport",
                 "SharedCatalog",
             ]),
         module("WorkScheduling", .warm, uses: ["CShims", "LogEngine", "LogModel", "LokiAPI", "ServerConfig", "ServerSupport"]),
@@ -261,7 +261,8 @@ let folders: KeyValuePairs<String, [Target]> = [
             "SigynServerTests",
             uses: [
                 "CShims", "Delivery", "Documents", "HTTPServer", "HTTPTransport", "HTTPTypes", "LogCatalog", "LogEngine", "LogModel",
-                "LogRetention", "LogSegments", "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOEmbedded", "ObjectStores",
+                "LogRetention", "LogScan", "LogSegments", "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOEmbedded",
+                "ObjectStores",
                 "PeerClient", "Ruler", "Rules", "ServerConfig", "ServerSupport", "SigynServer", "TenantData", "TestSupport",
                 "WorkScheduling", "YAMLInput",
             ]),

@@ -60,7 +60,8 @@ public final class ClusterClient: Sendable {
             if elapsed >= Self.probeInterval { probe(other, after: nil) }
         } else {
             do {
-                result = try RowExcerpt(send(.post, "/cluster/v2/rows?node=\(other.node)", request.bytes, to: other, seconds: timeoutSeconds))
+                result = try RowExcerpt(
+                    send(.post, "/cluster/v2/rows?node=\(other.node)", request.bytes, to: other, seconds: timeoutSeconds))
             } catch {
                 // A query that has ended says nothing about the peer.
                 if Budget.isExhausted { return nil }

@@ -222,7 +222,7 @@ final class Services: Sendable {
         var started: [any Service] = [
             senders.start { [weak self] in self?.notReadyReason != nil || self?.store.failures[.sharedCatalog].isFailing == true },
             usage.start(), destruction.start(deletes),
-            accounts.uses.start { [access, accounts, senders, store] in
+            accounts.uses.start { [access, accounts, store] in
                 guard access.isOn, store.fault == nil else { return nil }
                 return access.fileCredentials.all + accounts.snapshot.credentials.all
             },

@@ -52,7 +52,9 @@ enum SQLiteChecksum {
     }
 
     static func verifyStructure(_ connection: Connection) throws(CatalogError) {
-        guard try connection.number("SELECT min(integrity_check = 'ok') FROM pragma_integrity_check") == 1 else { throw mismatch(connection) }
+        guard try connection.number("SELECT min(integrity_check = 'ok') FROM pragma_integrity_check") == 1 else {
+            throw mismatch(connection)
+        }
     }
 
     private static func mismatch(_ connection: Connection) -> CatalogError {

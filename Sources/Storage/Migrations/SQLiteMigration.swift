@@ -51,7 +51,8 @@ public enum SQLiteMigration {
         throws(Database.Failure)
     {
         var records: [MigratedRecord] = []
-        let requests = "SELECT id, tenant, query, first_time, last_time, created, state FROM deletes"
+        let requests =
+            "SELECT id, tenant, query, first_time, last_time, created, state FROM deletes"
         for row in try database.rows(requests, []) {
             let names = ["id", "tenant", "query", "start", "end", "created", "state"]
             let values = row[..<3].map(JSONValue.text) + row[3...].map(JSONValue.number)

@@ -123,7 +123,8 @@ import Testing
 
     @Test func `redactions, retention and abilities are the same after the upgrade`() throws {
         let stored = try Self.cluster(at: .segmentSummaries)
-        try stored.append(#""begin":{"node":2,"about":"b records=credential:1 rewrites=1 format=4"}"#)
+        try stored.append(
+            #""begin":{"node":2,"about":"b records=credential:1 rewrites=1 format=4"}"#)
         let request = #""tenant":"t","query":"redact v1 e30=","start":0,"end":1,"created":1"#
         try stored.append(
             #""delete":[{"id":"a-history",\#(request),"state":0}],"lifecycle":{"retention":"{}"}"#)

@@ -9,8 +9,6 @@ import LokiAPI
 import Rules
 import ServerConfig
 import ServerSupport
-import SharedCatalog
-import StoreAdmin
 import TenantData
 import WorkScheduling
 

@@ -1,5 +1,4 @@
 import LogCatalog
-import LogColumns
 import LogHead
 import LogModel
 import LogSegments

@@ -1,5 +1,4 @@
 import LogCatalog
-import LogColumns
 import LogModel
 import LogRetention
 import LogSegments

@@ -63,7 +63,9 @@ extension JournalEntry {
         let corrupt = CatalogError.needsRebuild("entry \(number) of the shared catalog is corrupt")
         let json: JSONValue
         do { json = try JSONValue(parsing: text) } catch { throw corrupt }
-        guard JournalMigration.predatesChecksums(json) || ChecksummedJSON.isIntact(text), let version = json["v"]?.integer else { throw corrupt }
+        guard JournalMigration.predatesChecksums(json) || ChecksummedJSON.isIntact(text), let version = json["v"]?.integer else {
+            throw corrupt
+        }
         guard let format = FormatLevel(rawValue: Int(version)) else {
             throw CatalogError(
                 .incompatible, "the shared catalog has entries of a newer format version: upgrade sigyn")

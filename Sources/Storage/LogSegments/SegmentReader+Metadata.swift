@@ -72,14 +72,13 @@ extension SegmentReader {
         guard !rows.isEmpty, hasSearchedMetadata(number) else { return RowBits([], count: times.count) }
         let range = directory.blocks[number][.metadata]
         let index = try index(scratch)
-        guard let blockIndex = try index.block(number, .metadata, for: scratch) else {
+        guard try index.block(number, .metadata, for: scratch) != nil else {
             let (sets, codes) = try BlockDecoder.metadataBytes(try unpack(range, scratch), rows: times.count)
             return try MetadataSearch.rows(holding: factors, of: rows, sets: sets, codes: codes)
         }
         let block = try columnBlock(number, .metadata, times: times, readsAll: false, scratch)
         let filters = SegmentFilters(self, block: number, scratch: scratch)
-        var search = ColumnSearch(
-            block: block, filters: filters, lineBytes: range.rawBytes, map: index.map)
+        var search = ColumnSearch(block: block, filters: filters, lineBytes: range.rawBytes, map: index.map)
         let found = try MetadataSearch.rows(holding: factors, of: rows, in: &search)
         try filters.check()
         return found

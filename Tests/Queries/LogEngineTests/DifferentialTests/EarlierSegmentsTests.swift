@@ -41,7 +41,7 @@ struct EarlierSegmentsTests {
                 let searches = [
                     ("|= `\(text)`", 3), ("|= `\(text.dropFirst())`", 3),
                     ("| json | \(name)=`\(text)`", 1), ("| logfmt | \(name)=`\(text)`", 1),
-                    ("| json | line_format `{{.log}}` | json | \(name)=`\(text)`", 1),
+                    ("| json | line_format `{{.log}}` | json | \(name)=`\(text)`", 2),
                     ("| span=`\(text)`", name == "trace" ? 3 : 0),
                 ]
                 for (stages, count) in searches {

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from accidents.failure import DataFailure
 from accidents.workload import DELETE, RULES
-from client import LOKI, SIGYN
+from client import SIGYN
 from upgrades.streams import Caller, Changes, Stream, expect
 
 PROCESSED_TENANT = "masked"

@@ -13,6 +13,7 @@ import os
 import subprocess
 import tarfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
@@ -267,6 +268,24 @@ CHECKS = [
 @pytest.mark.parametrize("job", CHECKS)
 def test_nothing_is_lost(program: Program, job: Job) -> None:
     process(program, job, writes=False)
+
+
+@pytest.mark.core
+@pytest.mark.parametrize("release", ["0.2.0", "0.7.0"])
+def test_a_running_node_of_an_earlier_release_is_named(program: Program, release: str) -> None:
+    directory = work_directory(f"upgrade-fixtures/{release}/running")
+    with contextlib.closing(Deployment(program, directory, Layout.S3, 1)) as deployment:
+        unpack(deployment, ARCHIVES / release / "catalog-in-bucket.tar.gz")
+        node, prefix, before = deployment.nodes[0], deployment.prefix, deployment.prefix.read()
+        heartbeat = max(prefix.read("catalog/nodes/"))
+        with ThreadPoolExecutor() as pool:
+            started = pool.submit(node.try_start)
+            while not started.done():
+                prefix.write(heartbeat, str(time.time_ns()).encode())
+                time.sleep(0.05)
+        assert not started.result()
+        assert "is running: stop all nodes" in node.last_message()
+        assert prefix.read() | {heartbeat: before[heartbeat]} == before
 
 
 @pytest.mark.write_fixtures

@@ -16,10 +16,6 @@ extension Connection: MigratedDatabase {
 
     func scrub(_ table: String) throws(CatalogError) { try SQLiteChecksum.scrub(table, self) }
 
-    func has(table: String) throws(CatalogError) -> Bool {
-        try !rows("SELECT 1 FROM sqlite_schema WHERE name=?", [table]).isEmpty
-    }
-
     /// Opens a catalog without changing it. One of an earlier version is migrated in memory.
     ///
     /// - Returns: also the level of the file as it is stored.

@@ -6,7 +6,8 @@ extension SQLiteCatalog {
         intact: CatalogRows, damaged: Int
     ) {
         let connection = try Connection(path: path, isReadOnly: true)
-        guard try connection.has(table: "records") else { return (CatalogRows(), 0) }
+        // A corrupt catalog cannot be migrated, and one before version 7 has no records.
+        guard try connection.number("PRAGMA user_version") >= 7 else { return (CatalogRows(), 0) }
         let intact = try records(connection, where: "crc = row_checksum(\(recordColumns))")
         let rows = try CatalogRows(records: intact).decoded()
         let total = try connection.number("SELECT count(*) FROM records NOT INDEXED")

@@ -7,7 +7,7 @@ extension SQLiteCatalog: RuleCatalog {
     public static func readRules(path: String) throws(CatalogError) -> RuleState {
         let connection = try Connection(path: path, isReadOnly: true)
         try connection.execute("PRAGMA busy_timeout=2000")
-        guard try connection.has(table: "positions") else { return RuleState() }
+        guard try connection.number("PRAGMA user_version") != 0 else { return RuleState() }
         return try rules(Connection.reading(path).connection)
     }
 
@@ -24,7 +24,7 @@ extension SQLiteCatalog: RuleCatalog {
     /// Reads only the groups, which damage to other tables does not prevent.
     public static func salvageGroups(path: String) throws(CatalogError) -> [RuleGroupRecord] {
         let connection = try Connection(path: path, isReadOnly: true)
-        return try connection.has(table: "rule_groups") ? groups(connection) : []
+        return try connection.number("PRAGMA user_version") < 4 ? [] : groups(connection)
     }
 
     private static func groups(_ connection: Connection) throws(CatalogError) -> [RuleGroupRecord] {

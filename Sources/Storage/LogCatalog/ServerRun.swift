@@ -21,7 +21,7 @@ extension SQLiteCatalog {
     public static func readRuns(path: String) throws(CatalogError) -> [ServerRun] {
         let connection = try Connection(path: path, isReadOnly: true)
         try connection.execute("PRAGMA busy_timeout=2000")
-        guard try connection.has(table: "runs") else { return [] }
+        guard try connection.number("SELECT count(*) FROM sqlite_schema WHERE name='runs'") == 1 else { return [] }
         var runs: [ServerRun] = []
         try connection.query("SELECT number, id, wal_file, wal_bytes FROM runs ORDER BY number") { row in
             runs.append(

@@ -184,6 +184,7 @@ public final class JournalCatalog: Catalog, RuleCatalog {
         do throws(CatalogError) {
             // The previous release cannot apply this entry, but can start from its checkpoint.
             try change(forcesCheckpoint: true) { (state) throws(CatalogError) in
+                guard state.format < .oldestWritten else { throw .changedConcurrently }
                 if let (number, node) = state.nodes.first(where: { !stopped.contains($0.key) }) {
                     throw .earlierRelease(runsOn: number, about: node.about)
                 }

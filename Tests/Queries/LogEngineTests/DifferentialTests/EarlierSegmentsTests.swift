@@ -36,7 +36,7 @@ struct EarlierSegmentsTests {
     }
 
     private static func expectEveryValue(in store: LogStore) async throws {
-        for row in [0, 41, rows - 1] {
+        for row in [20, 41, rows - 1] {
             for (name, text) in values(of: row) {
                 let searches = [
                     ("|= `\(text)`", 3), ("|= `\(text.dropFirst())`", 3),

@@ -111,7 +111,7 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "APIParameters", "BuildInfo", "CJOSE", "CShims", "Delivery", "Documents", "ErrorResponses", "HTTPServer",
                 "HTTPTransport", "HTTPTypes",
                 "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogRetention",
-                "LogScan", "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient",
+                "LogScan", "LogStorage", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient",
                 "PlainSearch", "Ruler", "Rules", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData",
                 "WebPage", "WorkScheduling",
             ]),
@@ -138,7 +138,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         module(
             "PeerClient", .warm,
             uses: [
-                "HTTPServer", "HTTPTransport", "LogCatalog", "LogModel", "LogStorage", "LogWAL", "Logging", "ServerSupport",
+                "HTTPServer", "HTTPTransport", "LogCatalog", "LogModel", "LogStorage", "Logging", "ServerSupport",
                 "SharedCatalog",
             ]),
         module("WorkScheduling", .warm, uses: ["CShims", "LogEngine", "LogModel", "LokiAPI", "ServerConfig", "ServerSupport"]),
@@ -211,8 +211,9 @@ let folders: KeyValuePairs<String, [Target]> = [
         module("LogSegments", .hot, uses: ["LogCatalog", "LogColumns", "LogModel", "LogScan", "ObjectStores"]),
         module("LogColumns", .hot, uses: ["CShims", "LogModel", "LogScan"], exclude: ["README.md"]),
         module("LogScan", .hot, uses: ["CShims", "LogModel"]),
-        module("SharedCatalog", .warm, uses: ["AWS", "CShims", "LogCatalog", "LogModel", "ObjectStores"]),
-        module("LogCatalog", .warm, uses: ["CSQLite", "CShims", "LogModel"]),
+        module("SharedCatalog", .warm, uses: ["AWS", "CShims", "LogCatalog", "LogModel", "Migrations", "ObjectStores"]),
+        module("LogCatalog", .warm, uses: ["CSQLite", "CShims", "LogModel", "Migrations"]),
+        module("Migrations", .warm, uses: ["LogModel"]),
         module("ObjectStores", .warm, uses: ["AWS", "CShims", "Delivery", "HTTPTransport", "LogModel"]),
         .target(name: "CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
     ],
@@ -260,7 +261,8 @@ let folders: KeyValuePairs<String, [Target]> = [
             "SigynServerTests",
             uses: [
                 "CShims", "Delivery", "Documents", "HTTPServer", "HTTPTransport", "HTTPTypes", "LogCatalog", "LogEngine", "LogModel",
-                "LogRetention", "LogSegments", "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOEmbedded", "ObjectStores",
+                "LogRetention", "LogScan", "LogSegments", "LogStorage", "LogWAL", "Logging", "LokiAPI", "NIOCore", "NIOEmbedded",
+                "ObjectStores",
                 "PeerClient", "Ruler", "Rules", "ServerConfig", "ServerSupport", "SigynServer", "TenantData", "TestSupport",
                 "WorkScheduling", "YAMLInput",
             ]),
@@ -286,7 +288,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "Rules", "TestSupport"]),
     ],
     "Tests/Storage": [
-        tests("LogCatalogTests", uses: ["LogCatalog", "LogModel", "ObjectStores", "TestSupport"], exclude: ["Fixtures"]),
+        tests("LogCatalogTests", uses: ["LogCatalog", "LogModel", "Migrations", "ObjectStores", "TestSupport"], exclude: ["Fixtures"]),
         tests(
             "LogStorageTests",
             uses: [

@@ -1,11 +1,12 @@
 import LogCatalog
 import LogModel
+import Migrations
 
 extension JournalEntry {
     /// The text that lies in the table or the bucket.
     var text: [UInt8] {
         var stored = self
-        stored.rows = rows.encoded(at: format)
+        stored.rows = rows.encoded()
         return ChecksummedJSON.encode(stored.json)
     }
 
@@ -13,7 +14,7 @@ extension JournalEntry {
         var json = JSONMembers()
         json.set("v", format.rawValue)
         json.set("id", .text(Self.hex(id)))
-        if format >= .lifecycle { json.set("prev", .text(Self.hex(previous))) }
+        json.set("prev", .text(Self.hex(previous)))
         json.set("at", .text(at))
         json.set("what", .text(what))
         if node > 0 {
@@ -23,7 +24,7 @@ extension JournalEntry {
         if let begin {
             var members = JSONMembers()
             members.set("node", begin.node)
-            members.set(about: begin.about, begin.abilities, at: format)
+            members.set(about: begin.about, begin.abilities)
             if !begin.address.isEmpty { members.set("address", .text(begin.address)) }
             if begin.keepsLog { members.set("keeps_log", .boolean(true)) }
             if let former = begin.continues { members.set("continues", former) }
@@ -51,6 +52,7 @@ extension JournalEntry {
             stateEdits.sorted { $0.key < $1.key }.map { .array([$0.key.json, .text($0.value.prefix), .number("\($0.value.kept)")]) })
         json.set("records", rules.records.sorted.map(\.json))
         json.set("records_gone", rules.records.removing.sorted().map(\.members.value))
+        if isFencing { json.set("fence", .boolean(true)) }
         if isClosing { json.set("close", .boolean(true)) }
         if !lifecycle.isEmpty { json.set("lifecycle", lifecycle.json) }
         return json.value
@@ -61,24 +63,18 @@ extension JournalEntry {
         let corrupt = CatalogError.needsRebuild("entry \(number) of the shared catalog is corrupt")
         let json: JSONValue
         do { json = try JSONValue(parsing: text) } catch { throw corrupt }
-        let hasNoChecksum = json["v"]?.integer == 1 && json.object?.allSatisfy { Self.initialMembers.contains($0.name) } == true
-        guard hasNoChecksum || ChecksummedJSON.isIntact(text), let version = json["v"]?.integer else { throw corrupt }
+        guard JournalMigration.predatesChecksums(json) || ChecksummedJSON.isIntact(text), let version = json["v"]?.integer else {
+            throw corrupt
+        }
         guard let format = FormatLevel(rawValue: Int(version)) else {
             throw CatalogError(
                 .incompatible, "the shared catalog has entries of a newer format version: upgrade sigyn")
         }
-        guard let entry = JournalEntry(json) else { throw corrupt }
+        guard let entry = JournalEntry(JournalMigration.converted(entry: json, from: format.rawValue)) else { throw corrupt }
         self = entry
         self.format = format
-        for key in rules.removing.compactMap(LegacyForms.recordKey) { rules.records.remove(key) }
-        rows = try rows.decoded(from: format)
+        rows = try rows.decoded()
     }
-
-    /// The members of entries by releases without checksums; any other name in such an entry is damage.
-    private static let initialMembers: Set = [
-        "v", "id", "at", "what", "node", "seq", "begin", "end", "log", "add", "remove", "seek", "delete", "forget", "rules", "rules_gone",
-        "rules_state", "close",
-    ]
 
     private init?(_ json: JSONValue) {
         guard let id = json["id"]?.string.flatMap({ UInt64($0, radix: 16) }), let lifecycle = LifecycleChange(json["lifecycle"] ?? .null)
@@ -121,6 +117,7 @@ extension JournalEntry {
             }
             stateEdits[key] = PrefixEdit(prefix: prefix, kept: Int(clamping: kept))
         }
+        isFencing = json["fence"] == .boolean(true)
         isClosing = json["close"] == .boolean(true)
     }
 

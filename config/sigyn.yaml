@@ -285,8 +285,6 @@ ruler:
   # wait_for_late_lines: true
   # Maximum time for which rules wait for missing lines and backfill evaluations; 0 waits 1h, and disables backfill. [duration, e.g. 1h]
   # catch_up_max: 1h
-  # Has no effect: rules wait until the lines have arrived. [duration, e.g. 1h]
-  # catch_up_delay: 10s
   # File with further receivers and their routes, reloaded when it changes; see docs/reference/receivers.md. [path, or empty]
   # receivers_file: ""
 

@@ -238,8 +238,8 @@ tests:
       - {series: 'sigyn_retention_size_limit_exceeded{job="sigyn", instance="a"}', values: 0x4 1x35}
       - {series: 'sigyn_retention_size_limit_exceeded{job="sigyn", instance="b"}', values: 0x40}
     alert_rule_test:
-      - {alertname: SigynRetentionSizeLimitExceeded, eval_time: 4m, exp_alerts: []}
-      - alertname: SigynRetentionSizeLimitExceeded
+      - {alertname: SigynSizeLimitExceeded, eval_time: 4m, exp_alerts: []}
+      - alertname: SigynSizeLimitExceeded
         eval_time: 25m
         exp_alerts:
           - exp_labels: {severity: page, job: sigyn}
@@ -431,8 +431,8 @@ tests:
       - {series: 'sigyn_tenant_quota_used_bytes{job="sigyn", instance="a", tenant="t"}', values: 79x19 80x20}
       - {series: 'sigyn_tenant_quota_bytes{job="sigyn", instance="a", tenant="t"}', values: 100x40}
     alert_rule_test:
-      - {alertname: SigynTenantQuotaLow, eval_time: 19m, exp_alerts: []}
-      - alertname: SigynTenantQuotaLow
+      - {alertname: SigynTenantNearQuota, eval_time: 19m, exp_alerts: []}
+      - alertname: SigynTenantNearQuota
         eval_time: 25m
         exp_alerts:
           - exp_labels: {severity: warning, job: sigyn, tenant: t}
@@ -443,8 +443,8 @@ tests:
       - {series: 'sigyn_tenant_stored_bytes{job="sigyn", instance="a", tenant="t"}', values: 79x19 80x20}
       - {series: 'sigyn_tenant_stored_limit_bytes{job="sigyn", instance="a", tenant="t"}', values: 100x40}
     alert_rule_test:
-      - {alertname: SigynTenantStorageLow, eval_time: 19m, exp_alerts: []}
-      - alertname: SigynTenantStorageLow
+      - {alertname: SigynTenantNearSizeLimit, eval_time: 19m, exp_alerts: []}
+      - alertname: SigynTenantNearSizeLimit
         eval_time: 25m
         exp_alerts:
           - exp_labels: {severity: warning, job: sigyn, tenant: t}
@@ -487,8 +487,8 @@ tests:
       - {series: 'sigyn_rules_failing{job="sigyn", instance="a"}', values: 0x4 1x35}
       - {series: 'sigyn_rules_failing{job="sigyn", instance="b"}', values: 0x4 1x35}
     alert_rule_test:
-      - {alertname: SigynRulesFailing, eval_time: 4m, exp_alerts: []}
-      - alertname: SigynRulesFailing
+      - {alertname: SigynRuleFailing, eval_time: 4m, exp_alerts: []}
+      - alertname: SigynRuleFailing
         eval_time: 25m
         exp_alerts:
           - exp_labels: {severity: warning, job: sigyn}
@@ -499,8 +499,8 @@ tests:
       - {series: 'sigyn_rule_files_wrong{job="sigyn", instance="a"}', values: 0x4 1x35}
       - {series: 'sigyn_rule_files_wrong{job="sigyn", instance="b"}', values: 0x22 1 0x17}
     alert_rule_test:
-      - {alertname: SigynRuleFilesInvalid, eval_time: 4m, exp_alerts: []}
-      - alertname: SigynRuleFilesInvalid
+      - {alertname: SigynRuleFileInvalid, eval_time: 4m, exp_alerts: []}
+      - alertname: SigynRuleFileInvalid
         eval_time: 25m
         exp_alerts:
           - exp_labels: {severity: warning, job: sigyn, instance: a}
@@ -511,8 +511,8 @@ tests:
       - {series: 'sigyn_receiver_up{job="sigyn", instance="a", receiver="chat"}', values: 1x4 0x35}
       - {series: 'sigyn_receiver_up{job="sigyn", instance="b", receiver="chat"}', values: 1x22 0 1x17}
     alert_rule_test:
-      - {alertname: SigynReceiverDown, eval_time: 4m, exp_alerts: []}
-      - alertname: SigynReceiverDown
+      - {alertname: SigynReceiverFailing, eval_time: 4m, exp_alerts: []}
+      - alertname: SigynReceiverFailing
         eval_time: 25m
         exp_alerts:
           - exp_labels: {severity: page, job: sigyn, instance: a, receiver: chat}
@@ -754,8 +754,8 @@ tests:
     input_series:
       - {series: 'sigyn_rules_blind{job="sigyn", instance="a"}', values: 0x17 1x22}
     alert_rule_test:
-      - {alertname: SigynRulesBlind, eval_time: 19m, exp_alerts: []}
-      - alertname: SigynRulesBlind
+      - {alertname: SigynRuleBlind, eval_time: 19m, exp_alerts: []}
+      - alertname: SigynRuleBlind
         eval_time: 25m
         exp_alerts:
           - exp_labels: {severity: warning, job: sigyn}

@@ -15,7 +15,7 @@ groups:
         for: 10m
         labels: {severity: page}
         annotations: {summary: "Prometheus scrapes no Sigyn node."}
-      # Self-alert: SigynNotReady.
+      # Also a self-alert.
       - alert: SigynNotReady
         expr: sigyn_ready == 0
         for: 10m
@@ -31,7 +31,7 @@ groups:
               and on (job, instance) up offset 10m == 1))
         labels: {severity: warning}
         annotations: {summary: "Requests have failed with 5xx."}
-      # Self-alert: SigynEntriesRejected.
+      # Also a self-alert.
       - alert: SigynEntriesRejected
         expr: |-
           increase(sigyn_push_refused_entries_total[10m]) > 0
@@ -40,19 +40,19 @@ groups:
               and on (job, instance) up offset 10m == 1)
         labels: {severity: warning}
         annotations: {summary: "Pushed entries are rejected; the label reason says why."}
-      # Self-alert: SigynIngestionStopped.
+      # Also a self-alert.
       - alert: SigynIngestionStopped
         expr: |-
           sum by (job) (increase(sigyn_push_refused_entries_total{reason=~"quota|.+_limited"}[5m])) > 0
             and sum by (job) (increase(sigyn_push_entries_total[5m])) == 0
         labels: {severity: page}
         annotations: {summary: "A limit rejects every push."}
-      # Self-alert: SigynSourceFailing.
+      # Also a self-alert.
       - alert: SigynSourceFailing
         expr: max by (job) (sigyn_sources_failing) > 0
         labels: {severity: warning}
         annotations: {summary: "logship cannot read a source; see the Admin page."}
-      # Self-alert: SigynAgentDown.
+      # Also a self-alert.
       - alert: SigynAgentDown
         expr: max by (job) (sigyn_agents_down) > 0
         labels: {severity: warning}
@@ -66,76 +66,76 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "Less than 10% of the data directory's disk is left."}
-      # Self-alert: SigynDiskFilling.
+      # Also a self-alert.
       - alert: SigynDiskFilling
         expr: predict_linear(sigyn_disk_free_bytes[6h], 86400) < sigyn_disk_reserve_bytes
         for: 1h
         labels: {severity: warning}
         annotations: {summary: "The data directory's disk will be full within a day."}
-      # Self-alert: SigynDiskFull.
+      # Also a self-alert.
       - alert: SigynDiskFull
         expr: sigyn_disk_free_bytes <= sigyn_disk_reserve_bytes
         for: 2m
         labels: {severity: page}
         annotations: {summary: "The data directory's disk is full; free space or enlarge it."}
-      # Self-alert: SigynWALFailing.
+      # Also a self-alert.
       - alert: SigynWALFailing
         expr: increase(sigyn_wal_failures_total[10m]) > 0
         labels: {severity: page}
         annotations: {summary: "WAL writes fail: the disk or bucket is full or failing."}
-      # Self-alert: SigynFlushFailing.
+      # Also a self-alert.
       - alert: SigynFlushFailing
         expr: increase(sigyn_flush_failures_total[10m]) > 0
         labels: {severity: warning}
         annotations: {summary: "Flushes fail: the disk, bucket or catalog is full or failing."}
-      # Self-alert: SigynMergeFailing.
+      # Also a self-alert.
       - alert: SigynMergeFailing
         expr: increase(sigyn_merge_failures_total[10m]) > 0
         labels: {severity: warning}
         annotations: {summary: "Merges fail; the server log has the reason."}
-      # Self-alert: SigynGarbageCollectionFailing.
+      # Also a self-alert.
       - alert: SigynGarbageCollectionFailing
         expr: sigyn_maintenance_failing{task="collection"} == 1
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "Obsolete objects cannot be deleted; the server log has the reason."}
-      # Self-alert: SigynStoreUnreachable.
+      # Also a self-alert.
       - alert: SigynStoreUnreachable
         expr: sigyn_maintenance_failing{task="catalog"} == 1
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "The bucket or the catalog cannot be used; the server log has the reason."}
-      # Self-alert: SigynPushesRefused.
+      # Also a self-alert.
       - alert: SigynPushesRefused
         expr: increase(sigyn_refused_appends_total[10m]) > 0
         labels: {severity: page}
         annotations: {summary: "Storage rejects pushes: it is full, failing or too slow."}
-      # Self-alert: SigynDataDamaged.
+      # Also a self-alert.
       - alert: SigynDataDamaged
         expr: sigyn_wal_damaged_ranges_total > 0 or sigyn_damaged_objects > 0
         labels: {severity: page}
         annotations: {summary: "Stored data is corrupt or missing; see docs/how-to/recovery.md."}
-      # Self-alert: SigynRetentionWillDelete.
+      # Also a self-alert.
       - alert: SigynRetentionWillDelete
         expr: max by (job) (sigyn_retention_held_bytes > 0 or sigyn_retention_pending_changes > 0)
         labels: {severity: warning}
         annotations: {summary: "A shorter retention or an age rule will delete lines when its grace period ends."}
-      # Self-alert: SigynDestructionPending.
+      # Also a self-alert.
       - alert: SigynDestructionPending
         expr: max by (job) (sigyn_destruction_pending) > 0
         labels: {severity: warning}
         annotations: {summary: "A request, or a rule that has lost its age, will destroy lines; see the Admin page."}
-      # Self-alert: SigynSizeLimitExceeded.
-      - alert: SigynRetentionSizeLimitExceeded
+      # Also a self-alert.
+      - alert: SigynSizeLimitExceeded
         expr: max by (job) (sigyn_retention_size_limit_exceeded) == 1
         labels: {severity: page}
         annotations: {summary: "Lines that are kept forever exceed retention.size_max, so pushes are rejected."}
-      # Self-alert: SigynEarlyEviction.
+      # Also a self-alert.
       - alert: SigynEarlyEviction
         expr: increase(sigyn_retention_early_evicted_segments_total[10m]) > 0
         labels: {severity: warning}
         annotations: {summary: "A size limit deletes lines before their retention period ends."}
-      # Self-alert: SigynDeleteRequestOverdue.
+      # Also a self-alert.
       - alert: SigynDeleteRequestOverdue
         expr: sigyn_delete_requests_overdue > 0
         for: 5m
@@ -198,34 +198,34 @@ groups:
 
   - name: sigyn-configuration
     rules:
-      # Self-alert: SigynBackupFailing.
+      # Also a self-alert.
       - alert: SigynBackupFailing
         expr: sigyn_backup_failing == 1
         labels: {severity: warning}
         annotations: {summary: "Scheduled backups fail; the server log has the reason."}
-      # Self-alert: SigynBackupShortOfSpace.
+      # Also a self-alert.
       - alert: SigynBackupShortOfSpace
         expr: sigyn_backup_short_of_space == 1
         labels: {severity: warning}
         annotations: {summary: "Older backups were deleted to make room for a new one."}
-      # Self-alert: SigynCertificateExpiring.
+      # Also a self-alert.
       - alert: SigynCertificateExpiring
         expr: sigyn_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
         annotations: {summary: "The server certificate expires within two weeks."}
-      # Self-alert: SigynCertificateInvalid.
+      # Also a self-alert.
       - alert: SigynCertificateInvalid
         expr: sigyn_tls_files_current == 0
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "The certificate files cannot be reloaded."}
-      # Self-alert: SigynCredentialsInvalid.
+      # Also a self-alert.
       - alert: SigynCredentialsInvalid
         expr: sigyn_auth_file_current == 0
         for: 2m
         labels: {severity: page}
         annotations: {summary: "The credentials file cannot be reloaded, so revoked credentials stay valid."}
-      # Self-alert: SigynRolesInvalid.
+      # Also a self-alert.
       - alert: SigynRolesInvalid
         expr: sigyn_oidc_roles_file_current == 0
         for: 2m
@@ -241,17 +241,17 @@ groups:
         expr: increase(sigyn_oidc_userinfo_failures_total[10m]) > 0
         labels: {severity: warning}
         annotations: {summary: "The UserInfo endpoint fails, so users lose roles or get 503."}
-      # Self-alert: SigynPasswordGuessing.
+      # Also a self-alert.
       - alert: SigynPasswordGuessing
         expr: increase(sigyn_auth_refused_total{reason=~"wrong|throttled"}[10m]) > 10
         labels: {severity: warning}
         annotations: {summary: "Many requests have a wrong password or token."}
-      # Self-alert: SigynTokenRejected.
+      # Also a self-alert.
       - alert: SigynTokenRejected
         expr: max by (job) (sigyn_auth_credentials_rejected) > 0
         labels: {severity: warning}
         annotations: {summary: "Pushes with an expired or revoked credential are rejected; Admin names it."}
-      # Self-alert: SigynCredentialExpiring.
+      # Also a self-alert.
       - alert: SigynCredentialExpiring
         expr: max by (job) (sigyn_auth_credentials_expiring) > 0
         labels: {severity: warning}
@@ -271,17 +271,17 @@ groups:
         expr: increase(sigyn_audit_dropped_total[10m]) > 0
         labels: {severity: page}
         annotations: {summary: "Audit records were dropped."}
-      # Self-alert: SigynTenantNearQuota.
-      - alert: SigynTenantQuotaLow
+      # Also a self-alert.
+      - alert: SigynTenantNearQuota
         expr: max by (job, tenant) (sigyn_tenant_quota_used_bytes / sigyn_tenant_quota_bytes) >= 0.8
         labels: {severity: warning}
         annotations: {summary: "A tenant has used 80% of its daily quota."}
-      # Self-alert: SigynTenantNearSizeLimit.
-      - alert: SigynTenantStorageLow
+      # Also a self-alert.
+      - alert: SigynTenantNearSizeLimit
         expr: max by (job, tenant) (sigyn_tenant_stored_bytes / sigyn_tenant_stored_limit_bytes) >= 0.8
         labels: {severity: warning}
         annotations: {summary: "A tenant has used 80% of its size limit, beyond which its oldest lines are deleted."}
-      # Self-alert: SigynOverridesInvalid.
+      # Also a self-alert.
       - alert: SigynOverridesInvalid
         expr: sigyn_overrides_current == 0
         for: 5m
@@ -290,7 +290,7 @@ groups:
 
   - name: sigyn-ruler
     rules:
-      # Self-alert: SigynReceiversInvalid.
+      # Also a self-alert.
       - alert: SigynReceiversInvalid
         expr: sigyn_receivers_file_current == 0
         for: 5m
@@ -302,19 +302,19 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "Alerts fire that no receiver takes. Run `logq receivers unrouted`."}
-      # Self-alert: SigynRuleFailing.
-      - alert: SigynRulesFailing
+      # Also a self-alert.
+      - alert: SigynRuleFailing
         expr: max by (job) (sigyn_rules_failing) > 0
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "Rules cannot be evaluated, so their alerts cannot fire."}
-      # Self-alert: SigynRuleBlind.
-      - alert: SigynRulesBlind
+      # Also a self-alert.
+      - alert: SigynRuleBlind
         expr: max by (job) (sigyn_rules_blind) > 0
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "Rules need a label or field that has vanished, so their alerts cannot fire."}
-      # Self-alert: SigynRuleEvaluationsMissed.
+      # Also a self-alert.
       - alert: SigynRuleEvaluationsMissed
         expr: increase(sigyn_rule_missed_total[10m]) > 0
         labels: {severity: warning}
@@ -324,19 +324,19 @@ groups:
         expr: increase(sigyn_rule_state_failures_total[10m]) > 0
         labels: {severity: warning}
         annotations: {summary: "Alert state cannot be saved, so a restart can repeat or lose notifications."}
-      # Self-alert: SigynRuleFileInvalid.
-      - alert: SigynRuleFilesInvalid
+      # Also a self-alert.
+      - alert: SigynRuleFileInvalid
         expr: sigyn_rule_files_wrong > 0
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "A file of ruler.directory is invalid."}
-      # Self-alert: SigynReceiverFailing.
-      - alert: SigynReceiverDown
+      # Also a self-alert.
+      - alert: SigynReceiverFailing
         expr: sigyn_receiver_up == 0
         for: 5m
         labels: {severity: page}
         annotations: {summary: "Notifications or recorded series cannot be delivered."}
-      # No self-alert: see SigynReceiverDown.
+      # No self-alert: see SigynReceiverFailing.
       - alert: SigynNotificationsLost
         expr: increase(sigyn_receiver_dropped_total[10m]) > 0
         labels: {severity: warning}
@@ -344,13 +344,13 @@ groups:
 
   - name: sigyn-cluster
     rules:
-      # Self-alert: SigynClockSkew.
+      # Also a self-alert.
       - alert: SigynClockSkew
         expr: sigyn_peer_clocks_differing > 0
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "The clocks of the nodes differ; the server log names them."}
-      # Self-alert: SigynFailover.
+      # Also a self-alert.
       - alert: SigynFailover
         expr: increase(sigyn_logs_taken_over_total[10m]) > 0
         labels: {severity: warning}

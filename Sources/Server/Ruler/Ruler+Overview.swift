@@ -31,7 +31,7 @@ extension Ruler {
             if !group.isWhole { reason = "its group also reads streams or times that your credential cannot read" }
             overview.addRules(
                 of: group, namespace: key.namespace, interval: loop.interval, readOnlyReason: reason,
-                authors: group.isWhole ? authors.authors(of: key) : [:])
+                authors: group.isWhole ? authors.authors(of: key) : [:], recommended: group.isWhole ? recommended(key.namespace) : nil)
         }
         return overview.json
     }
@@ -82,28 +82,6 @@ extension Ruler {
             // A group whose stored text is invalid has no settings to keep.
             let expected = isInvalid(key) ? [:] : [key: try storedBody(of: key)]
             try put(Self.compile(group, in: view), key, in: view, expecting: expected)
-        }
-    }
-
-    /// Sets several groups in one commit, and then removes those that have no rules.
-    ///
-    /// - Parameter changed: derives them from the groups that are stored at that moment.
-    public func setGroups(
-        in view: RuleView, _ changed: @escaping @Sendable () throws(APIError) -> [(namespace: String, group: RuleGroup)]
-    ) async throws(APIError) {
-        try await update { [self] () throws(APIError) in
-            var runs: [(key: Key, run: GroupRun)] = []
-            var expected: [Key: String] = [:]
-            for (namespace, group) in try changed() {
-                let key = Key(tenant: view.tenant, namespace: namespace, name: group.name)
-                runs.append((key, try Self.compile(group, in: view)))
-                expected[key] = try storedBody(of: key)
-            }
-            if runs.isEmpty { return }
-            try put(runs, in: view, expecting: expected)
-            for (key, run) in runs where run.group.rules.isEmpty {
-                try delete([key], of: key.tenant, key.namespace, expecting: [key: run.group.yaml])
-            }
         }
     }
 

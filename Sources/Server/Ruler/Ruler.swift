@@ -17,6 +17,8 @@ public final class Ruler: Service {
     /// A group that is evaluated or has just been removed, and the file it comes from, if it does.
     private struct Held {
         var loop: GroupLoop
+        /// As its author wrote it; nil once it is removed.
+        var written: RuleGroup?
         var file: String?
         /// As it stands in the catalog.
         var body: String?
@@ -48,6 +50,7 @@ public final class Ruler: Service {
     private let work: @Sendable () -> SharedWork?
     private let refreshWork: (@Sendable () -> Void)?
     private let context: DeliveryContext
+    let recommended: @Sendable (_ namespace: String) -> RecommendedFile?
     private let groups = Mutex<[Key: Held]>([:])
     private let folder: Mutex<RuleFolder?>
     private let folderPolling = PeriodicTask()
@@ -63,6 +66,7 @@ public final class Ruler: Service {
     /// - Parameters:
     ///   - query: a tenant's metric query at one time.
     ///   - logs: reads a tenant's lines for quotes and causes.
+    ///   - recommended: returns the shipped file of which a namespace may be a copy.
     ///   - results: stores recorded series and alert history.
     /// - Throws: ``StorageError`` when what the configuration names cannot be used.
     public init(
@@ -70,6 +74,7 @@ public final class Ruler: Service {
         work: @escaping @Sendable () -> SharedWork?, refreshWork: (@Sendable () -> Void)?, clock: WallClock,
         query: @escaping @Sendable (MetricQuery, Timestamp, String) async -> RuleAnswer,
         logs: @escaping @Sendable (String) -> any CauseLogs,
+        recommended: @escaping @Sendable (_ namespace: String) -> RecommendedFile?,
         data: @escaping @Sendable (String) -> RuleData, results: @escaping ResultStore,
         erasures: @escaping @Sendable (_ tenant: String) -> [ErasedText]
     ) throws(StorageError) {
@@ -80,6 +85,7 @@ public final class Ruler: Service {
         (self.work, self.refreshWork) = (work, refreshWork)
         self.query = query
         self.data = data
+        self.recommended = recommended
         self.log = log
         let silences = SilenceTable(store: documents, clock: clock, log: log)
         let notifier: Notifier
@@ -176,8 +182,10 @@ public final class Ruler: Service {
             let held = groups.withLock { $0[record.key] }
             guard held?.file == nil, held?.body != record.body, invalid.withLock({ $0[record.key] }) != record.body else { continue }
             do throws(RuleMistake) {
-                let run = try GroupRun(try RuleGroupReader().group(Array(record.body.utf8)).group)
-                install(run, record.key, body: record.body, memory: known.memories[record.key], setAt: record.changed)
+                let group = try RuleGroupReader().group(Array(record.body.utf8)).group
+                install(
+                    try evaluated(group, record.key, among: stored), record.key, written: group,
+                    body: record.body, memory: known.memories[record.key], setAt: record.changed)
             } catch {
                 invalid.withLock { $0[record.key] = record.body }
                 log.error("a rule group of the catalog is not evaluated", metadata: Self.place(record.key, "\(error)"))
@@ -212,6 +220,19 @@ public final class Ruler: Service {
         if !isStopped.load(ordering: .relaxed) { selfAlerts.follow(known.bodies(of: .selfAlerts)) }
     }
 
+    /// Returns a group as it is evaluated: its unedited recommended rules are today's (decision 0118).
+    ///
+    /// - Parameter keys: include those of its namespace.
+    private func evaluated(_ written: RuleGroup, _ key: Key, among keys: some Sequence<Key>) throws(RuleMistake) -> GroupRun {
+        var group = written
+        for index in group.rules.indices { group.rules[index].migrate() }
+        guard let file = recommended(key.namespace) else { return try GroupRun(group) }
+        let names = keys.filter { $0.tenant == key.tenant && $0.namespace == key.namespace }.map(\.name)
+        let followed = file.followed(group, among: names + [key.name])
+        if followed.group != group { log.info("a rule group follows this release's recommended rules", metadata: Self.place(key)) }
+        return try GroupRun(followed)
+    }
+
     private func restore(_ memory: String, to state: GroupState) {
         do throws(FormatError) { if !memory.isEmpty { try state.restore(memory) } } catch {
             log.error("the state of a rule group is invalid, its alerts restart", metadata: Self.place(state.key, "\(error)"))
@@ -223,8 +244,8 @@ public final class Ruler: Service {
     ///   - memory: the catalog's, for a group that is not held yet.
     ///   - setAt: when another node has accepted the group.
     private func install(
-        _ run: GroupRun?, _ key: Key, file: String? = nil, body: String? = nil, memory: String? = nil, endsSeries: Bool = true,
-        setAt: Timestamp? = nil
+        _ run: GroupRun?, _ key: Key, written: RuleGroup? = nil, file: String? = nil, body: String? = nil, memory: String? = nil,
+        endsSeries: Bool = true, setAt: Timestamp? = nil
     ) {
         if isStopped.load(ordering: .relaxed) { return }
         let run = run?.withoutPausedRules
@@ -237,7 +258,7 @@ public final class Ruler: Service {
         if old != nil || run == nil { state.replace(with: run, endsSeries: endsSeries) }
         if old == nil, let memory { restore(memory, to: state) }
         let loop = makeLoop(state, loadedAt: setAt ?? clock.now())
-        groups.withLock { $0[key] = Held(loop: loop, file: file, body: body) }
+        groups.withLock { $0[key] = Held(loop: loop, written: written, file: file, body: body) }
         loop.start(after: old)
     }
 
@@ -285,12 +306,13 @@ public final class Ruler: Service {
         folder.withLock { $0?.updateMarkers() }
         var left = groups.withLock { $0.filter { $0.value.file != nil } }
         for file in found {
-            for group in file.groups.value {
-                let key = Key(tenant: file.tenant, namespace: file.namespace, name: group.name)
-                if left.removeValue(forKey: key)?.loop.state.run.group == group { continue }
+            let fileGroups = file.groups.value
+            let keys = fileGroups.map { Key(tenant: file.tenant, namespace: file.namespace, name: $0.name) }
+            for (key, group) in zip(keys, fileGroups) {
+                if left.removeValue(forKey: key)?.written == group { continue }
                 do throws(RuleMistake) {
                     install(
-                        try GroupRun(group), key, file: file.path,
+                        try evaluated(group, key, among: keys), key, written: group, file: file.path,
                         memory: memories[key] ?? unclaimed.withLock { $0.removeValue(forKey: key)?.memory })
                 } catch {
                     log.error("a rule group is not evaluated", metadata: Self.place(key, "\(error)"))
@@ -336,6 +358,11 @@ public final class Ruler: Service {
         let held = live(in: view).map(\.state).filter { namespace == nil || $0.key.namespace == namespace }
         return Dictionary(grouping: held, by: \.key.namespace).sorted { Labels.bytesLess($0.key, $1.key) }
             .map { ($0, $1.map(\.run).filter { view.shows($0) }.map(\.group)) }
+    }
+
+    /// Returns a group of ``list(_:namespace:)`` as its author wrote it, for tools that compare it with their own text.
+    public func written(_ group: RuleGroup, of tenant: String, namespace: String) -> RuleGroup {
+        groups.withLock { $0[Key(tenant: tenant, namespace: namespace, name: group.name)]?.written } ?? group
     }
 
     public func group(_ view: RuleView, namespace: String, name: String) -> RuleGroup? {
@@ -387,29 +414,24 @@ public final class Ruler: Service {
 
     /// Must run in ``DocumentStore/change(_:)``.
     func put(_ run: GroupRun, _ key: Key, in view: RuleView, expecting: [Key: String] = [:]) throws(APIError) {
-        try put([(key, run)], in: view, expecting: expecting)
-    }
-
-    /// Stores all groups in one commit, or none.
-    func put(_ runs: [(key: Key, run: GroupRun)], in view: RuleView, expecting: [Key: String]) throws(APIError) {
-        for (key, run) in runs {
-            let replaced = states(of: key.tenant).first { $0.key == key }
-            guard replaced.map({ view.shows($0.run) }) ?? (view.showsAll || invalid.withLock { $0[key] == nil }) else {
-                throw RuleView.nameTaken
-            }
-            try view.checkSeries(of: run.group, replacing: replaced?.run.group, among: states(of: key.tenant).map(\.run))
-            try checkLimits(run.group, key)
-            try refuseFiles(key.tenant, key.namespace)
+        let held = states(of: key.tenant)
+        let replaced = held.first { $0.key == key }?.run
+        guard replaced.map({ view.shows($0) }) ?? (view.showsAll || !isInvalid(key)) else { throw RuleView.nameTaken }
+        try view.checkSeries(of: run.group, replacing: replaced?.group, among: held.map(\.run))
+        try checkLimits(run.group, key)
+        try refuseFiles(key.tenant, key.namespace)
+        let current: GroupRun
+        do throws(RuleMistake) { current = try evaluated(run.group, key, among: held.map(\.key)) } catch {
+            throw APIError(400, "\(error)\n")
         }
+        guard view.shows(current) else { throw RuleView.groupOutside }
+        let record = RuleGroupRecord(key, body: run.group.yaml, changed: clock.now())
         var change = RuleChange()
-        change.putting = runs.map { RuleGroupRecord($0.key, body: $0.run.group.yaml, changed: clock.now()) }
+        change.putting = [record]
         change.expecting = expecting
         try commit(change)
-        for (record, (key, run)) in zip(change.putting, runs) {
-            let old = group(view, namespace: key.namespace, name: key.name)?.rules ?? []
-            install(run, key, body: record.body)
-            authors.record(from: old, to: run.group.rules, in: key, by: view.author)
-        }
+        install(current, key, written: run.group, body: record.body)
+        authors.record(from: replaced?.group.rules ?? [], to: current.group.rules, in: key, by: view.author)
     }
 
     func isInvalid(_ key: Key) -> Bool { invalid.withLock { $0[key] != nil } }

@@ -21,7 +21,6 @@ extension Config {
         public var queueMax = 1 << 30
         public var waitForLateLines = true
         public var catchUpMax: Int64 = 3600 * .nanosecondsPerSecond
-        public var catchUpDelay: Int64 = 10 * .nanosecondsPerSecond
     }
 }
 

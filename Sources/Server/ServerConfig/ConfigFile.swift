@@ -59,6 +59,9 @@ public struct ConfigFile: Sendable {
 
     /// `, did you mean …?` when a known key is near.
     static func suggestion(_ key: String) -> String {
+        if key == "ruler.catch_up_delay" {
+            return ": remove it, because rules wait until their lines have arrived"
+        }
         let fromLoki = [
             "limits_config": "limits", "limits.retention_period": "retention.period",
             "server.http_listen_port": "server.listen",

@@ -120,7 +120,9 @@ public struct LoadedConfig: Sendable {
     }
 
     private mutating func set(_ key: String, _ value: String, _ place: String) throws(ConfigError) {
-        guard let setting = SettingsTable.byKey[key] else { throw ConfigError(place, "unknown key `\(key)`") }
+        guard let setting = SettingsTable.byKey[key] else {
+            throw ConfigError(place, "unknown key `\(key)`" + ConfigFile.suggestion(key))
+        }
         if let problem = setting.set(value, in: &config) { throw ConfigError(place, problem) }
         origins[key] = place
     }

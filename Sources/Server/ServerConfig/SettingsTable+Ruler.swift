@@ -52,9 +52,6 @@ extension SettingsTable {
             key: "ruler.catch_up_max", kind: .duration(\.ruler.catchUpMax, in: 0...Int64.max),
             meaning: "Maximum time for which rules wait for missing lines and backfill evaluations; 0 waits 1h, and disables backfill."),
         Setting(
-            key: "ruler.catch_up_delay", kind: .duration(\.ruler.catchUpDelay, in: 0...Int64.max),
-            meaning: "Has no effect: rules wait until the lines have arrived."),
-        Setting(
             key: "ruler.receivers_file", kind: .optionalText(\.ruler.receiversFile),
             meaning: "File with further receivers and their routes, reloaded when it changes; see docs/reference/receivers.md."),
     ]

@@ -139,6 +139,9 @@ final class Services: Sendable {
             work: { [store] in !isPassive && store.cluster.node == store.cluster.work.node ? store.cluster.work : nil },
             refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
             logs: { CauseQueries(access: .rule(rules, tenant: $0)) },
+            recommended: { [hasNames = !config.limits.push.discoverServiceName.isEmpty] in
+                RecommendedRules.file(of: $0, hasServiceNames: hasNames)
+            },
             data: { [store] in rules.data(of: $0, in: store, evidence: evidence) },
             results: { (entries, results, tenant) async throws(StorageError) in
                 let excess = try await internalStreams.append(entries, tenant: tenant, origin: .ruler(results))

@@ -116,9 +116,6 @@
 {"alerts/subject.js", (const unsigned char[]){
 #embed "page/alerts/subject.js" suffix(, 0)
 }},
-{"alerts/upgrade.js", (const unsigned char[]){
-#embed "page/alerts/upgrade.js" suffix(, 0)
-}},
 {"alerts/words.js", (const unsigned char[]){
 #embed "page/alerts/words.js" suffix(, 0)
 }},
@@ -544,6 +541,9 @@
 }},
 {"usage/usage.js", (const unsigned char[]){
 #embed "page/usage/usage.js" suffix(, 0)
+}},
+{"rules/aws.yaml", (const unsigned char[]){
+#embed "../../../config/rules/aws.yaml" suffix(, 0)
 }},
 {"rules/errors.yaml", (const unsigned char[]){
 #embed "../../../config/rules/errors.yaml" suffix(, 0)

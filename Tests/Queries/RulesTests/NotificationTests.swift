@@ -122,13 +122,6 @@ import Testing
             try await told("a", nil, "a", nil, nil, nil, nil, "a") == ["+a", "", "", "", "", "+SigynRuleFailing", "", "-SigynRuleFailing"])
     }
 
-    @Test mutating func `a failure that an earlier release has announced is resolved once`() async throws {
-        let labels = #"{"alertname":"SigynRuleFailing","namespace":"n","rule":"A","rule_group":"g"}"#
-        let text = #"{"v":1,"time":3,"self":[{"labels":\#(labels),"state":"firing","active":1,"fired":3,"chat:chat":3}]}"#
-        run = try GroupSnapshot(restoring: text, into: run).run
-        #expect(try await told(nil, "", "") == ["", "-SigynRuleFailing", ""])
-    }
-
     @Test mutating func `rules share a cause if the server fails, whatever its words`() async throws {
         run = try Self.group("- {alert: A, expr: 'vector(1)'}\n- {alert: B, expr: 'vector(2)'}\n- {alert: C, expr: 'vector(3)'}")
         let evaluation = RuleEvaluation(clock: WallClock { 0 }) { query, _ in

@@ -68,7 +68,6 @@ EXEMPT = {
     "restore with --skip-damaged": "backups.test_access runs the command",
     "restore with --passive": "backups.test_passive runs the command",
     "to undo it, add --at": "backups.test_rotation follows the plan of an undo",
-    "`logq rules upgrade`": "upgrades.test_recommended_rules runs doctor, and then the command",
     "was made without --segments": "names the origin of a backup",
 }
 

@@ -8,6 +8,7 @@ import yaml
 from client import LOKI, SIGYN
 from harness import ProcessTest
 from server_process import ROOT
+from upgrades.rules import dialog_expression
 
 PROM, FULL = "/api/prom/rules", LOKI + "rules"
 GROUP_KEYS = {"name", "interval", "limit", "rules"}
@@ -230,18 +231,13 @@ class SearchEditTests(GrafanaTest):
             self.assert_response(self.edit(usual, change, prefix=prefix), 202)
             self.assertFalse(self.meaning()["isSearch"])
 
-    def test_a_rule_of_the_earlier_dialog_is_kept_or_its_edit_rejected(self):
-        definition = yaml.safe_dump(
-            {"name": "g", "rules": [{"alert": "A", "expr": COUNT + " > 7"}]}
-        )
-        source = '{"search":"app=shop","window":"5m","op":">","threshold":7}'
-        form = {"namespace": "shop", "group": "checks", "definition": definition, "source": source}
-        self.node.send("POST", SIGYN + "alerts/rule", action="add", **form).checked("the rule")
-        [rule] = self.stored()["rules"]
-        for change in ('"threshold":7', '"threshold":8'), ("> 7", "> 8"):
-            self.assert_response(self.edit(rule, change), 400, "Alerts page")
+    def test_a_rule_of_the_earlier_dialog_is_edited_as_a_search_rule(self):
+        source = {"search": "app=shop", "window": "5m", "op": ">", "threshold": 7}
+        rule = {"alert": "A", "expr": dialog_expression(COUNT + " > 7", source)}
         self.assert_response(self.edit(rule), 202)
-        self.assertTrue(self.meaning()["isSearch"])
+        self.assertEqual(self.meaning()["condition"]["above"], "7")
+        self.assert_response(self.edit(rule, ('"7"', '"8"')), 202)
+        self.assertEqual(self.meaning()["threshold"], 8)
 
     def test_checking_a_file_warns_of_an_ignored_comment(self):
         self.edit(OUTAGE)

@@ -106,7 +106,6 @@ class RuleFilesInAClusterTest(HealthTest):
         self.write("rules/fake/shop.yaml", {"groups": [group(rule)]})
         self.settings |= {
             "ruler.directory": "rules",
-            "ruler.catch_up_delay": "1s",
             "ruler.batch_send_deadline": "100ms",
         }
         nodes = [self.start(name) for name in ("first", "second")]

@@ -8,6 +8,7 @@ import pytest
 
 from client import HOUR, LOKI, MINUTE, SECOND, SIGYN
 from harness import ProcessTest
+from upgrades.rules import dialog_expression
 
 FIELDS = {
     "route": ["/a", "/a b", "/é"],
@@ -162,14 +163,8 @@ class SearchRuleTests(ProcessTest):
             "series": "vector(1)",
             "denominator": "vector(20)",
         } | {"window": "15m", "op": ">", "threshold": 0.07, "minimum": 20}
-        definition = json.dumps(group_of({"expr": "vector(1) > 0.07 and vector(20) >= 20"}))
-        form = {
-            "namespace": "n",
-            "group": "g",
-            "definition": definition,
-            "source": json.dumps(source),
-        }
-        self.server.send("POST", SIGYN + "alerts/rule", action="add", **form).checked("add")
+        expression = dialog_expression("vector(1) > 0.07 and vector(20) >= 20", source)
+        self.save({"expr": expression}).checked("save")
         condition = {
             "search": "",
             "measure": "count(status>=500) / count()",

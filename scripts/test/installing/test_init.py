@@ -18,7 +18,6 @@ from harness import ProcessTest, make_certificate
 from node import Node
 from server_process import LOOPBACK, PATIENCE, ROOT, ServerProcess, free_port, request
 from sharing.accounts import PASSWORD, bearer, post
-from upgrades.rules import RELEASED
 
 DAY = 86_400 * 10**9
 SYSTEMCTL = """#!/bin/sh
@@ -138,13 +137,6 @@ class SetupTests(InitTest):
         self.assertEqual(
             ([file.read_text() for file in files], self.shell("logq rules list")), before
         )
-
-    def test_a_second_run_keeps_the_rules_of_an_earlier_release(self):
-        self.init()
-        self.shell(f"logq rules sync {RELEASED}/services.yaml")
-        before = self.shell("logq rules list --yaml")
-        self.assertIn("`logq rules upgrade` offers newer ones", self.init())
-        self.assertEqual(self.shell("logq rules list --yaml"), before)
 
     def test_a_second_run_completes_an_interrupted_one(self):
         self.node.start()

@@ -176,7 +176,6 @@ def requests() -> list[Request]:
         Request("/sigyn/api/v1/alerts/rule", {"action": "pause", "namespace": "soak", "group": "soak", "revision": "0"},
                 method="POST", statuses=(409,)),
         Request("/sigyn/api/v1/recommended_rules"),
-        Request("/sigyn/api/v1/recommended_rules/upgrade", {"revision": "0"}, method="POST", statuses=(409,)),
         Request("/sigyn/api/v1/errors/notifications"),
         Request("/sigyn/api/v1/dashboards"),
         Request("/sigyn/api/v1/dashboards/*", method="DELETE", names=("soak",), statuses=(404,)),

@@ -133,18 +133,12 @@ class AlertsPageTest(SharingTest):
             self.assert_response(edit(clients[1], "delete", rule), 204)
         self.assert_response(clients[0].send("GET", LOKI + "rules"), 404)
 
-    def test_the_typed_search_is_dropped_when_the_query_is_edited_elsewhere(self):
-        client = User(self.node(), tenant="a")
-        place, source = {"namespace": "n", "group": "g"}, {"search": 'shop "{{ x\n#ü"'}
-        self.assert_response(edit(client, "add", place, {"alert": "A", "expr": SHOP}, source=json.dumps(source)), 204)
-        self.assertEqual((rules(client)["A"]["source"], rules(client)["A"]["expr"]), (source, SHOP))
+    def test_invalid_edits_are_rejected(self):
+        client, place = User(self.node(), tenant="a"), {"namespace": "n", "group": "g"}
+        self.assert_response(edit(client, "add", place, {"alert": "A", "expr": SHOP}), 204)
         self.assert_response(edit(client, "add", place | {"group": "other"}, {"alert": "A", "expr": SHOP}), 409, "already exists")
         self.assert_response(edit(client, "add", place, {"alert": "B", "expr": "{"}), 400, "parse error")
         self.assert_response(edit(client, "rename", place), 400, "invalid action")
-        stored = client.send("GET", LOKI + "rules/n/g").text
-        for text, expected in [(stored, source), (stored.replace("> 0", "> 1"), None)]:
-            self.assert_response(client.send("POST", LOKI + "rules/n", text.encode(), {"Content-Type": "application/yaml"}), 202)
-            self.assertEqual(rules(client)["A"].get("source"), expected)
 
     def test_files_permissions_and_tenants_limit_what_is_seen_and_changed(self):
         self.set_credentials(reader={}, shop={"rights": ["read", "rules"], "selectors": ['{app="shop"}']})

@@ -34,7 +34,7 @@ class UndecidedTests(ProcessTest):
         self.until(step, "the alert resolves")
 
     def test_a_burst_during_downtime_is_undecided_and_then_names_its_period(self) -> None:
-        self.start({"rules": [ERRORS]}, {"ruler.catch_up_delay": "1h"})
+        self.start({"rules": [ERRORS]})
         self.node.push_line("served", age=0, app="shop").checked("the push")
         self.node.stop()
         stopped_at = time.time_ns()

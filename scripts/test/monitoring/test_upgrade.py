@@ -57,7 +57,6 @@ class UpgradeTest(ProcessTest):
         settings = {
             "ruler.receivers_file": self.write("receivers.yaml", receivers),
             "ruler.chat_resend_delay": "36500d",
-            "ruler.catch_up_delay": "0s",
             "ruler.catch_up_max": "5s",
             # Relative, because the stored self-alert quotes it.
             "ruler.directory": "rules",

@@ -137,7 +137,6 @@ CHANGING = [
     SIGYN + "delete",
     SIGYN + "redact",
     SIGYN + "alerts/rule",
-    SIGYN + "recommended_rules/upgrade",
     SIGYN + "silences/*",
     SIGYN + "searches/*",
     SIGYN + "dashboards/*",

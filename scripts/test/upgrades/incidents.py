@@ -13,7 +13,7 @@ from listener import Receiver
 from node import Node
 from server_process import ROOT, until
 
-FIRST_RELEASE = (0, 6, 0)
+FIRST_RELEASE = (0, 7, 0)
 FAILED_REQUEST = ({"job": "aws_alb", "lb": "shop"}, "level=info GET /", {"status": "502"})
 OPENED = Counter(
     Plain=1,
@@ -78,7 +78,6 @@ class IncidentUpgrade:
             "receivers_file": str(receivers),
             "directory": str(self.rules),
             "poll_interval": "1s",
-            "catch_up_delay": "1s",
         }
 
     def pages(self) -> Counter[str]:

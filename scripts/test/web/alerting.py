@@ -9,6 +9,7 @@ from oncall import opened
 
 from client import MINUTE
 from server_process import free_port, until
+from upgrades.rules import dialog_expression
 
 
 def load(server, *rules):
@@ -167,10 +168,9 @@ def alerts_keep_their_condition(web):
     push(server, ["a line"])
     share = {"search": "", "measure": "count(is:error) / count()", "by": "service", "above": "5%", "filter": "count() > 3", "unusual": True}
     load(server, {"alert": "Outage", "window": "2m"} | share, {"record": "recorded", "expr": "vector(1)"})
-    old = {"name": "Saved", "max_lateness": "6h", "rules": [{"alert": "Saved", "expr": 'sum(count_over_time({a="b"} [15m])) > 3'}]}
     source = {"search": "a=b", "query": '{a="b"}', "window": "15m", "groups": [], "op": ">", "threshold": 3}
-    form = {"action": "add", "namespace": "web-ui", "group": "Saved", "definition": json.dumps(old), "source": json.dumps(source)}
-    server.send("POST", "/sigyn/api/v1/alerts/rule", **form).checked("the rule")
+    old = {"alert": "Saved", "expr": dialog_expression('sum(count_over_time({a="b"} [15m])) > 3', source)}
+    server.send("POST", "/loki/api/v1/rules/web-ui", {"name": "Saved", "max_lateness": "6h", "rules": [old]}).checked("the rule")
 
     def conditions():
         return {name: (rule["meaning"]["condition"], rule["maxLateness"], rule["keepFiringFor"]) for name, rule in stored(server).items()}

@@ -122,7 +122,6 @@ enum HelpTexts {
         rules diff orders.yaml
         rules sync orders.yaml
         rules delete orders
-        rules upgrade
         silences add '{alertname="Errors"}' --for 2h --comment 'deploying'
         silences list
         silences expire ID

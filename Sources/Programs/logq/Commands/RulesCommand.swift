@@ -15,7 +15,7 @@ struct RulesCommand: ParsableCommand {
             """,
         subcommands: [
             RulesCheckCommand.self, RulesTestCommand.self, BacktestCommand.self, BackfillCommand.self, RulesListCommand.self,
-            RulesDiffCommand.self, RulesLoadCommand.self, RulesSyncCommand.self, RulesDeleteCommand.self, RulesUpgradeCommand.self,
+            RulesDiffCommand.self, RulesLoadCommand.self, RulesSyncCommand.self, RulesDeleteCommand.self,
         ])
 }
 

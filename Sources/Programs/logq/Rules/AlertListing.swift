@@ -28,7 +28,7 @@ enum AlertListing {
             let meaning = rule["meaning"]
             let condition = meaning?["isSearch"]?.text == "true" ? meaning?["condition"] : nil
             let authors = [text(rule["createdBy"]), text(rule["changedBy"])]
-            return members + [text((rule["source"] ?? condition)?["search"]), text(rule["expr"])] + authors
+            return members + [text(condition?["search"]), text(rule["expr"])] + authors
         }
         return Table(names: ["state", "name", "namespace", "group", "error", "search", "expr", "created_by", "changed_by"], rows: rows)
     }

@@ -150,9 +150,6 @@ struct Setup {
             let names = installed.flatMap { $0["alerts"]?.array ?? [] }.compactMap(\.string)
             return names.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
         }
-        if try server.call(.get, "recommended_rules")["upgrade"]?["offered"] == .boolean(true) {
-            return console.report("rules", "unchanged; `logq rules upgrade` offers newer ones")
-        }
         // After a complete run, a missing group was deleted on purpose.
         if original.isSet("backup.location"), try !installedAlerts(.get).isEmpty {
             return console.report("rules", "unchanged")

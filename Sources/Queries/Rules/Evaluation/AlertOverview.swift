@@ -55,7 +55,7 @@ public struct AlertOverview {
     /// - Parameter readOnlyReason: nil if the caller can change these rules.
     public mutating func addRules(
         of group: VisibleGroup, namespace: String, interval: Int64, readOnlyReason: String?,
-        authors: [String: RuleAuthors]
+        authors: [String: RuleAuthors], recommended: RecommendedFile?
     ) {
         let run = group.run
         for evaluated in group.rules {
@@ -71,7 +71,6 @@ public struct AlertOverview {
             object.string("type", rule.kind.rawValue)
             object.string("name", rule.name)
             object.string("expr", rule.bareExpression)
-            if let source = rule.source { object.raw("source", Array(source.text.utf8)) }
             object.raw("meaning", Array(evaluated.run.compiled.meaning.json.text.utf8))
             object.string("for", DurationText.prometheus(rule.pendingTime))
             object.string("keepFiringFor", DurationText.prometheus(rule.keepFiringTime))
@@ -85,6 +84,9 @@ public struct AlertOverview {
             let authors = authors[rule.name] ?? RuleAuthors()
             if !authors.createdBy.isEmpty { object.string("createdBy", authors.createdBy) }
             if !authors.changedBy.isEmpty { object.string("changedBy", authors.changedBy) }
+            if let replacement = recommended?.replacement(for: rule, in: run.group) {
+                object.string("recommended", replacement.yaml(withSearches: true))
+            }
             if let readOnlyReason { object.string("readOnly", readOnlyReason) }
             rules.append(object.closed)
         }

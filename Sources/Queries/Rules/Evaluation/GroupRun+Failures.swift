@@ -10,7 +10,7 @@ extension GroupRun {
             let name = run.rule.name
             let pairs = [
                 ("alertname", SelfAlertCondition.ruleFailing), ("namespace", namespace),
-                ("rule_group", group.name), ("rule", name),
+                ("rule_group", group.name), ("rule", name), ("severity", "warning"),
             ]
             let summary = "Rule \(name) cannot be evaluated: \(run.lastError.cut(to: 1000))"
             var condition = SelfAlertCondition(
@@ -55,9 +55,7 @@ extension GroupRun {
     /// The rules that are failing.
     public var ruleFailures: [SelfAlertCondition] {
         failures.active.map { alert in
-            var state: SelfAlertCondition.State = alert.state == .firing ? .due : .pending
-            // 0.3.0 announced these from the group, which therefore also resolves them.
-            if !alert.lastSentAt.isEmpty { state = .observed }
+            let state: SelfAlertCondition.State = alert.state == .firing ? .due : .pending
             var condition = SelfAlertCondition(
                 alert.labels, summary: alert.annotation("summary") ?? "", state: state,
                 since: alert.activeAt)

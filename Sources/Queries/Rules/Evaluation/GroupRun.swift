@@ -7,7 +7,7 @@ import LogQL
 ///     let output = await run.evaluate(at: time, evaluation)
 ///     outbox.add(NotificationPlanner(routes, at: time, interval: interval).plan(&run))
 public struct GroupRun: Sendable {
-    public let group: RuleGroup
+    public internal(set) var group: RuleGroup
     public internal(set) var rules: [RuleRun]
     public internal(set) var outcome = RuleRun.Outcome()
     /// The time that was last evaluated.
@@ -20,6 +20,10 @@ public struct GroupRun: Sendable {
     var unrecordedEnds: [AlertTransition] = []
     /// See ``watchRules(namespace:at:interval:)``.
     var failures = ActiveAlerts()
+    /// See ``RecommendedFile/Followed/retired``. The runs have no state.
+    var retired: [(rule: Rule, run: RuleRun)] = []
+    /// So many retired rules have firing alerts, and are the last of ``group`` and of ``rules``.
+    var retiredCount = 0
 
     /// - Parameter isLive: false for backtests and rule tests.
     /// - Throws: ``RuleMistake`` for a rule that could not have been read.
@@ -42,6 +46,7 @@ public struct GroupRun: Sendable {
     /// - Returns: their events, and each series once for a time, with the marks of those that have ended.
     public mutating func evaluate(at time: Timestamp, _ evaluation: RuleEvaluation) async -> RuleOutput {
         let start = evaluation.clock.now()
+        removeQuietRetiredRules()
         if let step = ClockStep(from: lastTime, to: time) { rewind(by: step) }
         let evaluation = SharedQueries.sharing(evaluation, rules.compactMap(\.compiled.metric))
         let tick = await LateTick(self, at: time, evaluation)
@@ -101,6 +106,8 @@ public struct GroupRun: Sendable {
 
     /// Takes the place of an older version of the group: rules of the same name and labels go on where they were.
     public mutating func inherit(_ old: GroupRun, at time: Timestamp) {
+        addRetiredRules()
+        defer { removeQuietRetiredRules() }
         var left = old.rules
         (abandoned, failures) = (old.abandoned, old.failures)
         unrecordedEnds = old.unrecordedEnds
@@ -130,18 +137,16 @@ extension GroupRun: AlertOwner {
     /// The schedule of a group without alerts is still worth storing.
     package var isEmpty: Bool { false }
 
-    /// One list for each rule, and a last one with the failures that 0.3.0 has announced from the group.
+    /// One list for each rule.
     package var alertLists: AlertLists {
         get {
             let ofRules = rules.map {
                 AlertLists.List(book: ActiveAlerts($0.matchableAlerts), rule: $0.compiled, isNotifying: $0.kind.status.isNotifying)
             }
-            let announced = AlertLists.List(book: ActiveAlerts(failures.sorted { !$0.lastSentAt.isEmpty }))
-            return AlertLists(lists: ofRules + [announced], abandoned: abandoned, queryOffset: group.queryOffset)
+            return AlertLists(lists: ofRules, abandoned: abandoned, queryOffset: group.queryOffset)
         }
         set {
             for index in rules.indices { rules[index].kind.book = newValue.lists[index].book }
-            for alert in newValue.lists[rules.count].book.all { failures.update(alert.labels) { $0 = alert } }
             abandoned = newValue.abandoned
         }
     }

@@ -17,7 +17,10 @@ package struct GroupSnapshot<Run: AlertOwner>: Sendable {
     ///
     /// - Parameter rules: the group's current rules.
     package init(restoring text: String, into rules: Run) throws(FormatError) {
-        let json = try JSONValue(parsing: text)
+        let json = RuleStateMigration.alertState(
+            try JSONValue(parsing: text),
+            eventRules: rules.compiledRules.filter { $0.newErrors != nil }.map(\.rule.name),
+            maxLateness: (rules as? GroupRun)?.group.maxLateness ?? 0)
         guard try json.required("v", \.integer) == 1 else {
             throw FormatError(.invalid("unsupported format version: use a newer sigyn"), at: 0)
         }
@@ -57,17 +60,20 @@ extension GroupRun {
             return .init(startedAt: pair?[0]?.integer, seconds: Double(pair?[1]?.text ?? "") ?? 0)
         }
         var run = GroupRun(group, rules: rules.map { RuleRun($0.compiled, isLive: true) })
+        run.retired = retired
+        run.retiredCount = retiredCount
+        run.addRetiredRules()
         run.lastTime = time
         run.outcome = timing(0)
         run.abandoned = try json.alerts("abandoned")
         run.failures = ActiveAlerts(try json.alerts("self"))
         run.orphans = try json.labelSets("orphans")
-        var unclaimed = Array(rules.indices)
+        var unclaimed = Array(run.rules.indices)
         var removed: [StoredRule] = []
         reading: for (number, member) in try json.elements("rules").enumerated() {
             let stored = StoredRule(
-                json: member, alerts: try member.alerts("alerts"), time: time ?? 0,
-                maxLateness: group.maxLateness)
+                json: member, type: try member.required("type", \.string),
+                alerts: try member.alerts("alerts"), time: time ?? 0)
             for index in unclaimed where try run.rules[index].restore(stored, timing(number + 1)) {
                 unclaimed.removeAll { $0 == index }
                 continue reading
@@ -83,6 +89,7 @@ extension GroupRun {
             run.abandon(stored.alerts, at: stored.time)
             run.orphans.formUnion(try stored.json.labelSets("series"))
         }
+        run.removeQuietRetiredRules()
         return run
     }
 }
@@ -90,18 +97,10 @@ extension GroupRun {
 /// One rule of a group's stored state.
 struct StoredRule {
     let json: JSONValue
+    let type: String
     let alerts: [Alert]
     /// The group's last evaluation.
     let time: Timestamp
-    /// Of the current group.
-    let maxLateness: Int64
-
-    /// Releases up to 0.7.0 have stored none, so it is nil unless another member shows it.
-    var type: String? {
-        if let type = json["type"]?.string { return type }
-        if json["kind"]?.string == "record" { return "recording" }
-        return json["errors"] != nil ? "errors" : json["undecided"] != nil ? "alerting" : nil
-    }
 }
 
 extension RuleRun {
@@ -125,7 +124,7 @@ extension RuleRun {
     {
         let json = stored.json
         guard try json.required("name", \.string) == rule.name,
-            try json.required("kind", \.string) == rule.kind.rawValue, stored.type ?? type == type,
+            try json.required("kind", \.string) == rule.kind.rawValue, stored.type == type,
             Labels(try json.pairs("labels")) == Labels(rule.labels)
         else { return false }
         kind.book = ActiveAlerts(stored.alerts)

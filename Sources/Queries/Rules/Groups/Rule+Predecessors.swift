@@ -70,5 +70,5 @@ extension Rule {
 }
 
 extension [Label] {
-    fileprivate var texts: [String] { flatMap { [$0.name, $0.value] } }
+    var texts: [String] { flatMap { [$0.name, $0.value] } }
 }

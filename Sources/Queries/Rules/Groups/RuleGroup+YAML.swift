@@ -49,7 +49,7 @@ extension RuleGroup {
 extension Rule {
     fileprivate func write(to text: inout YAMLText, indent: Int, withSearch: Bool) {
         text.value(kind.rawValue, name, indent: indent, dash: true)
-        let keys = (withSearch ? searchCondition?.keys : nil) ?? [("expr", expression)]
+        let keys = (withSearch ? condition?.keys : nil) ?? [("expr", expression)]
         for (name, value) in keys { text.value(name, value, indent: indent) }
         if pendingTime != 0 { text.value("for", DurationText.prometheus(pendingTime), indent: indent) }
         if keepFiringTime != 0 { text.value("keep_firing_for", DurationText.prometheus(keepFiringTime), indent: indent) }

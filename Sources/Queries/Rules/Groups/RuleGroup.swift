@@ -40,7 +40,7 @@ public struct RuleGroup: Equatable, Sendable {
         var reduced = self
         // The server compiles a search for its own tenant.
         for (index, kept) in zip(rules.indices, other.rules) {
-            guard let search = kept.searchCondition, search == rules[index].searchCondition else { continue }
+            guard let search = kept.condition, search == rules[index].condition else { continue }
             reduced.rules[index].expression = kept.expression
         }
         if reduced == other { return true }

@@ -222,7 +222,7 @@ public struct RuleGroupReader: Sendable {
 
     private func commentAgrees(with rule: Rule) -> Bool {
         guard let comment = SearchComment(in: rule.expression) else { return true }
-        let compiled = rule.searchCondition.flatMap { try? compile($0, as: rule.kind) }
+        let compiled = rule.condition.flatMap { try? compile($0, as: rule.kind) }
         return compiled.map { comment.isHash(of: $0.expression) } ?? false
     }
 

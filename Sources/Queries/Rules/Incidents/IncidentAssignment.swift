@@ -52,7 +52,7 @@ public struct IncidentAssignment {
             }
         }
         let byTerm = Dictionary(events.map { ($0.facts.term, $0) }) { first, _ in first }
-        for (index, event) in events.enumerated() where !event.isForAlertmanagers {
+        for (index, event) in events.enumerated() {
             let leader = event.facts.leader.flatMap { byTerm[$0] }
             let incident = assignment.incidents.first {
                 $0.explains(event) || leader.map($0.explains) == true

@@ -28,9 +28,7 @@ public struct SearchEditor: Sendable {
             rule.expression = same.expression
             return
         }
-        guard let comment = SearchComment(in: rule.expression) else {
-            return try checkSource(of: rule)
-        }
+        guard let comment = SearchComment(in: rule.expression) else { return }
         let written = try reader.compile(try comment.condition(), as: rule.kind)
         if comment.isHash(of: comment.query) { return rule.setCondition(written) }
         let query = Self.parse(comment.query)
@@ -72,22 +70,6 @@ public struct SearchEditor: Sendable {
             readings.append(condition)
         }
         return readings
-    }
-
-    /// The dialog of 0.6.0 compiled its rules itself, so the server cannot apply an edit of one.
-    private func checkSource(of rule: Rule) throws(RuleMistake) {
-        guard rule.hasSourceComment else { return }
-        if let source = rule.source {
-            let query = rule.bareExpression.withoutOuterSpace
-            let versions = stored.values.filter { $0.bareExpression.withoutOuterSpace == query }
-            let sources = versions.compactMap(\.source)
-            if sources.isEmpty || sources.contains(source) { return }
-        } else if allowsPlainRules {
-            return
-        }
-        throw RuleMistake(
-            "cannot apply the edit to a rule with the comment `# sigyn-source`: edit the rule on "
-                + "Sigyn's Alerts page, or delete the comment to make a plain rule")
     }
 
     private static func parse(_ logQL: String) -> MetricQuery? {

@@ -22,6 +22,4 @@ public struct ErrorEvent: Equatable, Sendable {
     public var facts: Facts
     /// Nil: nothing is quoted, and the labels are sent as they are.
     public var lines: LineQuery?
-    /// No other receiver gets it.
-    public var isForAlertmanagers = false
 }

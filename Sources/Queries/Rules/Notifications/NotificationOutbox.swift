@@ -116,8 +116,6 @@ extension AlertNotice {
             value: Double(try json.required("value", \.string)) ?? .nan, startsAt: try json.required("starts", \.integer),
             endsAt: try json.required("ends", \.integer), isResolved: json["resolved"] == .boolean(true))
         (isRepeat, link) = (json["repeat"] == .boolean(true), try json.required("link", \.string))
-        // Up to 0.6.0, the line itself was stored.
-        quote = json["line"]?.string.map { Quote($0) }
         if let stored = json["line_query"] { lineQuery = try LineQuery(stored) }
         if let stored = json["cause_query"] { causeQuery = try CauseQuery(stored) }
         if let stored = json["event"] { event = try ErrorEvent.Facts(stored) }

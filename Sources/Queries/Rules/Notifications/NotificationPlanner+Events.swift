@@ -43,8 +43,7 @@ extension NotificationPlanner {
         for event in events {
             let notice = notice(of: event)
             let informed = told[event.alert.membership?.id] ?? []
-            for name in recipients(of: event.alert).filter({ !informed.contains($0) })
-            where !event.isForAlertmanagers || routes.alertmanagers.contains(name) {
+            for name in recipients(of: event.alert) where !informed.contains(name) {
                 notices[name, default: []].append(notice)
             }
         }

@@ -56,6 +56,12 @@ public struct SelfAlertCondition: Sendable {
         isAboutFile = true
     }
 
+    /// Takes the labels of its firing alert, if 0.8.0 has announced that without a severity.
+    package mutating func keepLabels(among firing: Set<Labels>) {
+        let bare = Labels(labels.pairs.filter { $0.name != "severity" })
+        if firing.contains(bare) && !bare.has(Substitutes.label) { labels = bare }
+    }
+
     /// False if it follows a person's edits, or stands in for the alerts of a rule.
     var mayFlap: Bool {
         let followsEdits = isAboutFile || labels["alertname"] == Self.retentionWillDelete

@@ -29,8 +29,6 @@ public struct Silence: Sendable {
 
     /// Raised by a release that corrects error groups.
     private static let currentGrouping = 2
-    /// Releases up to 0.7.0 ignore the grant. This stored matcher, which no alert satisfies, keeps them from silencing too much.
-    private static let restrictionMarker = Matcher("__restricted__", .equal, "true")
     /// Rules set these labels, so their absence says nothing about streams.
     private static let ruleLabels = ["severity", Substitutes.label, ErrorLabel.fingerprint, ErrorLabel.variant, ErrorLabel.title]
 
@@ -40,17 +38,14 @@ public struct Silence: Sendable {
     }
 
     public init(id: String, stored text: String) throws(Invalid) {
-        try self.init(id: id, json: Array(text.utf8), now: 0)
-        let json = try Self.parse(Array(text.utf8))
+        let json = RuleStateMigration.silence(try Self.parse(Array(text.utf8)))
+        try self.init(id: id, json: Array(json.text.utf8), now: 0)
         grouping = json["grouping"]?.integer.map { Int($0) } ?? 1
         hasExactNames = json["exact_names"] == .boolean(true)
         author = json["author"]?.string ?? ""
         grant = nil
         guard let storedGrant = json["grant"] else { return }
-        do {
-            grant = try ReadGrant(storedGrant)
-            matching = try LabelMatching(matching.matchers.filter { $0 != Self.restrictionMarker || grant?.hasAllStreams == true })
-        } catch { throw Invalid(description: "invalid grant: \(error)") }
+        do { grant = try ReadGrant(storedGrant) } catch { throw Invalid(description: "invalid grant: \(error)") }
     }
 
     init(id: String, matching: LabelMatching, time: TimeRange, comment: String, createdBy: String) {
@@ -190,11 +185,9 @@ public struct Silence: Sendable {
         return Matcher(try json.required("name", \.string), operation, try json.required("value", \.string))
     }
 
-    package func write(to object: inout JSONObject) { write(to: &object, matchers: matching.matchers) }
-
-    private func write(to object: inout JSONObject, matchers: [Matcher]) {
+    package func write(to object: inout JSONObject) {
         object.string("id", id)
-        object.objects("matchers", matchers) { matcher, object in
+        object.objects("matchers", matching.matchers) { matcher, object in
             object.string("name", matcher.name)
             object.string("value", matcher.value)
             object.bool("isRegex", matcher.operation.isRegex)
@@ -215,14 +208,8 @@ public struct Silence: Sendable {
         object.int("grouping", grouping)
         if hasExactNames { object.bool("exact_names", true) }
         if let grant { object.raw("grant", Array(grant.json.text.utf8)) }
-        write(to: &object, matchers: matching.matchers + (needsGrant ? [Self.restrictionMarker] : []))
+        write(to: &object)
         return String(decoding: object.closed, as: UTF8.self)
-    }
-
-    /// Whether its matchers alone select alerts whose labels are outside its grant.
-    private var needsGrant: Bool {
-        let exact = matching.matchers.filter { LabelAlias.labels(for: $0.name).count == 1 }
-        return grant?.covers(exact.ofRequiredLabels) == false
     }
 }
 

@@ -31,7 +31,7 @@ public struct AlertPreview {
         self.group = group
         self.hasServiceNames = hasServiceNames
         meaning = try CompiledRule(group.rules[0]).meaning
-        compiled = try group.rules[0].searchCondition.map { condition throws(RuleMistake) in
+        compiled = try group.rules[0].condition.map { condition throws(RuleMistake) in
             try CompiledCondition(condition, hasServiceNames: hasServiceNames)
         }
         guard let compiled, !compiled.isMetric else { return }

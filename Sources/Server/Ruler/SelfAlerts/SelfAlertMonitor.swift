@@ -139,8 +139,10 @@ final class SelfAlertMonitor: Sendable {
 
     private func update(_ report: inout Report, conditions: [SelfAlertCondition], others: [ReportState], isAdopted: Bool) {
         let claimed = Set(others.flatMap(\.allAlerts).filter { $0.state == .firing }.map(\.labels))
+        let firing = claimed.union(report.state.allAlerts.filter { $0.state == .firing }.map(\.labels))
         let conditions = conditions.map { condition in
             var condition = condition
+            condition.keepLabels(among: firing)
             if isAdopted || claimed.contains(condition.labels) { condition.state = .observed }
             return condition
         }

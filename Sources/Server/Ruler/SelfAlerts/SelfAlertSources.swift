@@ -77,7 +77,7 @@ struct SelfAlertSources: Sendable {
         for file in invalidFiles {
             let labels = Labels([
                 Label("alertname", SelfAlertCondition.ruleFileInvalid),
-                Label("namespace", file.namespace),
+                Label("namespace", file.namespace), Label("severity", "warning"),
             ])
             let summary = "Invalid rule file: \(file.error.cut(to: 1000))"
             var condition = SelfAlertCondition(labels, summary: summary, state: .due, since: now)
@@ -131,6 +131,7 @@ struct SelfAlertSources: Sendable {
         func add(_ tenant: String, reason: String, state: SelfAlertCondition.State) {
             let labels = Labels([
                 Label("alertname", SelfAlertCondition.receiverFailing), Label("receiver", name),
+                Label("severity", "page"),
             ])
             var condition = SelfAlertCondition(
                 labels, summary: "Cannot send to \(name): \(reason)", state: state, since: now)

@@ -48,7 +48,6 @@ public struct Doctor {
         descriptors()
         memory()
         guard let state = store.state else { return }
-        findings += RuleDiagnosis(config: config, state: state).findings
         findings += CredentialDiagnosis(config: config, state: state).findings
         findings += ProductionDiagnosis(config: config, state: state, clock: clock).findings
     }

@@ -113,16 +113,15 @@ extension HealthAlert {
             "max by (job) (sigyn_destruction_pending) > 0",
             "A request, or a rule that has lost its age, will destroy lines; see the Admin page."),
         HealthAlert(
-            "SigynRetentionSizeLimitExceeded", .page,
-            .released(\.sizeLimit, as: "SigynSizeLimitExceeded"),
+            "SigynSizeLimitExceeded", .page, .check(\.sizeLimit),
             "max by (job) (sigyn_retention_size_limit_exceeded) == 1",
             "Lines that are kept forever exceed retention.size_max, so pushes are rejected."),
         HealthAlert(
-            "SigynEarlyEviction", .warning, .released(\.earlyEviction),
+            "SigynEarlyEviction", .warning, .check(\.earlyEviction),
             "increase(sigyn_retention_early_evicted_segments_total[10m]) > 0",
             "A size limit deletes lines before their retention period ends."),
         HealthAlert(
-            "SigynDeleteRequestOverdue", .warning, .released(\.overdueDeletes), pending: "5m",
+            "SigynDeleteRequestOverdue", .warning, .check(\.overdueDeletes), pending: "5m",
             "sigyn_delete_requests_overdue > 0",
             "A delete request is stuck; sigyn doctor has the reason."),
         HealthAlert(
@@ -228,13 +227,11 @@ extension HealthAlert {
             "increase(sigyn_audit_dropped_total[10m]) > 0",
             "Audit records were dropped."),
         HealthAlert(
-            "SigynTenantQuotaLow", .warning,
-            .ofTenants(\.tenantsNearQuota, releasedAs: "SigynTenantNearQuota"),
+            "SigynTenantNearQuota", .warning, .ofTenants(\.tenantsNearQuota),
             "max by (job, tenant) (sigyn_tenant_quota_used_bytes / sigyn_tenant_quota_bytes) >= 0.8",
             "A tenant has used 80% of its daily quota."),
         HealthAlert(
-            "SigynTenantStorageLow", .warning,
-            .ofTenants(\.tenantsNearSizeLimit, releasedAs: "SigynTenantNearSizeLimit"),
+            "SigynTenantNearSizeLimit", .warning, .ofTenants(\.tenantsNearSizeLimit),
             "max by (job, tenant) (sigyn_tenant_stored_bytes / sigyn_tenant_stored_limit_bytes) >= 0.8",
             "A tenant has used 80% of its size limit, beyond which its oldest lines are deleted."),
         HealthAlert(
@@ -255,11 +252,11 @@ extension HealthAlert {
             "max by (job) (sigyn_alerts_unrouted) > 0",
             "Alerts fire that no receiver takes. Run `logq receivers unrouted`."),
         HealthAlert(
-            "SigynRulesFailing", .warning, .ruler(SelfAlertCondition.ruleFailing), pending: "5m",
+            SelfAlertCondition.ruleFailing, .warning, .ruler, pending: "5m",
             "max by (job) (sigyn_rules_failing) > 0",
             "Rules cannot be evaluated, so their alerts cannot fire."),
         HealthAlert(
-            "SigynRulesBlind", .warning, .ruler(SelfAlertCondition.ruleBlind), pending: "5m",
+            SelfAlertCondition.ruleBlind, .warning, .ruler, pending: "5m",
             "max by (job) (sigyn_rules_blind) > 0",
             "Rules need a label or field that has vanished, so their alerts cannot fire."),
         HealthAlert(
@@ -271,23 +268,22 @@ extension HealthAlert {
             "increase(sigyn_rule_state_failures_total[10m]) > 0",
             "Alert state cannot be saved, so a restart can repeat or lose notifications."),
         HealthAlert(
-            "SigynRuleFilesInvalid", .warning, .ruler(SelfAlertCondition.ruleFileInvalid),
-            pending: "5m",
+            SelfAlertCondition.ruleFileInvalid, .warning, .ruler, pending: "5m",
             "sigyn_rule_files_wrong > 0",
             "A file of ruler.directory is invalid."),
         HealthAlert(
-            "SigynReceiverDown", .page, .ruler(SelfAlertCondition.receiverFailing), pending: "5m",
+            SelfAlertCondition.receiverFailing, .page, .ruler, pending: "5m",
             "sigyn_receiver_up == 0",
             "Notifications or recorded series cannot be delivered."),
         HealthAlert(
-            "SigynNotificationsLost", .warning, .covered(by: "SigynReceiverDown"),
+            "SigynNotificationsLost", .warning, .covered(by: SelfAlertCondition.receiverFailing),
             "increase(sigyn_receiver_dropped_total[10m]) > 0",
             "Notifications or recorded series were dropped."),
     ]
 
     private static let cluster: [HealthAlert] = [
         HealthAlert(
-            "SigynClockSkew", .warning, .released(\.clockSkew), pending: "2m",
+            "SigynClockSkew", .warning, .check(\.clockSkew), pending: "2m",
             "sigyn_peer_clocks_differing > 0",
             "The clocks of the nodes differ; the server log names them."),
         HealthAlert(

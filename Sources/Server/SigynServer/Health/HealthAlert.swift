@@ -20,12 +20,9 @@ public struct HealthAlert: Sendable {
         /// Those of one severity share their messages and their incident, because one failure of a
         /// disk or bucket raises several. Those that page stop the heartbeat.
         case storage(Check)
-        /// It keeps the name of its first release, and has no `severity`: its labels identify open
-        /// incidents, and decide silences and routes.
-        case released(Check, as: String? = nil)
-        /// As `released`, for a file that is read at this interval.
+        /// For a file that is read at this interval.
         case file(Check, interval: any KeyPath<Config, Int64> & Sendable)
-        case ofTenants(TenantCheck, releasedAs: String? = nil)
+        case ofTenants(TenantCheck)
         /// One for each pending destruction that does not wait for the grace period.
         case destruction
         /// One for each service and reason with lost entries.
@@ -34,8 +31,8 @@ public struct HealthAlert: Sendable {
         case ofAgents(any KeyPath<HealthReading, [HealthReading.AgentFinding]> & Sendable)
         /// One for each user or token, with its summary.
         case ofCredentials(any KeyPath<HealthReading, [String: String]> & Sendable)
-        /// The ruler raises it, with this name.
-        case ruler(String)
+        /// The ruler raises it.
+        case ruler
 
         /// There is none: a server that is gone cannot report.
         case heartbeat
@@ -69,23 +66,11 @@ public struct HealthAlert: Sendable {
 
     static let all = groups.flatMap(\.alerts)
 
-    /// The `alertname` of its self-alert.
-    var selfAlertName: String? {
-        switch selfAlert {
-        case .check, .storage, .file, .destruction, .losses, .ofAgents, .ofCredentials: name
-        case .released(_, let released), .ofTenants(_, let released): released ?? name
-        case .ruler(let released): released
-        case .heartbeat, .covered, .alertsPage, .noLoss: nil
-        }
-    }
-
     // MARK: self-alerts
 
     func conditions(in reading: HealthReading) -> [ServerCondition] {
-        guard let selfAlertName else { return [] }
-        let bare = Labels([Label("alertname", selfAlertName)])
-        let labels = Labels(bare.pairs + [Label("severity", severity.rawValue)])
-        func ofServer(_ check: Check, _ labels: Labels, stopsHeartbeat: Bool) -> [ServerCondition] {
+        let labels = Labels([Label("alertname", name), Label("severity", severity.rawValue)])
+        func ofServer(_ check: Check, stopsHeartbeat: Bool) -> [ServerCondition] {
             let status = reading[keyPath: check]
             guard var condition = status.condition(labels, at: reading.now) else { return [] }
             condition.isUrgent = true
@@ -102,16 +87,13 @@ public struct HealthAlert: Sendable {
             return [found]
         }
         switch selfAlert {
-        case .check(let check, let stops): return ofServer(check, labels, stopsHeartbeat: stops)
+        case .check(let check, let stops): return ofServer(check, stopsHeartbeat: stops)
         case .storage(let check):
-            return ofServer(
-                check, labels, stopsHeartbeat: severity == .page || reading.lacksSharedCatalog)
-        case .released(let check, _), .file(let check, _):
-            return ofServer(check, bare, stopsHeartbeat: false)
-        case .ofTenants(let check, let released):
+            return ofServer(check, stopsHeartbeat: severity == .page || reading.lacksSharedCatalog)
+        case .file(let check, _): return ofServer(check, stopsHeartbeat: false)
+        case .ofTenants(let check):
             return reading[keyPath: check].compactMap { tenant, status in
-                let own = Labels(
-                    (released == nil ? labels : bare).pairs + [Label("tenant", tenant)])
+                let own = Labels(labels.pairs + [Label("tenant", tenant)])
                 return status.condition(own, at: reading.now).map {
                     ServerCondition($0, tenant: tenant)
                 }
@@ -161,7 +143,7 @@ public struct HealthAlert: Sendable {
         case .covered(let other): "No self-alert: see \(other)."
         case .alertsPage: "No self-alert: the Alerts page shows it."
         case .noLoss: "No self-alert: logs are still stored, kept and watched."
-        default: "Self-alert: \(selfAlertName ?? name)."
+        default: "Also a self-alert."
         }
     }
 }

@@ -1,50 +1,43 @@
 import LogModel
 import Rules
 
-/// The groups of config/rules that the server installs, and their versions of the last release.
+/// The files of config/rules, as the server embeds them.
 enum RecommendedRules {
-    /// They are those of `logq rules load`, which therefore makes no second copy.
+    /// The files that the server installs on request. Their namespaces are those of
+    /// `logq rules load`, which therefore makes no second copy.
     static let namespaces = ["services", "errors"]
 
-    private static let current = groups { PageFiles.embedded["rules/\($0).yaml"] }
-    private static let released = groups { ReleasedRules.files[$0].map { Array($0.utf8) } }
+    private static let names = namespaces + ["aws"]
+    private static let withServiceNames = files(RuleGroupReader(hasServiceNames: true))
+    private static let withoutServiceNames = files(RuleGroupReader(hasServiceNames: false))
 
-    static func groups(in namespace: String) -> [RuleGroup] { current[namespace] ?? [] }
+    static func groups(in namespace: String) -> [RuleGroup] { file(of: namespace)?.groups ?? [] }
 
     /// In `ruler.directory`, the namespace is the whole file name.
-    static func storedNames(of namespace: String) -> [String] { [namespace, namespace + ".yaml"] }
+    static func storedNames(of name: String) -> [String] { [name, name + ".yaml", name + ".yml"] }
 
-    /// - Parameter stored: a tenant's groups by namespace.
-    static func upgrades(of stored: [(name: String, groups: [RuleGroup])]) -> [RuleUpgrade] {
-        namespaces.flatMap { namespace in
-            stored.filter { storedNames(of: namespace).contains($0.name) }.map {
-                RuleUpgrade(
-                    namespace: $0.name, stored: $0.groups, released: released[namespace] ?? [],
-                    current: groups(in: namespace))
-            }
+    /// Returns the file of which a namespace may be a copy.
+    static func file(of namespace: String, hasServiceNames: Bool = true) -> RecommendedFile? {
+        guard let name = names.first(where: { storedNames(of: $0).contains(namespace) }) else {
+            return nil
         }
+        return (hasServiceNames ? withServiceNames : withoutServiceNames)[name]
     }
 
-    /// Whether it is an unedited rule of the last release that this one has replaced.
-    static func isOutdated(_ rule: Rule) -> Bool {
-        released.values.contains { $0.has(rule) } && !current.values.contains { $0.has(rule) }
-    }
-
-    private static func groups(_ file: (String) -> [UInt8]?) -> [String: [RuleGroup]] {
-        var groups: [String: [RuleGroup]] = [:]
-        for namespace in namespaces {
-            guard let bytes = file(namespace) else {
-                preconditionFailure("the server lacks the rule file \(namespace)")
+    private static func files(_ reader: RuleGroupReader) -> [String: RecommendedFile] {
+        var files: [String: RecommendedFile] = [:]
+        for name in names {
+            guard let bytes = PageFiles.embedded["rules/\(name).yaml"] else {
+                preconditionFailure("the server lacks the rule file \(name)")
             }
             do {
                 // The limits of the request that happens to come first must not apply.
-                groups[namespace] = try Budget.$current.withValue(nil) {
-                    try RuleGroupReader().file(bytes).groups
-                }
+                let groups = try Budget.$current.withValue(nil) { try reader.file(bytes).groups }
+                files[name] = RecommendedFile(name, groups: groups)
             } catch {
-                preconditionFailure("invalid built-in rule file \(namespace): \(error)")
+                preconditionFailure("invalid built-in rule file \(name): \(error)")
             }
         }
-        return groups
+        return files
     }
 }

@@ -96,12 +96,8 @@ enum AlertPageRoutes {
 
     private static func definition(_ form: FormValues, _ call: Call) throws(APIError) -> RuleGroup {
         let text = try required("definition", in: form)
-        var group = try call.ruleGroup(Array(text.utf8))
+        let group = try call.ruleGroup(Array(text.utf8))
         guard group.rules.count == 1 else { throw APIError(400, "invalid definition: expected a group with exactly one rule\n") }
-        guard let source = form["source"], group.rules[0].condition == nil else { return group }
-        do throws(FormatError) { group.rules[0].setSource(try JSONValue(parsing: source)) } catch {
-            throw APIError(400, "invalid source: expected JSON: \(error)\n")
-        }
         return group
     }
 }

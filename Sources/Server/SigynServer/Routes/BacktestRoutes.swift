@@ -31,7 +31,6 @@ enum BacktestRoutes {
         let now = try call.ready().clock.now()
         let asked = try DetectedLabelsParameters(form, now: now).range
         let range = TimeRange(start: asked.start, end: max(asked.start, min(asked.end, now)))
-        if form["recommended"] == "true" { return try await compareRecommended(over: range, call) }
         let isPreview = ["true", "parse", "check"].contains(form["preview"])
         let reader = RuleGroupReader(hasServiceNames: call.hasServiceNames, isPreview: isPreview)
         let (group, warnings) = try reader.group(Array((form["group"] ?? "").utf8))
@@ -59,24 +58,6 @@ enum BacktestRoutes {
         try await preview.load(range, interval: step, query: query)
         let episodes = try await backtest(of: preview.group).run(over: range)
         return .members([("episodes", json(episodes))] + preview.members)
-    }
-
-    private static func compareRecommended(over range: TimeRange, _ call: Call) async throws
-        -> JSONValue
-    {
-        let view = call.ruleView(try RuleRoutes.tenant(call))
-        let upgrades = UpgradeOffer(try await RuleRoutes.ruler(call), view).upgrades
-        let compared = upgrades.map(\.compared).flatMap { $0.installed + $0.recommended }
-        call.trace.update { $0.queries = compared.flatMap(\.expressions) }
-        let query = try rangeQuery(in: range, call)
-        let interval = call.server.loaded.config.ruler.evaluationInterval
-        let backtest = try await UpgradeBacktest(upgrades, over: range, budget: call.work.budget) {
-            group, namespace, part in
-            try await Backtest(
-                group, tenant: view.tenant, namespace: namespace, interval: interval, query: query
-            ).run(over: part)
-        }
-        return backtest.json
     }
 
     private static func rangeQuery(in range: TimeRange, _ call: Call) throws -> Backtest.RangeQuery
@@ -122,7 +103,7 @@ enum BacktestRoutes {
         }
     }
 
-    static func json(_ episodes: [Backtest.Episode]) -> JSONValue {
+    private static func json(_ episodes: [Backtest.Episode]) -> JSONValue {
         .array(episodes.map(json(of:)))
     }
 

@@ -18,7 +18,10 @@ enum RuleRoutes {
         /// Grafana's. It lists only Loki's keys, and a save keeps the others.
         case lokiKeys = "/api/prom/rules"
 
-        func listed(_ group: RuleGroup) -> RuleGroup { self == .full ? group : group.withLokiKeys }
+        /// Tools read back what they have written, whereas Grafana matches each rule with its state.
+        func listed(_ group: RuleGroup, _ ruler: Ruler, _ tenant: String, _ namespace: String) -> RuleGroup {
+            self == .full ? ruler.written(group, of: tenant, namespace: namespace) : group.withLokiKeys
+        }
     }
 
     static let all =
@@ -101,9 +104,10 @@ enum RuleRoutes {
     }
 
     private static func groups(_ call: Call, _ api: API, _ tenant: String, namespace: String?) async throws -> Reply {
-        let found = try await ruler(call).list(call.ruleView(tenant), namespace: namespace)
+        let ruler = try await ruler(call)
+        let found = ruler.list(call.ruleView(tenant), namespace: namespace)
         if found.isEmpty { throw noGroups }
-        return yaml(RuleGroup.yaml(found.map { ($0.name, $0.groups.map(api.listed)) }))
+        return yaml(RuleGroup.yaml(found.map { name, groups in (name, groups.map { api.listed($0, ruler, tenant, name) }) }))
     }
 
     private static func group(_ call: Call, _ api: API, _ names: [String]) async throws -> Reply {
@@ -113,7 +117,7 @@ enum RuleRoutes {
             return accepted
         }
         guard let group = ruler.group(view, namespace: names[0], name: names[1]) else { throw noGroup }
-        return yaml(api.listed(group).yaml)
+        return yaml(api.listed(group, ruler, view.tenant, names[0]).yaml)
     }
 
     private static func set(_ call: Call, _ api: API, _ tenant: String, _ namespace: String) async throws -> Reply {
@@ -122,8 +126,8 @@ enum RuleRoutes {
             throw APIError(400, "group 0: Groupname must not be empty; send the group as application/yaml, not as a form\n")
         }
         let (ruler, view, body) = (try await ruler(call), call.ruleView(tenant), Array(call.body.readableBytesView))
-        let stored = ruler.list(view).flatMap(\.groups).flatMap(\.rules)
-        let editor = SearchEditor(stored: stored, allowsPlainRules: api == .full)
+        let listed = ruler.list(view).flatMap { name, groups in groups.map { api.listed($0, ruler, tenant, name) } }
+        let editor = SearchEditor(stored: listed.flatMap(\.rules), allowsPlainRules: api == .full)
         let group = try call.ruleGroup(body, editor: editor)
         call.trace.update { facts in
             facts.object = group.name

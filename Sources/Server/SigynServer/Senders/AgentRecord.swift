@@ -2,6 +2,7 @@ import Delivery
 import Documents
 import LogCatalog
 import LogModel
+import Rules
 
 /// An agent's latest report, with the earlier failures that it has not disproved
 /// (docs/format/sources.md). All times are the server's.
@@ -52,7 +53,7 @@ struct AgentRecord: Equatable {
 
 extension AgentRecord: Document {
     init(id: String, stored text: String) throws {
-        let json = try JSONValue(parsing: text)
+        let json = RuleStateMigration.agentRecord(try JSONValue(parsing: text))
         guard let report = json["report"], let credential = json["credential"]?.string,
             let receivedAt = json["received"]?.integer, let since = json["since"]?.integer
         else {
@@ -65,12 +66,6 @@ extension AgentRecord: Document {
         byteCount = text.utf8.count
         for (name, groups) in json["groups"]?.object ?? [] {
             failureGroups[name] = try FailureGroups(groups)
-        }
-        // Up to 0.7.0, all failures of a source had one alert.
-        for source in self.report.sources where failureGroups[source.name] == nil {
-            var groups = FailureGroups()
-            groups.update(source, wasFull: false, at: receivedAt)
-            if !groups.isEmpty { failureGroups[source.name] = groups }
         }
     }
 

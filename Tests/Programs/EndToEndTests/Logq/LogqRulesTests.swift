@@ -28,12 +28,6 @@ extension EndToEnd {
             #expect(tested.status == 0 && tested.out.contains("ok ") && !tested.out.contains("FAILED"), "\(tested)")
         }
 
-        @Test(.slow) func `the rules of the last release keep their tests`() throws {
-            let rules = "\(Repository.root)/Tests/Programs/EndToEndTests/Fixtures/released-rules"
-            let tested = try logq(["test", "\(rules)/services.test.yaml", "\(rules)/errors.test.yaml"])
-            #expect(tested.status == 0 && tested.out.contains("ok "), "\(tested)")
-        }
-
         @Test func `mistakes and failing tests have their status`() throws {
             let file = folder.write("wrong.yaml", "groups:\n- name: g\n  rules:\n  - {alert: A, expr: up}\n")
             let wrong = try logq(["check", file])

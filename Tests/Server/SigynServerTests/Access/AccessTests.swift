@@ -69,7 +69,7 @@ import Testing
         "/sigyn/api/v1/rules/blindness": .read, "/prometheus/api/v1/query": .read, "/sigyn/api/v1/alerts": .read,
         "/sigyn/api/v1/alerts/cause": .read, "/sigyn/api/v1/incidents": .read, "/sigyn/api/v1/incidents/*": .read,
         "/sigyn/api/v1/alerts/count": .read, "/sigyn/api/v1/alerts/rule": .read, "/sigyn/api/v1/recommended_rules": .read,
-        "/sigyn/api/v1/errors/notifications": .read, "/sigyn/api/v1/recommended_rules/upgrade": .read,
+        "/sigyn/api/v1/errors/notifications": .read,
         "/sigyn/api/v1/export": .read, "/sigyn/api/v1/patterns": .read, "/sigyn/api/v1/backtest": .read,
         "/sigyn/api/v1/stats": .read, "/sigyn/api/v1/dashboards": .read, "/sigyn/api/v1/dashboards/*": .read,
         "/sigyn/api/v1/session": .credential, "/sigyn/api/v1/delete": .admin, "/sigyn/api/v1/delete/count": .admin,

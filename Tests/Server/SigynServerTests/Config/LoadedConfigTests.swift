@@ -78,6 +78,10 @@ import Testing
     @Test(arguments: [
         ("auth_enabled: false\nserver:\n  lissten: x\n", "s.yaml:3:3: unknown key `server.lissten`, did you mean `server.listen`?"),
         ("max_line_size: 1\n", "s.yaml:1:1: unknown key `max_line_size`, did you mean `limits.max_line_size`?"),
+        (
+            "ruler: {catch_up_delay: 1s}",
+            "s.yaml:1:9: unknown key `ruler.catch_up_delay`: remove it, because rules wait until their lines have arrived"
+        ),
         ("frobnicate: 1\n", "s.yaml:1:1: unknown key `frobnicate`; `sigyn check --template` lists the valid keys"),
         ("wal:\n  sync: sometimes\n", "s.yaml:2:9: invalid wal.sync `sometimes`: expected one of always, interval, off"),
         ("wal:\n  sync_interval: 5\n", "s.yaml:2:18: invalid wal.sync_interval `5`: expected a duration such as 500ms, 1h or 30d"),

@@ -12,14 +12,19 @@ import Testing
         let named = HealthAlert.all.compactMap { alert in
             if case .covered(let other) = alert.selfAlert { other } else { String?.none }
         }
-        let reporting = HealthAlert.all.filter { $0.selfAlertName != nil }.map(\.name)
+        let reporting = HealthAlert.all.compactMap { alert -> String? in
+            switch alert.selfAlert {
+            case .heartbeat, .covered, .alertsPage, .noLoss: nil
+            default: alert.name
+            }
+        }
         #expect(!named.isEmpty && Set(named).isSubset(of: reporting))
         let ofRuler = [
             SelfAlertCondition.ruleFailing, SelfAlertCondition.ruleBlind,
             SelfAlertCondition.ruleFileInvalid,
             SelfAlertCondition.receiverFailing,
         ]
-        #expect(Set(HealthAlert.all.compactMap(\.selfAlertName)).isSuperset(of: ofRuler))
+        #expect(Set(reporting).isSuperset(of: ofRuler))
     }
 
     /// Returns the second of the first warning, for a disk whose use in percent is `used(second)`.

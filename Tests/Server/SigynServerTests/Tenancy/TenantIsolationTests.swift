@@ -136,7 +136,7 @@ import Testing
         "/loki/api/v1/rules", "/loki/api/v1/rules/*", "/loki/api/v1/rules/*/*", "/api/prom/rules", "/api/prom/rules/*",
         "/api/prom/rules/*/*", "/sigyn/api/v1/recommended_rules", "/sigyn/api/v1/errors/notifications",
         "/prometheus/api/v1/rules", "/prometheus/api/v1/alerts", "/sigyn/api/v1/silences", "/sigyn/api/v1/silences/*",
-        "/sigyn/api/v1/receivers/route", "/sigyn/api/v1/recommended_rules/upgrade",
+        "/sigyn/api/v1/receivers/route",
         "/sigyn/api/v1/receivers", "/sigyn/api/v1/receivers/*/test", "/sigyn/api/v1/searches", "/sigyn/api/v1/searches/*",
     ]
 

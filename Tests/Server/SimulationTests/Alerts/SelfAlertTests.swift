@@ -198,7 +198,8 @@ private final class SelfAlertWorld: @unchecked Sendable {
             #expect(messages.reduce(0) { $0 + (Int($1.trimmingPrefix(prefix)) ?? 0) } == 28, "\(messages)")
         }
         #expect(seen.dropFirst(2).first == [])
-        #expect(seen.last?.contains(#"{alertname="SigynRuleFailing", namespace="n", rule="A", rule_group="g27"}"#) == true)
+        #expect(
+            seen.last?.contains(#"{alertname="SigynRuleFailing", namespace="n", rule="A", rule_group="g27", severity="warning"}"#) == true)
     }
 
     @Test func `groups that fail a minute apart share one message`() async {

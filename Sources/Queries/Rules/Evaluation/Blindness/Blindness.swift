@@ -61,7 +61,7 @@ extension GroupRun {
             run.blindness.map { finding in
                 let pairs = [
                     ("alertname", SelfAlertCondition.ruleBlind), ("namespace", namespace), ("rule_group", group.name),
-                    ("rule", run.rule.name), ("field", finding.name),
+                    ("rule", run.rule.name), ("field", finding.name), ("severity", "warning"),
                 ]
                 let summary = "Rule \(run.rule.name) is blind: \(finding.message)"
                 let labels = Labels(pairs.map { Label($0, $1) })

@@ -33,7 +33,8 @@ extension ErrorLedger {
         object.string("query", position.query)
         object.int("edition", position.edition)
         object.string("erasures", position.erasures)
-        object.int("redacted", Int(position.redactedAt))
+        // Nodes of 0.8.0 require this member.
+        object.int("redacted", 0)
         object.string("redactions", position.redactions)
         object.strings("restores", position.restores.sorted().map { Row.text([], [$0]) })
         object.int("reviewed", Int(position.reviewedAt))
@@ -80,7 +81,6 @@ extension ErrorPosition {
         query = try json.required("query", \.string)
         edition = Int(try json.required("edition", \.integer))
         erasures = try json.required("erasures", \.string)
-        redactedAt = try json.required("redacted", \.integer)
         reviewedAt = try json.required("reviewed", \.integer)
         if let end = json["review_end"] { reviewEnd = try Row(end, count: 1).number(0) }
         isLearning = reviewEnd != nil && json["learning"] == .boolean(true)

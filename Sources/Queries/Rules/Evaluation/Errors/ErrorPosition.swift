@@ -22,13 +22,11 @@ struct ErrorPosition: Sendable {
 
     /// A hash of the rule's query.
     var query = ""
-    /// When the store had the next five values; see `StoreOutline`.
+    /// When the store had the next four values; see `StoreOutline`.
     var readAt: Timestamp
     var edition = 0
     var erasures = ""
     var redactions = ""
-    /// Only 0.7.0 reads it, on another node of the cluster.
-    var redactedAt: Timestamp = 0
     var dayBytes: [Int64: Int] = [:]
     /// It is not stored, because it is valid only in this process.
     var version: SnapshotHistory.Version?
@@ -71,7 +69,6 @@ struct ErrorPosition: Sendable {
         edition = store.edition
         erasures = store.erasures
         redactions = store.redactions
-        redactedAt = max(redactedAt, store.redactedAt)
         dayBytes = store.dayBytes
         version = store.history?.version
     }

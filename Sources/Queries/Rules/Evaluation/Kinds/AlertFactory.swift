@@ -4,17 +4,14 @@ import LogModel
 struct AlertFactory {
     private let rule: CompiledRule
     private let step: RuleStep
-    private let known: ActiveAlerts
     /// The results of the templates' queries.
     private var answers: [String: AlertTemplate.Answer] = [:]
     /// By step, the labels of the alerts so far.
     private var made: [Timestamp: Set<Labels>] = [:]
 
-    /// - Parameter known: the rule's alerts before this evaluation.
-    init(_ rule: CompiledRule, _ step: RuleStep, known: ActiveAlerts) {
+    init(_ rule: CompiledRule, _ step: RuleStep) {
         self.rule = rule
         self.step = step
-        self.known = known
     }
 
     /// Returns a pending alert. Two of one step must not have the same labels.
@@ -38,11 +35,8 @@ struct AlertFactory {
         -> Alert
     {
         let data = data(of: sample, at: time)
-        var labels = await labels(over: sample.labels, data)
-        // An alert that 0.6.0 has begun keeps its labels, and so its incident.
-        if known.alerts[labels]?.series != sample.labels {
-            labels = rule.meaning.keepingGroups(of: sample.labels, in: labels)
-        }
+        let labels = rule.meaning.keepingGroups(
+            of: sample.labels, in: await labels(over: sample.labels, data))
         var annotations: [Label] = []
         for (name, template) in rule.annotations {
             annotations.append(

@@ -94,7 +94,7 @@ struct AlertingRule: RuleKind {
         let unusual = try await baseline?.samples(
             present, alerts: judged, at: step.queryTime, offset: step.group.queryOffset,
             step.evaluation)
-        var factory = AlertFactory(compiled, step, known: book)
+        var factory = AlertFactory(compiled, step)
         var found: [Alert] = []
         for sample in unusual ?? present { found.append(try await factory.alert(for: sample)) }
         book.take(
@@ -111,7 +111,7 @@ struct AlertingRule: RuleKind {
     ) async throws(RuleRun.Failure) {
         let punctual = book.active.filter { $0.state == .firing && !$0.namesPeriod }
         let punctualSeries = Set(punctual.map(\.series))
-        var factory = AlertFactory(compiled, step, known: book)
+        var factory = AlertFactory(compiled, step)
         var found: [Alert] = []
         for (series, verdict) in verdicts.sorted(by: { $0.key < $1.key }) {
             guard let point = verdict.point else { continue }

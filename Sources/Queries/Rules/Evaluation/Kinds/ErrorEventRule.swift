@@ -71,8 +71,6 @@ struct ErrorEventRule: RuleKind {
     mutating func restore(_ stored: StoredRule) throws(FormatError) {
         upgradedAt = stored.time
         if let json = stored.json["errors"] { ledger = try ErrorLedger(json, readAt: stored.time) }
-        // Up to 0.7.0, events were stored as ordinary alerts.
-        for labels in book.alerts.keys { book.update(labels) { $0.isEvent = true } }
     }
 
     // MARK: evaluation
@@ -98,7 +96,7 @@ struct ErrorEventRule: RuleKind {
         do { reading = try await reader(reading) } catch { throw RuleRun.Failure(error) }
         guard var ledger = reading.ledger else { preconditionFailure("a reading has no ledger") }
         let recipients = step.evaluation.routing()
-        var factory = AlertFactory(compiled, step, known: book)
+        var factory = AlertFactory(compiled, step)
         var alerts: [ErrorID: Alert] = [:]
         var selection = ErrorSelection(relations: reading.relations)
         for news in reading.news where selection.needsAlert(news) {
@@ -122,7 +120,7 @@ struct ErrorEventRule: RuleKind {
                 news.event($0, query: range.log, leader: selection.leader(of: news))
             }
         }
-        let output = RuleOutput(events: events + renewals)
+        let output = RuleOutput(events: events)
 
         let isRewritten = self.ledger?.position.isRewritten(until: ledger.position) ?? false
         let earlier = isRewritten ? [] : book.sorted { $0.state == .firing }
@@ -142,18 +140,6 @@ struct ErrorEventRule: RuleKind {
         let latest = news.sighting.latest
         alert.annotate(
             "summary", "\(latest.key.service) logs an error far more often: \(latest.title)")
-    }
-
-    /// An Alertmanager would soon report the alerts that an earlier release has sent as resolved.
-    private var renewals: [ErrorEvent] {
-        book.sorted { $0.state == .firing && $0.lastSentAt[.alertmanager] != nil }.map { alert in
-            let key = ErrorKey(
-                service: alert.series[ErrorLabel.service] ?? "",
-                fingerprint: alert.series[ErrorLabel.fingerprint] ?? "")
-            return ErrorEvent(
-                alert: alert, facts: ErrorEvent.Facts(kind: .new, term: key.term),
-                lines: nil, isForAlertmanagers: true)
-        }
     }
 
     private mutating func list(_ alerts: [Alert], since start: Timestamp) {

@@ -53,7 +53,7 @@ struct Substitutes: Sendable {
             $0.operation == .equal && !$0.value.isEmpty
         }
         let known = Labels(fixed?.map { Label($0.name, $0.value) } ?? [])
-        var factory = AlertFactory(rule, step, known: ActiveAlerts())
+        var factory = AlertFactory(rule, step)
         let data = factory.data(of: examples.first ?? RuleSample(known, 0), at: step.queryTime)
         labels = await factory.labels(over: known, data)
     }

@@ -5,10 +5,6 @@ import LokiAPI
 extension AlertReview.State {
     init(_ stored: StoredRule) throws(FormatError) {
         self.init()
-        if let late = stored.json["late"] {
-            try convert(late: late, maxLateness: stored.maxLateness)
-            return
-        }
         let json = stored.json["undecided"] ?? .null
         definition = try json.optional("definition", \.integer).map { Int($0) }
         if json["floor"] != nil { floor = try json.time("floor") }
@@ -17,22 +13,6 @@ extension AlertReview.State {
             var reviewed = ReviewedSeries()
             reviewed.closed = try member.elements("closed").map(AlertPeriod.init(stored:))
             reviewed.open = try member["open"].map(AlertPeriod.init(stored:))
-            series[Labels(try member.pairs("of"))] = reviewed
-        }
-    }
-
-    /// Reads what releases up to 0.7.0 have stored for a fixed `max_lateness`.
-    private mutating func convert(late json: JSONValue, maxLateness: Int64) throws(FormatError) {
-        definition = Int(try json.required("definition", \.integer))
-        since = try json.time("checked") - maxLateness
-        for member in try json.required("series", \.array) {
-            let periods = try member.required("periods", \.array)
-            var reviewed = ReviewedSeries()
-            reviewed.closed = try periods.map(AlertPeriod.init(stored:))
-            let named = periods.lastIndex { $0["named"] == .boolean(true) }
-            if let named, member["changed"] != nil {
-                reviewed.open = reviewed.closed.remove(at: named)
-            }
             series[Labels(try member.pairs("of"))] = reviewed
         }
     }

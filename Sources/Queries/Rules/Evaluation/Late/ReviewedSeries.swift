@@ -63,9 +63,6 @@ struct ReviewedSeries: Equatable, Sendable {
     /// passes it on before it resolves.
     private static let firingTimeMax: Int64 = 60 * .nanosecondsPerSecond
 
-    private static let releasedHold = "its lines may be missing"
-    private static let releasedHoldMax: Int64 = 300 * .nanosecondsPerSecond
-
     /// Those that were notified or muted.
     var closed: [Period] = []
     /// That of the firing alert, while the rule is in review.
@@ -107,12 +104,7 @@ struct ReviewedSeries: Equatable, Sendable {
         }
         let lastEvaluated = max(evidence.previous, alert.firedAt ?? .min)
         let lastHeld = alert.missingSince?.saturatingSubtract(interval) ?? lastEvaluated
-        var last = min(lastHeld, evidence.tick.time - interval)
-        // 0.6.0 has not recorded when its outage began, so its hold runs out as it would have there.
-        if alert.annotation(Alert.heldAnnotation)?.hasPrefix(Self.releasedHold) == true {
-            last = lastEvaluated.saturatingAdd(
-                min(evidence.rule.shortestRange, Self.releasedHoldMax))
-        }
+        let last = min(lastHeld, evidence.tick.time - interval)
         return open ?? Period(first: min(alert.activeAt, last), last: last)
     }
 

@@ -12,10 +12,7 @@ export const recommendedGroups = async (options) =>
 
 /** @param {() => Promise<void>} done */
 export async function openRecommended(done) {
-    /** @type {Promise<{groups: Group[], upgrade?: {offered: boolean}}>} */
-    const listing = api("recommended_rules", { isForAllTenants: false });
-    const [{ groups, upgrade }] = await Promise.all([listing, styles]);
-    if (upgrade?.offered) return (await import("../alerts/upgrade.js")).openUpgrade(done);
+    const [groups] = await Promise.all([recommendedGroups(), styles]);
     const missing = groups.filter(({ installed }) => !installed).flatMap(({ alerts }) => alerts);
     if (!missing.length) return toast("The recommended rules are already installed");
     const names = [...new Set(missing)].map((name) => badge(name));

@@ -22,9 +22,11 @@ import { quote } from "../logql/query.js";
  *     name: string, expr: string, meaning: Meaning, for: string, keepFiringFor: string,
  *     maxLateness: string, groupLabels: Labels, labels: Labels, annotations: Labels, state: string,
  *     lastError: string, undecided?: {since: string, reason: string}, readOnly?: string,
- *     partial?: boolean, definition: string, createdBy?: string, changedBy?: string}} Rule
+ *     partial?: boolean, definition: string, createdBy?: string, changedBy?: string,
+ *     recommended?: string}} Rule
  *     `readOnly` is the reason; a partial rule may have hidden alerts;
- *     `definition` is its hash in the history of alerts
+ *     `definition` is its hash in the history of alerts; `recommended` is today's text
+ *     of an edited recommended rule
  */
 
 export const styles = loadStyles("alerts/alerts.css");

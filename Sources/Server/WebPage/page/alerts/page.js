@@ -101,12 +101,6 @@ async function offerRecommended(done) {
     } catch (error) { notice(/** @type {Error} */ (error).message); }
 }
 
-/** @param {Page} page a viewer may compare the rules too */
-function upgradeOffer({refresh}) {
-    const open = () => import("./upgrade.js").then(({openUpgrade}) => openUpgrade(refresh)).catch((/** @type {Error} */ error) => notice(error.message));
-    return el("p", {}, "Your recommended rules are those of an earlier release. ", button("Compare with the new rules", open));
-}
-
 /** @param {import("../app.js").Context} context */
 export async function showPage({box, signal, session, state, update, show, refresh}) {
     const {from, to, label, isRelative} = range(), {zone} = scope;
@@ -115,9 +109,9 @@ export async function showPage({box, signal, session, state, update, show, refre
         // What fires now matters most when queries fail.
         loadHistory(from, to, signal).catch((/** @type {Error} */ error) => ({episodes: [], isTruncated: false, error})), styles,
     ]);
-    /** @type {{groups: {installed: boolean}[], upgrade?: {offered: boolean}}} only an offer depends on them */
-    const {groups, upgrade} = await get("recommended_rules", signal).catch(() => ({groups: []}));
-    const lacksRecommended = !upgrade?.offered && groups.some(({installed}) => !installed);
+    /** @type {{groups: {installed: boolean}[]}} only an offer depends on them */
+    const {groups} = await get("recommended_rules", signal).catch(() => ({groups: []}));
+    const lacksRecommended = groups.some(({installed}) => !installed);
     if (signal.aborted) return;
     // New errors are on the Errors page.
     const alerts = all.filter((/** @type {Alert} */ {event}) => !event);
@@ -143,7 +137,7 @@ export async function showPage({box, signal, session, state, update, show, refre
         section("Now", restriction || (alerts.length ? "" : `No alert is firing.${rules.length ? "" : " No rule watches your logs yet: add one below."}`),
             alertList(unroutedSelectors, page)),
         section("Rules", ["To add one, ", el("a", {href: linkTo("search", {text: "is:error"})}, "run a search"), " and choose Create alert."],
-            upgrade?.offered && upgradeOffer(page), ruleList(rules, page),
+            ruleList(rules, page),
             lacksRecommended && button("Add recommended rules", () => offerRecommended(refresh), !page.mayChange)),
         section("History", "error" in past ? `Cannot read the history: ${past.error.message}` : period, episodeTable(episodes.slice(-rowsShown), zone, page.openEnd)),
         section("Silences", restricted ? "Silences that also apply to other streams are not listed." : current.length ? "" : "None. Choose New silence to pause notifications, such as during maintenance.", list(current, (/** @type {any} */ silence) => silenceRow(silence, page))),

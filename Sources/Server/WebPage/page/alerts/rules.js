@@ -55,6 +55,18 @@ function confirm(rule, action, page) {
         el("button", {type: "button", onclick: () => box.close()}, "Cancel"))]);
 }
 
+/** @type {(rule: Rule, page: Page) => void} */
+function offerRecommended(rule, page) {
+    const note = "This rule was edited, so it stays as it is. The recommended text is updated with Sigyn:";
+    const replace = () => {
+        box.close();
+        page.change(() => changeRule("replace", rule, {definition: rule.recommended}), "Rule replaced");
+    };
+    const box = dialog(`Recommended ${rule.name}`, [el("p", {}, note), el("pre", {class: "rule-text"}, rule.recommended), el("div", {class: "confirm"},
+        el("button", {type: "button", class: "strong", disabled: Boolean(rule.readOnly), onclick: replace}, "Replace rule"),
+        el("button", {type: "button", onclick: () => box.close()}, "Cancel"))]);
+}
+
 /** @type {(box: HTMLElement, rule: Rule, page: Page) => Promise<void>} */
 async function showDetails(box, rule, {from, to, zone, signal, episodes, openEnd, show}) {
     const stored = `last_over_time({__metric__=${quote(rule.name)}} | logfmt | unwrap value [5m])`;
@@ -99,6 +111,7 @@ export function ruleRow(rule, isProminent, page) {
     ], [
         button("Search", () => searchOf(rule.meaning).then(page.show, (error) => notice(error.message))),
         button("Edit", () => openAlertDialog({rule, done: page.refresh}), isLocked),
+        rule.recommended && button("Recommended text", () => offerRecommended(rule, page)),
         rule.state === "paused"
             ? button("Resume", () => page.change(() => changeRule("resume", rule), "Rule resumed"), isLocked)
             : button("Pause", () => confirm(rule, "pause", page), isLocked),

@@ -140,6 +140,9 @@ final class Services: Sendable {
             work: { [store] in !isPassive && store.cluster.node == store.cluster.work.node ? store.cluster.work : nil },
             refreshWork: cluster == nil ? nil : Self.membershipRefresh(store, clock: clock), clock: clock, query: rules.answer,
             logs: { CauseQueries(access: .rule(rules, tenant: $0)) },
+            recommended: { [hasNames = !config.limits.push.discoverServiceName.isEmpty] in
+                RecommendedRules.file(of: $0, hasServiceNames: hasNames)
+            },
             data: { [store, deletes] tenant in
                 var data = rules.data(of: tenant, in: store, evidence: evidence)
                 data.redactors = { deletes.redactors(of: tenant) }

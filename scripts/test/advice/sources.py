@@ -69,7 +69,6 @@ EXEMPT = {
     "restore with --passive": "backups.test_passive runs the command",
     "then add --trust-backup": "backups.test_stale_locations runs the command",
     "to undo it, add --at": "backups.test_rotation follows the plan of an undo",
-    "`logq rules upgrade`": "upgrades.test_recommended_rules runs doctor, and then the command",
     "was made without --segments": "names the origin of a backup",
 }
 

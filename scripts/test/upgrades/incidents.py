@@ -77,7 +77,6 @@ class IncidentUpgrade:
             "receivers_file": str(receivers),
             "directory": str(self.rules),
             "poll_interval": "1s",
-            "catch_up_delay": "1s",
         }
 
     def pages(self) -> Counter[str]:

@@ -32,8 +32,8 @@ struct CheckCommand: ParsableCommand {
         let loaded = try deep ? options.orInstalled.load() : options.loadAsServerUser()
         if deep { return try checkSegments(loaded.config) }
         do throws(ServerError) {
-            let upgradeNotes = try Server(loaded).review()
-            print(loaded.yaml() + upgradeNotes, terminator: "")
+            try Server(loaded).review()
+            print(loaded.yaml(), terminator: "")
         } catch { throw CommandFailure(sentence: error.description) }
     }
 

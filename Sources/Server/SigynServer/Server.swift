@@ -58,16 +58,13 @@ public struct Server: Sendable {
         do throws(ConfigError) { try Preflight.check(context) } catch { throw ServerError(error.description) }
     }
 
-    /// Runs ``check()``, warns of invalid rule files, and returns upgrade notes as YAML comments.
-    public func review() throws(ServerError) -> String {
+    /// Runs ``check()``, and warns of invalid rule files.
+    public func review() throws(ServerError) {
         try check()
         for error in Ruler.ruleFiles(loaded.config).errors {
             context.log.warning(
                 "a rule file is invalid, so its rules will not run", metadata: ["error": "\(error)"])
         }
-        do throws(ConfigError) {
-            return UpgradeNote.comments(for: try UpgradeNote.Installation(context))
-        } catch { throw ServerError(error.description) }
     }
 
     /// - Parameter reread: reads the configuration again, on SIGHUP.

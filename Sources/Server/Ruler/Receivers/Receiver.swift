@@ -50,8 +50,6 @@ public struct Receiver: Sendable {
 
     public var takesAlerts: Bool { kind.takesAlerts }
     public var isHeartbeat: Bool { kind.isHeartbeat }
-    /// Whether the alerts of a rule share an incident when there are many.
-    public var limitsIncidents: Bool { kind.hasIncidents && groupBy == nil }
 
     /// Its kind, name and host, without secrets.
     public var publicDescription: String {

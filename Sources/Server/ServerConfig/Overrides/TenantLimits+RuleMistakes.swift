@@ -30,10 +30,6 @@ extension TenantLimits {
         }
     }
 
-    public var rulesSparingErrorsByLevel: [IngestRule] {
-        rulesByAge.flatMap(IngestRule.sparingErrorsByLevel)
-    }
-
     private var rulesByAge: [[IngestRule]] { [ingestRules.rules] + ageRules.map(\.rules) }
 
     private var levelMistakes: [String] {
@@ -43,7 +39,7 @@ extension TenantLimits {
                     + "their client sends it: enable discover_log_levels"
             }
         }
-        return rulesSparingErrorsByLevel.map { rule in
+        return rulesByAge.flatMap(IngestRule.sparingErrorsByLevel).map { rule in
             let fault = rule.isExemption ? "does not keep" : "removes"
             let remedy =
                 rule.isExemption

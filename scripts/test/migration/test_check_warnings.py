@@ -1,4 +1,4 @@
-"""The checks that docs/how-to/upgrade.md asks for."""
+"""The warnings of `sigyn check` and `logq rules check`."""
 
 from pathlib import Path
 
@@ -9,17 +9,10 @@ URL = f"http://{LOOPBACK}:9/hook"
 RULES = Path(ROOT, "config/rules")
 
 
-class UpgradeNoteTest(ProcessTest):
+class CheckWarningTest(ProcessTest):
     def check(self, settings):
         path = self.write("sigyn.yaml", settings)
         return self.run_program("sigyn", "check", "--config", path, status=0)
-
-    def assert_notes(self, settings, *expected):
-        lines = self.check(settings).stdout.splitlines()
-        notes = [line for line in lines if line.startswith("# From ")]
-        self.assertEqual(len(notes), len(expected), notes)
-        for note, words in zip(notes, expected, strict=True):
-            self.assertIn(words, note)
 
     def overrides(self, **limits):
         path = self.write("overrides.yaml", {"overrides": {"fake": limits}})
@@ -37,47 +30,8 @@ class UpgradeNoteTest(ProcessTest):
         rule = {"alert": name, "expr": f"count_over_time({selector} [5m]) > 0"}
         return self.rule_file({"groups": [{"name": "copy", "rules": [rule]}]})
 
-    def test_retention_and_redaction(self):
-        self.assert_notes({"retention": {"period": "30d"}}, "retention pauses")
-        self.assert_notes(self.overrides(retention_period="30d"), "retention pauses")
-        size_limit = {"retention": {"size_max": "1GiB", "grace_period": "0s"}}
-        self.assert_notes(size_limit)
-        self.assert_notes(size_limit | self.overrides(retention_period="0s"), "kept forever")
-        rule = {"name": "mask", "action": "redact", "presets": ["all"]}
-        self.assert_notes(self.overrides(ingest_rules=[rule]), "masks more")
-
-    def test_receivers(self):
-        self.assert_notes({"ruler": {"chat_url": URL}}, "self-alerts")
-        self.assert_notes(self.receivers(remote_write=[{"name": "series", "url": URL}]))
-        pager = {"url": URL, "routing_key": "0" * 32}
-        self.assert_notes(self.receivers(pagerduty=[pager]), "a name", "self-alerts", "group_by")
-        pager |= {"name": "pager", "group_by": ["..."]}
-        self.assert_notes(self.receivers(pagerduty=[pager]), "self-alerts")
-
-    def test_only_earlier_copies_of_the_shipped_rules_need_replacing(self):
-        self.assert_notes({"ruler": {"directory": str(RULES)}}, "fields or levels")
-        self.assert_notes(self.rule("NewError", '{service_name=~".+"}'), "errors.yaml")
-        self.assert_notes(self.rule("LogsStopped", '{job=~"aws_.+"}'), "aws.yaml")
-
-    def test_rules_whose_matches_can_change(self):
-        cases = {
-            '{app="shop"} | autoparse | took<1s': ["fields or levels"],
-            '{app="shop"} | detected_level="debug"': ["fields or levels"],
-            '{service_name="aws_cloudwatch"}': ["aws_cloudwatch"],
-            '{app="search"} | json | took<1s': [],
-        }
-        for selector, notes in cases.items():
-            self.assert_notes(self.rule("Slow", selector), *notes)
-            for age in {}, {"after": "3d"}:
-                rule = {"name": "drop", "action": "drop", "selector": selector} | age
-                self.assert_notes(self.overrides(ingest_rules=[rule]), *notes)
-        kept = {"selector": '{service_name="aws_cloudwatch"}', "period": "365d"}
-        self.assert_notes(self.overrides(retention_stream=[kept]), "pauses", "aws_cloudwatch")
-
     def test_rules_that_tell_errors_by_their_level(self):
         levels = '"error|critical|fatal"'
-        copied = self.rule("Errors", '{app="shop"} | detected_level=~' + levels)
-        self.assert_notes(copied, "fields or levels", "| errors")
 
         def rule(stages, app="shop", **settings):
             return {"action": "drop", "selector": f'{{app="{app}"}} {stages}'} | settings
@@ -107,22 +61,11 @@ class UpgradeNoteTest(ProcessTest):
             for age in {}, {"after": "30d"}:
                 named = [one | age | {"name": f"r{n}"} for n, one in enumerate(rules)]
                 result = self.check(self.overrides(ingest_rules=named))
-                for output in result.stdout, result.stderr:
-                    self.assertEqual("stack traces" in output, rules in losing, named)
+                self.assertEqual("stack traces" in result.stderr, rules in losing, named)
 
         blind = self.overrides(ingest_rules=[rule("| search not errors", name="r")])
         blind["limits"]["discover_log_levels"] = False
         self.assertIn("enable discover_log_levels", self.check(blind).stderr)
-
-    def test_clusters_and_the_audit_log(self):
-        cluster = {
-            "storage": {"store": "s3://bucket/prefix"},
-            "s3": {"endpoint": f"http://{LOOPBACK}:9", "region": "test", "connections_max": 16},
-            "catalog": {"store": "s3"},
-        }
-        self.assert_notes(cluster, "labels/", "/ready", "connections_max", "all nodes", "ids/")
-        self.assert_notes({"audit": {"enabled": "true"}}, "audit log")
-        self.assertIn("upgrade.md", self.check({}).stdout)
 
     def test_rule_files_that_are_not_loaded_get_a_warning(self):
         settings = self.rule("Slow", '{app="shop"}')
@@ -148,11 +91,6 @@ class UpgradeNoteTest(ProcessTest):
         (queue / "1.write").touch()
         self.assertIn("name a remote_write receiver `write-1`", warnings("renamed"))
         self.assertNotIn("not sent", warnings("write-1"))
-
-    def test_a_server_that_closes(self):
-        settings = {"server": {"listen": "0.0.0.0:3100"}}
-        self.assert_notes(settings, "audit log", "without credentials is closed")
-        self.assert_notes(settings | {"auth": {"required": False}})
 
     def test_mistakes_with_which_a_server_starts_are_warnings(self):
         warnings = self.check(self.rule_file("groups: [ {")).stderr

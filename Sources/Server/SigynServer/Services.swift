@@ -66,6 +66,9 @@ final class Services: Sendable {
         do throws(CatalogError) { records = try documents.read() } catch { throw StorageError(.cannotOpen, error.message) }
         let isPassive = try CopyWatch.startsPassive(records, config, clock: clock, log: log)
         self.isPassive = isPassive
+        do { try documents.commit(InitTokenMigration.change(for: records)) } catch {
+            log.warning("cannot give logq's token an owner, the next start tries again", metadata: ["error": "\(error)"])
+        }
         accounts = Accounts(config, documents: documents, clock: clock, log: log)
         searches = SavedSearchTable(store: documents, clock: clock, log: log)
         resolutions = ErrorResolutionTable(store: documents, log: log)

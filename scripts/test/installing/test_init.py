@@ -1,6 +1,8 @@
 """`sigyn init`, below a root directory of its own. The test plays the part of systemd."""
 
 import base64
+import hashlib
+import json
 import os
 import pty
 import pwd
@@ -14,6 +16,7 @@ import unittest
 from pathlib import Path
 
 from client import SIGYN, Client
+from erasure.test_records import insert
 from harness import ProcessTest, make_certificate
 from node import Node
 from server_process import LOOPBACK, PATIENCE, ROOT, ServerProcess, free_port, request
@@ -148,7 +151,7 @@ class SetupTests(InitTest):
 
     def test_a_second_run_completes_an_interrupted_one(self):
         self.node.start()
-        self.start_agent(f"url: {self.node.url}  # as in earlier packages")
+        self.start_agent(f"url: {self.node.url}  # a comment")
         broken = self.create("broken", "")
         self.assertIn("systemctl", self.init(status=1))
         broken.unlink()
@@ -171,20 +174,25 @@ class SetupTests(InitTest):
         flags = "--admin", "viewer", "--password-file", self.write("p", PASSWORD)
         self.assertIn("not an active administrator", self.init(*flags, status=1))
 
-    def test_the_token_of_an_earlier_release_works_and_is_reported(self):
+    def test_the_token_of_an_earlier_init_ends_with_its_creator(self):
         self.init()
-        token = self.shell("logq tokens add logq-root@host --role admin").split()[-1]
-        file = self.create(".config/logq/local.token", token + "\n")
-        profiles = self.directory / ".config/logq/config"
-        profiles.write_text(profiles.read_text() + f"bearer-token-file = {file}\n")
-        self.shell("logq logout")
-        self.init()
-        self.assertIn("the token `logq-root@host`", self.shell("sigyn doctor"))
-        self.shell("logq tokens set logq-root@host --owner admin")
-        self.assertNotIn("logq-root@host", self.shell("sigyn doctor"))
-        self.shell("logq tokens remove logq-root@host")
-        self.init("--password-file", self.write("p", PASSWORD))
-        self.shell("logq users list")
+        self.node.stop()
+        record = {
+            "hash": hashlib.sha256(b"secret").hexdigest(),
+            "grant": {"rights": ["admin"], "tenants": ["*"]},
+            "invited": False,
+            "created": 1,
+            "created_by": "admin",
+        }
+        insert(self.node.data, ("credential", "", "token/logq-root@host", 1, 1, json.dumps(record)))
+        self.node.start()
+        client = bearer(self.node, "secret")
+        owners = {row["name"]: row.get("owner") for row in client.get(SIGYN + "tokens")["tokens"]}
+        self.assertEqual(owners, {"logq-root@host": "admin"})
+        post(client, "users/successor", role="admin", password=PASSWORD)
+        self.shell(f"logq login --username successor --password '{PASSWORD}'")
+        self.assertIn("logq-root@host", self.shell("logq users remove admin"))
+        self.assert_response(client.send("GET", SIGYN + "tokens"), 401)
 
     def test_a_backup_location_that_is_being_created_is_accepted(self):
         self.create("var/backups/sigyn/sigyn-backups.part", "")

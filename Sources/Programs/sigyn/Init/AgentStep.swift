@@ -79,7 +79,7 @@ struct AgentStep {
         return urls.map(address).contains(address(url))
     }
 
-    /// Inserts the key that the packages of earlier releases lack, before the target's `url`.
+    /// Inserts `override_file` before the target's `url`. Only the packaged file has it already.
     private func addingOverrideFile(to target: Node, in text: String) throws -> String {
         let entry = "override_file: " + Self.overrideName
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)

@@ -47,33 +47,18 @@ struct LogqStep {
             if !text.contains("[\(name)]") { text += "\n" + profile(name, url: urls.new) }
             let usual = text.firstMatch(of: /(?im)^\s*default\s*=\s*(.*\S)/).map { String($0.1) }
             if usual == nil { text = "default = \(name)\n" + text }
-            let hasToken = try keepLegacyToken(of: name, in: &text, server: accounts.server)
             let isSignedIn = try storeLogin(accounts, urls: urls)
             try profiles.write(text, mode: 0o600)
 
             let flag = usual == nil || usual == name ? "" : " with --profile \(name)"
             var result = "works for \(person.name)\(flag), through \(profiles.path)"
-            if let user = accounts.login?.user, !hasToken {
+            if let user = accounts.login?.user {
                 result += "; signed in as \(user) for 30 days, then `logq login` renews that"
-            } else if !hasToken && !isSignedIn {
+            } else if !isSignedIn {
                 result += ", after `logq login`"
             }
             setup.console.report("logq", result)
         }
-    }
-
-    /// Release 0.7.0 gave the profile a token. One that has ended would hide the login.
-    private func keepLegacyToken(of profile: String, in text: inout String, server: LocalServer)
-        throws -> Bool
-    {
-        let file = profiles.sibling(profile + ".token")
-        let line = "bearer-token-file = \(file.path)\n"
-        guard text.contains(line) else { return false }
-        if file.exists, try server.accepts(String(file.read().prefix { !$0.isNewline })) {
-            return true
-        }
-        text.replace(line, with: "")
-        return false
     }
 
     /// Stores the new session, or carries a valid one over to the server's new URL.

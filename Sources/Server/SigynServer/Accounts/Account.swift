@@ -42,11 +42,6 @@ struct Account: Sendable {
             && stored.owner == nil
     }
 
-    /// Whether it is the permanent token that `sigyn init` of release 0.7.0 has given to logq.
-    var isLegacyInitToken: Bool {
-        kind == .token && isLastingAdministrator && name.hasPrefix("logq-") && name.contains("@")
-    }
-
     /// Whoever issued an invitation may have kept its link, so it ends with their rights.
     func hasIssuerLostRights(among all: [String: Account], at now: Timestamp) -> Bool {
         guard let issuer = all[stored.issuer], issuer.kind == .user else { return false }

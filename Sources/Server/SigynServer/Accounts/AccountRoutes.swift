@@ -89,7 +89,6 @@ struct AccountRoutes {
         return try call.reply(about: account, warnings: Grant.warnings(of: grant))
     }
 
-    /// Clients of release 0.7.0 expect 204, so the report needs a parameter.
     private func remove(_ call: Call) async throws -> Reply {
         let wantsReport = try call.form()["report"] == "true"
         let outcome = try await AccountEditor(call, kind, named: call.name).apply { _ in nil }

@@ -14,7 +14,6 @@ struct Departure: Sendable {
     let otherTokens: [String]
     /// The administrators whom the leaver has added or promoted, or whose password they have reset.
     let administrators: [String]
-    private let legacyTokens: [String]
 
     init(of user: String, among all: [Account]) {
         let tokens = all.filter { $0.kind == .token }
@@ -41,7 +40,6 @@ struct Departure: Sendable {
         administrators = list(others) {
             $0.isAdministrator && !$0.stored.isDisabled && isIssued($0) && !ended.contains($0.name)
         }
-        legacyTokens = list(tokens) { $0.isLegacyInitToken && !names.contains($0.name) }
     }
 
     func ends(_ session: Session) -> Bool {
@@ -78,11 +76,6 @@ struct Departure: Sendable {
                 administrators,
                 "\(user) added, promoted or reset these administrators, who keep their access; "
                     + "check that you know each of them"
-            ),
-            (
-                legacyTokens,
-                "these administrator's tokens from an earlier `sigyn init` belong to nobody, "
-                    + "and still work; remove them if \(user) ran that command"
             ),
         ]
         return sentences.filter { !$0.0.isEmpty }.map { "\($1): \($0.joined(separator: ", "))" }

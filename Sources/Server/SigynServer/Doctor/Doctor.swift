@@ -49,7 +49,6 @@ public struct Doctor {
         memory()
         guard let state = store.state else { return }
         findings += RuleDiagnosis(config: config, state: state).findings
-        findings += CredentialDiagnosis(config: config, state: state).findings
         findings += ProductionDiagnosis(config: config, state: state, clock: clock).findings
     }
 

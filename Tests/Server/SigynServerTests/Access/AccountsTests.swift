@@ -48,4 +48,29 @@ import Testing
         #expect(snapshot.credentials.all.isEmpty)
         #expect(snapshot.accounts["root"]?.problem != nil)
     }
+
+    @Test(arguments: [
+        ("logq-ann@host", #""created_by":"ann""#, "", true),
+        ("logq-ann@host", #""created_by":"ann","replaced":[]"#, "", false),
+        ("logq-ann@host", #""created_by":"bob""#, "", false),
+        ("logq-ann@host", #""created_by":"ann""#, #","disabled":true"#, false),
+        ("logq-ann@host", #""created_by":"ann""#, #","expires":9"#, false),
+        ("logq-cron", #""created_by":"ann""#, "", false),
+    ])
+    func `only the token of an earlier init gets its creator as owner, once`(
+        name: String, token: String, user: String, getsOwner: Bool
+    ) {
+        let grant = #""grant":{"rights":["admin"],"tenants":["*"]}"#
+        func key(_ id: String) -> CatalogRecord.Key { .init(.credential, tenant: "", id: id) }
+        var state = RuleState()
+        RecordChange(putting: [
+            CatalogRecord(key: key("user/ann"), body: "{\(grant)\(user)}"),
+            CatalogRecord(key: key("token/" + name), body: "{\(grant),\(token)}"),
+        ]).apply(to: &state.records)
+        let change = InitTokenMigration.change(for: state).records
+        let owned = #"{\#(grant),\#(token),"owner":"ann"}"#
+        #expect(change.sorted.map(\.body) == (getsOwner ? [owned] : []))
+        change.apply(to: &state.records)
+        #expect(InitTokenMigration.change(for: state).isEmpty)
+    }
 }

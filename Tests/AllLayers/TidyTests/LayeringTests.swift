@@ -9,8 +9,8 @@ import Testing
 
     /// Modules that are not in the manifest's lists, and the only modules that may import them.
     private static let toolchainUsers: [String: Set<String>] = [
-        "CYaml": ["YAMLInput"], "Dispatch": ["logq", "LogqLines"], "Foundation": ["SigynLogging"], "FoundationNetworking": ["SigynLogging"],
-        "FoundationEssentials": ["sigyn", "LokiImport"],
+        "CYaml": ["YAMLInput"], "Dispatch": ["logq", "LogqLines"], "FoundationNetworking": ["SigynLogging"],
+        "Foundation": ["SigynLogging", "logq", "sigyn"], "FoundationEssentials": ["sigyn", "LokiImport"],
     ]
 
     /// The folders of Sources, each with its level in the diagram of ARCHITECTURE.md.

@@ -1,4 +1,4 @@
-import Glibc
+import Foundation
 
 enum Browser {
     /// Opens a URL with `$BROWSER`, or on a desktop with xdg-open. The caller has printed it, so a failure is not reported.
@@ -7,9 +7,6 @@ enum Browser {
         guard url.hasPrefix("https://") || url.hasPrefix("http://") else { return }
         let hasDesktop = Environment.value("DISPLAY") != nil || Environment.value("WAYLAND_DISPLAY") != nil
         guard let program = Environment.value("BROWSER") ?? (hasDesktop ? "xdg-open" : nil) else { return }
-        let arguments = [strdup(program), strdup(url), nil]
-        defer { for argument in arguments { free(argument) } }
-        var process = pid_t()
-        _ = posix_spawnp(&process, program, nil, nil, arguments, environ)
+        _ = try? Process.run(URL(filePath: "/usr/bin/env"), arguments: [program, url])
     }
 }

@@ -101,7 +101,6 @@ public struct ImportCopy {
             let group = list.group(index..<min(index + groupSize, index < begun.end ? begun.end : list.positions.count))
             var rest = range.intersection(group.lifetime)
             if index < begun.end { rest.start = max(rest.start, begun.time) }
-            if day != nil { rest.start = max(rest.start, progress.earlierPass(for: group.labelNames)) }
             let before = counts.read
             do {
                 try copy(group, of: list, in: range, rest: &rest, counts: &counts)

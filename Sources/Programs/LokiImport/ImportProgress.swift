@@ -17,9 +17,9 @@ import ServerSupport
 ///     origin 1785000012000000000
 ///     incomplete 20668
 ///
-/// Version 1 ends after `flags`. Its importer copied the whole range label by label, and `done` keeps how far it came.
+/// The last number of `done` counts the lines that were read. The other two are unused.
 public struct ImportProgress: Equatable, Sendable {
-    private static let headings: [Substring] = ["sigyn import 1", "sigyn import 2"]
+    private static let heading: Substring = "sigyn import 2"
 
     /// The day that is being copied. Earlier ones are complete.
     struct Day: Equatable {
@@ -34,12 +34,8 @@ public struct ImportProgress: Equatable, Sendable {
     let journey: String
     public let range: TimeRange
     public let labels: [String]
-    /// `--since` and `--until`; nil in a file of 0.2.0.
-    public let flags: String?
-    /// Version 1 has copied the streams of the labels before this one. A stream belongs to the first of `labels` that it has.
-    private var label = 0
-    /// Of this label's streams, it has copied the lines before this time.
-    private var time: Timestamp
+    /// `--since` and `--until`.
+    public let flags: String
     public var lines = 0
     var day: Day
     /// The time of the first line that was read.
@@ -47,12 +43,11 @@ public struct ImportProgress: Equatable, Sendable {
     /// The numbers of the UTC days in which lines were skipped.
     public internal(set) var incompleteDays: Set<Int64> = []
 
-    public init(journey: String, range: TimeRange, labels: [String], flags: String?) {
+    public init(journey: String, range: TimeRange, labels: [String], flags: String) {
         self.flags = flags
         self.journey = journey
         self.range = range
         self.labels = labels
-        time = range.start
         day = Day(start: range.start)
     }
 
@@ -60,12 +55,6 @@ public struct ImportProgress: Equatable, Sendable {
     public static func ordered(_ names: [String]) -> [String] {
         let usual = ["service_name", "job", "app", "container", "namespace", "host", "filename"]
         return usual.filter(names.contains) + names.filter { !usual.contains($0) }.sorted()
-    }
-
-    /// The time up to which version 1 has copied the streams with these label names.
-    func earlierPass(for names: [String]) -> Timestamp {
-        guard let index = labels.firstIndex(where: names.contains), index <= label else { return range.start }
-        return index < label ? range.end : time
     }
 
     /// Nil where there is no such file.
@@ -77,22 +66,16 @@ public struct ImportProgress: Equatable, Sendable {
         func words(_ name: String) -> [String] { (field(name) ?? "").split(separator: " ").map(String.init) }
         func numbers(_ name: String) -> [Int64] { words(name).compactMap { Int64($0) }.filter { $0 >= 0 } }
         let (range, done, day) = (numbers("range"), numbers("done"), numbers("day"))
-        guard let heading = lines.first, headings.contains(heading), text.hasSuffix("\n"), field("labels") != nil, range.count == 2,
-            range[0] <= range[1], done.count == 3, done[0] <= words("labels").count,
-            heading == headings[0] || (day.count == 2 && day[0] >= range[0])
+        guard lines.first == heading, text.hasSuffix("\n"), field("labels") != nil, range.count == 2, range[0] <= range[1],
+            done.count == 3, day.count == 2, day[0] >= range[0]
         else { throw CommandFailure(sentence: "\(path) is not a valid state file: remove it, and the import starts over") }
-        // Files written by 0.2.0 contain the passwords of both URLs.
-        let stored = (field("journey") ?? "").split(separator: " ", omittingEmptySubsequences: false).map(String.init).enumerated()
-            .map { $0 < 2 ? Secret(url: $1).description : $1 }
-        guard stored.joined(separator: " ") == journey else {
+        guard field("journey") == journey else {
             throw CommandFailure(sentence: "\(path) belongs to another import; name another file with --state")
         }
         var known = ImportProgress(
-            journey: journey, range: TimeRange(start: range[0], end: range[1]), labels: words("labels"), flags: field("flags"))
-        known.label = Int(done[0])
-        known.time = done[1]
+            journey: journey, range: TimeRange(start: range[0], end: range[1]), labels: words("labels"), flags: field("flags") ?? "")
         known.lines = Int(done[2])
-        if day.count == 2 { known.day = Day(start: day[0], copied: field("copied") ?? "", copying: field("copying") ?? "", time: day[1]) }
+        known.day = Day(start: day[0], copied: field("copied") ?? "", copying: field("copying") ?? "", time: day[1])
         known.origin = numbers("origin").first
         known.incompleteDays = Set(numbers("incomplete"))
         return known
@@ -101,12 +84,13 @@ public struct ImportProgress: Equatable, Sendable {
     /// Replaces the file as a whole.
     func write(_ path: String) throws(CommandFailure) {
         let text = """
-            \(Self.headings[1])
+            \(Self.heading)
             journey \(journey)
             range \(range.start) \(range.end)
             labels \(labels.joined(separator: " "))
-            done \(label) \(time) \(lines)
-            \(flags.map { "flags \($0)\n" } ?? "")day \(day.start) \(day.time)
+            done 0 \(range.start) \(lines)
+            flags \(flags)
+            day \(day.start) \(day.time)
             copied \(day.copied)
             copying \(day.copying)
             origin \(origin.map { "\($0)" } ?? "")

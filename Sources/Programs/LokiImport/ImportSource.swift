@@ -138,7 +138,7 @@ public struct ImportSource {
     /// - Parameter range: it begins and ends one nanosecond after a whole millisecond, as the range of a metric query does.
     mutating func count(in range: TimeRange) throws -> Int {
         var total = 0
-        for (_, selector) in StreamSelector.partition(by: ImportProgress.ordered(try labelNames(in: range))) {
+        for selector in StreamSelector.partition(by: ImportProgress.ordered(try labelNames(in: range))) {
             // A metric query fails at a line whose own metadata has this name.
             total += try count(selector + " | drop __error__", in: range)
         }

@@ -7,7 +7,6 @@ struct StreamList {
     struct Group {
         let indices: Range<Int>
         let selector: String
-        let labelNames: [String]
         /// The streams have no lines outside it.
         var lifetime = TimeRange.all
     }
@@ -23,7 +22,7 @@ struct StreamList {
     private var indexOfKey: [Labels: Int] = [:]
     private var lifetimes: [Int: TimeRange] = [:]
     private var nameSets: Set<[String]> = []
-    private var partition: [(label: String, selector: String)] = []
+    private var partition: [String] = []
 
     init(streams: Set<Labels>) {
         let wanted = streams.filter { !$0.has("__aggregated_metric__") && !$0.has("__pattern__") }
@@ -61,7 +60,7 @@ struct StreamList {
     func group(_ indices: Range<Int>) -> Group {
         let first = indices.lowerBound
         if keys.isEmpty {
-            return Group(indices: first..<first + 1, selector: partition[first].selector, labelNames: [partition[first].label])
+            return Group(indices: first..<first + 1, selector: partition[first])
         }
         let names = keys[first].pairs.map(\.name)
         let absent = Set(nameSets.filter(Set(names).isStrictSubset).compactMap { $0.first { !names.contains($0) } }).sorted()
@@ -73,7 +72,7 @@ struct StreamList {
         }
         let ranges = members.indices.map { lifetimes[$0] ?? TimeRange.all }
         let lifetime = ranges.reduce(ranges[0]) { TimeRange(start: min($0.start, $1.start), end: max($0.end, $1.end)) }
-        return Group(indices: members.indices, selector: selector + StreamSelector.userStreams, labelNames: names, lifetime: lifetime)
+        return Group(indices: members.indices, selector: selector + StreamSelector.userStreams, lifetime: lifetime)
     }
 
     /// Without the rows that belong to other groups. Rows of a stream that is not listed are kept.

@@ -39,11 +39,11 @@ enum StreamSelector {
     }
 
     /// `{job=~".+",service_name=""}`: one selector for each label, with the streams that have none of the earlier ones.
-    static func partition(by labels: [String]) -> [(label: String, selector: String)] {
+    static func partition(by labels: [String]) -> [String] {
         let names = labels.filter(isSelectable)
         return names.indices.map { index in
             let matchers = [names[index] + #"=~".+""#] + names[..<index].map { $0 + #"="""# }
-            return (names[index], "{" + matchers.joined(separator: ",") + "}" + userStreams)
+            return "{" + matchers.joined(separator: ",") + "}" + userStreams
         }
     }
 }

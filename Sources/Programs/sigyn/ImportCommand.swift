@@ -68,9 +68,7 @@ struct ImportCommand: ParsableCommand {
         let (source, target) = (
             try client(from, fromHeaders, retries: RetryPolicy(attemptsMax: 1)), try client(to, toHeaders, pushes: true)
         )
-        // Version 0.2.0 put the URL's password into the default name. An import that it started continues with that file.
-        let legacyPath = Self.statePath(from, tenant)
-        let path = state ?? (access(legacyPath, F_OK) == 0 ? legacyPath : Self.statePath(Secret(url: from).description, tenant))
+        let path = state ?? Self.statePath(Secret(url: from).description, tenant)
         let journey = "\(source.address) \(target.address) \(tenant ?? "-")"
         let impatient = try client(from, fromHeaders, retries: RetryPolicy(attemptsMax: 1), timeout: ImportSource.shortTimeoutSeconds)
         var reader = ImportSource(source, impatientClient: impatient, batch: batch)

@@ -88,8 +88,7 @@ extension EndToEnd {
             let foreign = try run(new)
             #expect(foreign.wait() == .status(1))
             #expect(foreign.error.contains("another import"), "\(foreign.error)")
-            // As 0.2.0 wrote it, with the password.
-            _ = folder.write("state", known.replacing("********@127.0.0.1:\(strict.port)", with: "planted@127.0.0.1:\(new.port)"))
+            _ = folder.write("state", known.replacing("********@127.0.0.1:\(strict.port)", with: "********@127.0.0.1:\(new.port)"))
             let done = try run(new)
             #expect(done.wait() == .status(0), "\(done.error)")
             #expect(done.output.hasPrefix("pushed "), "\(done.output)")

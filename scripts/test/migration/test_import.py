@@ -258,15 +258,17 @@ class ImportTest(ProcessTest):
         self.assertEqual(self.run_import(loki, server, "--no-compare").count("cannot list the streams"), 1)
         self.expect_entries(server, entries)
 
-    def test_a_state_file_of_version_1_resumes(self):
-        loki, server, start = self.loki(), self.serve(ANY_AGE), time.time_ns() - 2 * DAY
-        entries = [(start + hour * DAY // 24, {name: "a"}, "line", {}) for name in ("job", "app", "zone") for hour in range(40)]
-        loki.entries = sorted(entries, key=lambda entry: entry[0])
-        loki.push([])
-        state = self.write("state", f"sigyn import 1\njourney {loki.url} {server.url} -\nrange {start} {start + 2 * DAY}\n"
-                                    f"labels job app offset zone\ndone 1 {start + DAY} 64\nflags 3d now\n")
-        self.assertIn("pushed 56 lines", self.run_import(loki, server, "--state", state, "--no-compare"))
-        self.expect_entries(server, entries[64:])
+    def test_a_state_file_of_version_2_resumes(self):
+        loki, server, start = self.loki(), self.serve(ANY_AGE), (time.time_ns() // DAY - 3) * DAY
+        entries = [(start + hour * DAY // 24, {"job": "a"}, "line", {}) for hour in range(40)]
+        loki.push(entries)
+        text = (f"journey {loki.url} {server.url} -\nrange {start} {start + 2 * DAY}\nlabels job\ndone 0 {start} 24\nflags 30d now\n"
+                f"day {start + DAY} 0\ncopied \ncopying \norigin {start}\nincomplete \n")
+        arguments = "import", "--from", loki.url, "--to", server.url, "--state", self.write("state", "sigyn import 1\n" + text)
+        self.assertIn("remove it, and the import starts over", self.run_program("sigyn", *arguments, status=1).stderr)
+        self.write("state", "sigyn import 2\n" + text)
+        self.assertIn("pushed 16 lines", self.run_program("sigyn", *arguments, "--no-compare", status=0).stdout)
+        self.expect_entries(server, entries[24:])
 
     def test_delete_requests_that_the_target_lacks_are_named(self):
         loki, server, second = self.loki(), self.serve(ANY_AGE), int(time.time()) - 600

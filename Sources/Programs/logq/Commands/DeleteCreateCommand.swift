@@ -61,7 +61,7 @@ struct DeleteCreateCommand: ParsableCommand {
         }
     }
 
-    /// For Loki and earlier releases, within their query limits.
+    /// For Loki, within its query limits.
     private func countByDownload(in range: TimeRange, _ client: LokiClient) throws(LokiClientError) -> DeleteCount {
         var count = DeleteCount(end: min(range.end, WallClock.system.now()))
         let past = TimeRange(start: max(0, range.start), end: count.end)

@@ -16,7 +16,7 @@ struct ErrorGroups {
         var query: String
         var range: TimeRange
         var state = State.all
-        /// Nil is the released order.
+        /// Nil is the server's default.
         var order: Order?
     }
 
@@ -26,7 +26,7 @@ struct ErrorGroups {
     let total: Int
     /// `2 resolved and 1 muted`, if the state `open` leaves any out.
     let closed: String?
-    private(set) var warnings: [String]
+    let warnings: [String]
 
     init(_ request: Request, offset: Int, limit: Int, client: LokiClient) throws(CommandFailure) {
         var form = FormValues()
@@ -43,9 +43,7 @@ struct ErrorGroups {
         } catch {
             let isMissing = error.kind == .refused(status: 404)
             throw CommandFailure(
-                sentence: isMissing
-                    ? "cannot list errors: it needs a Sigyn server later than 0.5.0" : error.message
-            )
+                sentence: isMissing ? "cannot list errors: it needs a Sigyn server" : error.message)
         }
         self.init(json, for: request)
     }
@@ -59,9 +57,5 @@ struct ErrorGroups {
         }
         closed = counts.isEmpty ? nil : counts.joined(separator: " and ")
         warnings = json["warnings"]?.array?.compactMap(\.string) ?? []
-        if json["counts"] == nil && (request.state != .all || request.order != nil) {
-            warnings.append(
-                "the state and order are ignored: they need a Sigyn server later than 0.6.0")
-        }
     }
 }

@@ -11,8 +11,7 @@ struct ListedError {
     var count: String { "\(json["count"]?.integer ?? 0)" }
     var isMuted: Bool { json["muted"] == .boolean(true) }
     var state: String { isMuted ? "muted" : text("state") }
-    /// A server up to 0.6.0 has only the title.
-    var headline: String { text("headline").isEmpty ? text("title") : text("headline") }
+    var headline: String { text("headline") }
 
     func text(_ name: String) -> String { json[name]?.string ?? "" }
 

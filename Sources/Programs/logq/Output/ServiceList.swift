@@ -9,7 +9,7 @@ struct ServiceList {
     private(set) var rows: [JSONValue] = []
     private(set) var warnings: [String] = []
 
-    /// Returns nil for Loki and earlier releases, which lack the route.
+    /// Returns nil for Loki, which lacks the route.
     static func read(in range: TimeRange, client: LokiClient) throws(CommandFailure) -> ServiceList?
     {
         var form = FormValues()

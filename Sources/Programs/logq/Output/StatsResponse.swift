@@ -53,7 +53,7 @@ struct StatsResponse {
         let json: JSONValue
         do throws(LokiClientError) { json = try client.json(client.post("/sigyn/api/v1/stats", form)) } catch {
             let isMissing = error.kind == .refused(status: 404)
-            throw CommandFailure(sentence: isMissing ? "cannot run `stats`: it needs a Sigyn server of 0.5.0 or later" : error.message)
+            throw CommandFailure(sentence: isMissing ? "cannot run `stats`: it needs a Sigyn server" : error.message)
         }
         guard let rows = json["rows"]?.array, let by = json["by"]?.array, let measures = json["measures"]?.array else {
             throw CommandFailure(sentence: "invalid response of the server: expected the rows of `stats`")

@@ -74,10 +74,19 @@ import Testing
         #expect(LogGroupService.name(ofGroup: group) == service)
     }
 
+    /// As in docs/reference/aws.md.
+    private static let oneService =
+        #"stages: [{match: {selector: '{log_group!=""}', stages: [{static_labels: {job: aws_cloudwatch, service_name: aws_cloudwatch}}]}}]"#
+
+    @Test func `the removed key for one service is named with its remedy`() {
+        let error = #expect(throws: ConfigError.self) { try read(Self.delivery(["text"]), source: "legacy_cloudwatch_labels: true") }
+        #expect(error?.description.contains("legacy_cloudwatch_labels no longer exists: remove it") == true, "\(String(describing: error))")
+    }
+
     @Test(arguments: [
         ("", "/g"), ("labels: {job: own}", "/g"), ("labels: {service_name: own}", "own"), ("labels: {app: own}", ""),
         ("stages: [{static_labels: {service: own}}]", ""), ("stages: [{labeldrop: [log_group]}]", ""),
-        ("legacy_cloudwatch_labels: true", ""),
+        (oneService, "aws_cloudwatch"),
     ])
     func `a log group names the service unless the source does`(source: String, service: String) throws {
         #expect(try read(Self.delivery(["text"]), source: source).map { $0.labels["service_name"] ?? "" } == [service])
@@ -89,7 +98,7 @@ import Testing
         let delivery = Self.delivery([Self.alb, json, cloudFront, json.replacing("2026", with: "x"), Self.flow, "text"])
         func jobs(_ source: String) throws -> [String] { try read(delivery, source: source).map { $0.labels["job"] ?? "" } }
         #expect(try jobs("") == ["aws_alb", "aws_alb", "aws_cloudfront", "aws_cloudwatch", "aws_cloudwatch", "aws_cloudwatch"])
-        #expect(try Set(jobs("legacy_cloudwatch_labels: true")) == ["aws_cloudwatch"])
+        #expect(try Set(jobs(Self.oneService)) == ["aws_cloudwatch"])
         #expect(try Set(jobs("labels: {job: own}")) == ["own"])
         #expect(try read(delivery).compactMap { $0.labels["lb"] } == ["web", "web"])
     }

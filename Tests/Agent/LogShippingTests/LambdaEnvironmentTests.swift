@@ -59,7 +59,7 @@ import Testing
 
     @Test(arguments: [
         ["LOKI_STAGE_CONFIGS": #"[{"mask":{}}]"#], ["LOKI_STAGE_CONFIGS": "replace"], ["RELABEL_CONFIGS": #"[{"action":"hide"}]"#],
-        ["EXTRA_LABELS": "odd"], ["PASSWORD": "alone"], ["LOGSHIP_FORMAT": "parquet"],
+        ["EXTRA_LABELS": "odd"], ["PASSWORD": "alone"], ["LOGSHIP_FORMAT": "parquet"], ["LOGSHIP_LEGACY_CLOUDWATCH_LABELS": "true"],
     ])
     func `a variable that cannot be carried out stops the start`(variables: [String: String]) {
         #expect(throws: ConfigError.self) { try worker(variables) }

@@ -214,7 +214,7 @@ import Testing
             ("- relabel: {regex: 'a(pp)', replacement: 'm$1', action: labelmap}", "x", #"x {app="shop", mpp="shop"}"#),
             ("- relabel: {regex: 'a.*', action: labeldrop}", "x", "x {}"),
             (
-                "- relabel: {source_labels: [app], regex: '(?P<a>.)(.*)', replacement: '$2_$a', target_label: app}", "x",
+                "- relabel: {source_labels: [app], regex: '(?P<a>.)(.*)', replacement: '${2}_$a', target_label: app}", "x",
                 #"x {app="hop_s"}"#
             ),
             ("- relabel: {source_labels: [app], action: hashmod, modulus: 1000, target_label: n}", "x", #"x {app="shop", n="341"}"#),

@@ -90,19 +90,16 @@ import Testing
         (#"{app="\x73hop"} # comment"#, true), (#"{} |~ "\\d ms""#, true), (#"{} !~ "x" or "ms$""#, false),
         (#"{} |> "<_> took <_>""#, true),
         (#"{} !> "<_> took <_>""#, false), (#"{} |= ip("10.0.0.0/8")"#, true), (#"{} != ip("10.0.0.0/8")"#, false),
-        // Released versions accepted these, although they are not LogQL.
-        (#"{app="shop",}"#, true), (#"{app="shop" JSON="1"}"#, true), (#"{app="shop" json="1"}"#, false), (#"{1st=""}"#, true),
-        ("{two=\"a\nb\"}\u{A0}", true), (#"{} |~ "\d ms""#, true), (#"{} |~ "\d\d\d ms""#, false), (#"{} |~ "took\.12""#, false),
-        (#"{} |= "10\.1""#, true), (#"{} |~ "\look|\x74oo\k""#, true), (#"{app=`shop`,} != `",` |= "took" or "\"""#, true),
     ])
     func `a selector matches labels and lines`(selector: String, isMatch: Bool) throws {
-        let record = record("10.1.2.3 took 12 ms", labels: [("app", "shop"), ("two", "a\nb"), ("JSON", "1")])
+        let record = record("10.1.2.3 took 12 ms", labels: [("app", "shop"), ("two", "a\nb")])
         #expect(try LineSelector(parsing: selector).matches(record) == isMatch)
     }
 
     @Test(arguments: [
         (#"{app="a"} | json"#, "only line filters"), (#"{app="a"} |= "x"#, "not terminated"), ("{app=`a}", "not terminated"),
         (#"{app=~"("}"#, "missing closing )"), (#"{} |> "<name>""#, "named captures"), (#"{} |= ip("x")"#, "invalid pattern"),
+        (#"{app="a",}"#, "unexpected }"), (#"{app="a" b="c"}"#, "unexpected IDENTIFIER"), (#"{} |~ "\d ms""#, "escape"),
     ])
     func `an invalid selector is rejected`(selector: String, reason: String) {
         let error = #expect(throws: ConfigError.self) { try LineSelector(parsing: selector) }

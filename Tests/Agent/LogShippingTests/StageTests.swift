@@ -199,6 +199,8 @@ import Testing
             ("- json: {}\n  logfmt: {}", "exactly one key"), ("- json: {expressions: {a: 'length(x)'}}", "must be a path"),
             ("- timestamp: {source: a, format: yyyy}", "write `2006`"),
             ("- relabel: {action: hashmod, target_label: a}", "at least 1"), ("- relabel: {action: keepequal}", "target_label is missing"),
+            ("- relabel: {target_label: a, replacement: $1_total}", "`$1_total`, which names no group"),
+            ("- relabel: {regex: '(?P<b>.*)', target_label: $b$c}", "`$c`, which names no group"),
             ("- replace: {expression: x, replace: '{{ .Value | Nope }}'}", "is invalid"),
         ])
     func `a mistake is named with its place`(stages: String, reason: String) {

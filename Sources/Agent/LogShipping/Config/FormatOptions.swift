@@ -15,7 +15,6 @@ public struct FormatOptions: Sendable {
     /// Whether `auto` also recognizes what tools print and consoles export.
     var unwrapsExports = false
     var hasAWSLabels = false
-    var hasLegacyCloudWatchLabels = false
 
     /// Whether metadata says which object or file a line comes from.
     enum Origin: String, CaseIterable, Sendable {
@@ -32,6 +31,10 @@ public struct FormatOptions: Sendable {
         options.format = .auto
         return options
     }()
+
+    /// The error for `legacy_cloudwatch_labels`, and for its variable in Lambda.
+    package static let labelsRemedy =
+        "no longer exists: remove it; to keep the service `aws_cloudwatch`, add the stage in docs/reference/aws.md#service-names"
 
     package static let settings: [Setting<FormatOptions>] = [
         Setting("format", .choice, \.format, "Log format; `auto` detects AWS formats by file name and content."),
@@ -50,9 +53,6 @@ public struct FormatOptions: Sendable {
         Setting(
             "aws_labels", .flag, \.hasAWSLabels,
             "Adds lambda-promtail's `__aws_*` labels. Without it, stages have them as extracted values."),
-        Setting(
-            "legacy_cloudwatch_labels", .flag, \.hasLegacyCloudWatchLabels,
-            "Gives all CloudWatch events the job and service `aws_cloudwatch`, instead of a service for each log group."),
         Setting("records", RecordOptions.settings, \.records),
     ]
 }

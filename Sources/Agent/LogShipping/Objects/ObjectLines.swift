@@ -145,7 +145,7 @@ struct ObjectLines {
         for (name, value) in [("job", "aws_cloudwatch"), ("log_group", group), ("account_id", account)] {
             if !value.isEmpty && labels.index(of: name) == nil { labels.append(name, value) }
         }
-        if !options.hasLegacyCloudWatchLabels { flow.logGroupService = LogGroupService() }
+        flow.logGroupService = LogGroupService()
         provide(AWSLabels.cloudWatch(group: group, owner: account))
     }
 
@@ -219,7 +219,7 @@ struct ObjectLines {
         if !event.identifier.isEmpty { record.givenTime = record.time }
         var message = Array(event.message.utf8)
         if message.last == 0x0A { message.removeLast() }
-        let replacesJob = !options.hasLegacyCloudWatchLabels && objectLabels.index(of: "job") == nil
+        let replacesJob = objectLabels.index(of: "job") == nil
         let outcome = message.withUnsafeBytes { parser.parse(event: $0, into: &record, replacesJob: replacesJob) }
         record.sender = stream.hashValue ^ groupHash
         if case .known(let identifier) = request, !record.isOfAWS { LambdaRequests.add(identifier, to: &record) }

@@ -13,7 +13,7 @@ struct LineSelector: Sendable {
 
     init(parsing text: String) throws(ConfigError) {
         do {
-            let query = try Self.parse(text)
+            let query = try LogQuery(parsingFilter: text)
             labelTests = try query.matchers.map { ($0.name, try ValueTest($0, as: .selector)) }
             for stage in query.stages {
                 guard case .lineFilter(let filter) = stage else {
@@ -23,15 +23,6 @@ struct LineSelector: Sendable {
             }
         } catch {
             throw ConfigError("`\(text)` is invalid: \(error)")
-        }
-    }
-
-    private static func parse(_ text: String) throws(SyntaxError) -> LogQuery {
-        do throws(SyntaxError) {
-            return try LogQuery(parsingFilter: text)
-        } catch {
-            guard let query = LegacySelector.parse(text) else { throw error }
-            return query
         }
     }
 

@@ -6,21 +6,22 @@ import LogParsing
 ///     - relabel: {source_labels: [filename], regex: '.*/([^/]+)/[^/]+', target_label: app}
 ///     - relabel: {source_labels: [namespace], regex: kube-system, action: drop}
 struct RelabelStage: Stage {
-    // Released configurations rely on `$1_total` being the first group and `_total`.
-    var rule = Relabeling(unknownNames: .literal)
+    var rule = Relabeling()
+    private var pattern = ""
 
     /// Consecutive lines mostly have the same labels and source values. `after` is nil if the rule dropped the line.
     private var last: (before: Fields, source: [UInt8], after: Fields?)?
     private var source: [UInt8] = []
 
-    init() {}
-    private init(rule: Relabeling) { self.rule = rule }
-
-    static let type = StageType("relabel", "One Prometheus `relabel_configs` rule.", RelabelStage(), settings, check: check)
+    static let type = StageType("relabel", "One Prometheus `relabel_configs` rule.", RelabelStage(), settings) {
+        (stage, section) throws(ConfigError) in
+        try check(&stage, section)
+        try stage.checkGroups(section)
+    }
 
     /// Reads an element of `relabel_configs`.
     static func rule(_ section: Section) throws(ConfigError) -> Relabeling {
-        var stage = RelabelStage(rule: Relabeling())
+        var stage = RelabelStage()
         try settings.read(section, into: &stage)
         try check(&stage, section)
         try section.finish()
@@ -33,6 +34,7 @@ struct RelabelStage: Stage {
         Setting("regex", as: "RE2 pattern", "Must match the whole joined value.", standard: "(.*)") {
             (section, stage) throws(ConfigError) in
             guard let pattern = try section.string("regex") else { return }
+            stage.pattern = pattern
             do throws(RegexError) { try stage.rule.match(pattern) } catch { throw section.error("regex", "is invalid: \(error)") }
         },
         Setting("target_label", .text, \.rule.targetLabel, "The label that is set, or that `keepequal` and `dropequal` compare with."),
@@ -44,6 +46,19 @@ struct RelabelStage: Stage {
     @Sendable private static func check(_ stage: inout RelabelStage, _ section: Section) throws(ConfigError) {
         if stage.rule.action.needsTargetLabel && stage.rule.targetLabel.isEmpty { throw section.error("target_label", "is missing") }
         if stage.rule.action == .hashmod && stage.rule.modulus < 1 { throw section.error("modulus", "must be at least 1 for hashmod") }
+    }
+
+    /// Rejects a reference to an unknown group, such as `$1_total`, which would silently expand to nothing.
+    private func checkGroups(_ section: Section) throws(ConfigError) {
+        for (key, text) in [("replacement", rule.replacement), ("target_label", rule.targetLabel)] {
+            for (reference, bare, braced) in text.matches(of: /\$(?:\$|(\w+)|\{(\w+)\})/).map(\.output) {
+                guard let name = bare ?? braced, name.wholeMatch(of: /0|[1-9][0-9]*/) == nil, !pattern.contains("<\(name)>") else {
+                    continue
+                }
+                throw section.error(
+                    key, "has `\(reference)`, which names no group: write `${1}_total` for a group before text, or `$$` for a dollar sign")
+            }
+        }
     }
 
     mutating func run(_ record: inout Record, _ context: StageContext) -> Verdict {

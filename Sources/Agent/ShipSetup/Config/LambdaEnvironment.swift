@@ -61,14 +61,11 @@ public struct LambdaEnvironment {
         }
         let names = [
             "WRITE_ADDRESS", "TENANT_ID", "USERNAME", "PASSWORD", "BEARER_TOKEN", "EXTRA_LABELS", "KEEP_STREAM", "LOGSHIP_FORMAT",
-            "LOGSHIP_LEGACY_CLOUDWATCH_LABELS",
         ]
         return names.filter(isUnused).map { "\($0) has no effect, because the function has a configuration file" }
     }
 
-    private static let flags = [
-        "SKIP_TLS_VERIFY", "KEEP_STREAM", "OMIT_EXTRA_LABELS_PREFIX", "LOGSHIP_AWS_LABELS", "LOGSHIP_LEGACY_CLOUDWATCH_LABELS",
-    ]
+    private static let flags = ["SKIP_TLS_VERIFY", "KEEP_STREAM", "OMIT_EXTRA_LABELS_PREFIX", "LOGSHIP_AWS_LABELS"]
 
     private func flag(_ name: String) -> Bool { variable(name)?.lowercased() == "true" }
 
@@ -76,6 +73,7 @@ public struct LambdaEnvironment {
         for name in Self.flags where !["true", "false"].contains(variable(name)?.lowercased() ?? "false") {
             notes.append("\(name) is off, because its value is not `true`")
         }
+        if flag("LOGSHIP_LEGACY_CLOUDWATCH_LABELS") { throw ConfigError("LOGSHIP_LEGACY_CLOUDWATCH_LABELS " + FormatOptions.labelsRemedy) }
         if let format = variable("LOGSHIP_FORMAT"), LineFormat(rawValue: format) == nil {
             throw ConfigError("invalid LOGSHIP_FORMAT `\(format)`: expected \(LineFormat.allCases.map(\.rawValue).joined(separator: ", "))")
         }
@@ -153,7 +151,6 @@ public struct LambdaEnvironment {
         let sendsLabels = flag("LOGSHIP_AWS_LABELS")
         var source = YAMLTree([("type", "lambda"), ("format", variable("LOGSHIP_FORMAT"))])
         if flag("KEEP_STREAM") { source.set("log_stream_label", "true") }
-        if flag("LOGSHIP_LEGACY_CLOUDWATCH_LABELS") { source.set("legacy_cloudwatch_labels", "true") }
         if sendsLabels || !stages.isEmpty { source.set("aws_labels", "true") }
         if !sendsLabels && !stages.isEmpty {
             stages.append(YAMLTree.stage("relabel", YAMLTree([("action", "labeldrop"), ("regex", "__aws_.*")]).node))

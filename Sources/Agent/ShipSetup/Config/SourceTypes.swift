@@ -23,6 +23,8 @@ extension SourceOptions {
         guard let found = SourceTypes.all.first(where: { $0.type == type }) else {
             throw section.error("type", "must be one of \(SourceTypes.all.map { $0.type }.joined(separator: ", ")), not `\(type)`")
         }
+        let removed = "legacy_cloudwatch_labels"
+        if section.names.contains(removed) { throw section.error(removed, FormatOptions.labelsRemedy) }
         self.init(name: index == 0 ? type : "\(type)\(index)", kind: try SourceTypes.read(found, section))
         self.labels = labels
         try Self.settings.read(section, into: &self)

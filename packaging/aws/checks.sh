@@ -24,7 +24,6 @@ check_action() {
     if [[ $action =~ ^(check|pull|rotate|revoke)$ ]] || [ -n "$directory" ]; then
         [ "$kind" = node ] || fail "the cluster takes only single files and parameters: see --help"
         [ "$action" != pull ] || return 0
-        ! is_legacy_node || fail "the stack's release is too old for that: run \`deploy upgrade\` first"
         [ -d "${directory:-.}" ] || fail "cannot read the directory $directory"
     fi
 }

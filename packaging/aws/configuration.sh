@@ -14,23 +14,12 @@ secret() { # ARN
     aws secretsmanager get-secret-value --secret-id "$1" --query SecretString
 }
 
-# The node of 0.6.0 reads a secret for each file, and only when it starts.
-is_legacy_node() {
-    [ "$kind" = node ] && is_deployed && ! has Configuration previous
-}
-
 download_configuration() {
-    local key
     mkdir -p "$work"/old/{files,parameters,tokens}
-    if is_legacy_node; then
-        touch "$work/old/imported"
-        for key in $secret_parameters; do
-            has "$key" previous || continue
-            secret "$(get "$key" previous)" >"$work/old/files/$(file_name "$key")"
-        done
-    elif is_deployed; then
-        secret "$(get Configuration previous)" | base64 --decode | tar -xzf - -C "$work/old"
-    fi
+    is_deployed || return 0
+    has Configuration previous ||
+        fail "cannot change a stack of 0.6.0: first upgrade it with the \`deploy\` of 0.8.0"
+    secret "$(get Configuration previous)" | base64 --decode | tar -xzf - -C "$work/old"
 }
 
 pull_configuration() {
@@ -112,7 +101,7 @@ choose_certificate() {
     elif has DomainName given || { has DomainName && [ "$(get UsesAcme previous)" = true ]; }; then
         put UsesAcme true
     else
-        # As in 0.6.0, a name that is left over opens nothing.
+        # A name that is left over opens nothing.
         put DomainName ''
     fi
 }
@@ -154,9 +143,6 @@ build_configuration() {
     cp -R "$work/old" "$work/new"
     [ -z "$directory" ] || read_directory
     read_single_files
-    if has_changed files/sigyn.yaml && has sigyn.yaml new/files && ! is_legacy_node; then
-        rm -f "$work/new/imported"
-    fi
     for key in RetentionPeriod LogGroups CloudWatchMetrics AlbLogBucket CloudFrontLogBucket; do
         get $key >"$work/new/parameters/$key"
     done

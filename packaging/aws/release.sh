@@ -16,10 +16,6 @@ choose_release() {
     has_new_release=false
     if ! is_deployed || [ "$action" = upgrade ] || is_given ImageTag; then
         has_new_release=true
-    elif is_legacy_node; then
-        # Such a node takes no change without an upgrade, so naming a package asks for one.
-        [ -n "$package" ] || fail "the stack's release is too old for that: run \`deploy upgrade\`"
-        has_new_release=true
     elif needs_function && ! has AlbLogBucket previous && ! has CloudFrontLogBucket previous; then
         fail "the first log bucket needs logship's function: pass it to \`deploy upgrade\`"
     elif [ -n "$package" ]; then

@@ -41,19 +41,6 @@ on_node() { # SCRIPT [ARGUMENT...]
     return 2
 }
 
-# The node of 0.6.0 cannot check files, so the new server does it on this machine, if it runs here.
-check_locally() (
-    cd "$work/new/files" || exit
-    "$work/release/sigyn" --version >/dev/null 2>&1 ||
-        fail "cannot check the files on this machine: upgrade first, and then pass them"
-    [ ! -e receivers.yaml ] || export SIGYN_RULER_RECEIVERS_FILE=receivers.yaml
-    [ ! -e credentials.yaml ] || export SIGYN_AUTH_CREDENTIALS_FILE=credentials.yaml
-    [ ! -e overrides.yaml ] || export SIGYN_LIMITS_PER_TENANT_OVERRIDE_CONFIG=overrides.yaml
-    [ ! -e tls.pem ] || export SIGYN_TLS_CERTIFICATE_FILE=tls.pem SIGYN_TLS_KEY_FILE=tls.pem
-    get sigyn.yaml new/files >"$work/sigyn.yaml"
-    "$work/release/sigyn" check --config "$work/sigyn.yaml" >/dev/null
-)
-
 # Prints the permissions that the sources of a set of parameters give the node, one on each line.
 source_permissions() { # parameters|previous
     if has LogGroups "$1" || [ "$(get ReadsCloudWatch "$1")" = true ]; then
@@ -97,10 +84,6 @@ permit_new_sources() {
 # Applies the configuration, or only checks it if a new instance will.
 prepare_node() {
     local current rejected="the node has not accepted the configuration, so the stack is unchanged"
-    if is_legacy_node; then
-        ! has_changed files || check_locally || fail "the stack is unchanged"
-        return
-    fi
     current=$(describe "Parameters[?ParameterKey=='Configuration'].ParameterValue")
     [ "$current" = "$(get Configuration previous)" ] ||
         fail "another command has changed the stack meanwhile: repeat this one"

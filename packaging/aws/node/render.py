@@ -96,10 +96,6 @@ def default_settings() -> dict[str, str]:
 def write_settings() -> None:
     file = YAMLText(FILES / "sigyn.yaml")
     settings = stack_settings()
-    # Files of 0.6.0 were written for a stack that overrode all of these.
-    is_imported = (GIVEN / "imported").exists()
-    if is_imported:
-        settings |= default_settings()
     if (FILES / "roles.yaml").exists():
         settings["oidc.roles_file"] = "/etc/sigyn/roles.yaml"
     for key, value in settings.items():
@@ -107,9 +103,7 @@ def write_settings() -> None:
             problem = f"sigyn.yaml: the stack sets {key} to `{value}`: remove it"
             if key == "retention.period":
                 problem += ", and pass RetentionPeriod"
-            if not is_imported:
-                raise InvalidFile(problem)
-            print(f"warning: {problem}")
+            raise InvalidFile(problem)
         file.set(key, value)
     for key, value in default_settings().items():
         file.set_default(key, value)

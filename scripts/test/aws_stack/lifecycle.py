@@ -291,6 +291,8 @@ class CommandTest(AccountTest):
         self.assertNotIn("JoinLines", downgraded)
         self.assertEqual((downgraded["Release"], downgraded["ImageId"]), (older, image))
         self.assertIn("pass it again", self.deploy(f"SubnetId={first['SubnetId']}", status=1))
+        del self.stack.parameters["Configuration"]
+        self.assertIn("with the `deploy` of 0.8.0", self.deploy("upgrade", status=1))
 
     def test_https_behind_nat_with_an_earlier_secret(self):
         self.add_private_subnets()

@@ -18,7 +18,7 @@ from kubernetes.kubelet import NODE, Kubelet, Pod
 from listener import Handler, Listener
 from manual.pages import ROOT, block
 from node import BINARIES
-from server_process import LOOPBACK, PATIENCE, request
+from server_process import LOOPBACK, PATIENCE
 
 PAGE = "how-to/kubernetes.md"
 CHART = "config/helm/sigyn"
@@ -341,18 +341,3 @@ class ChartTests(ProcessTest):
         self.create_pod()("paid")
         self.start("daemonset/sigyn-logship")
         self.expect_lines(["paid"], "LOKI_BEARER_TOKEN=secret logq query '{app=\"cart\"}'")
-
-    def test_replace_the_released_manifest(self):
-        self.shell(f"kubectl apply -f {Path(__file__).parent}/manifest-0.3.0.yaml")
-        # The StatefulSet controller would create it.
-        claim, = self.get("statefulset/sigyn")["spec"]["volumeClaimTemplates"]
-        self.cluster.call("POST", "/api/v1/namespaces/sigyn/persistentvolumeclaims", claim | {"metadata": {"name": "data-sigyn-0"}})
-        server = self.start("statefulset/sigyn", self.kubelet.port)
-        Client(self.url).push([(time.time_ns(), {"namespace": "shop"}, "before", {})]).checked("the push")
-        server.process.stop()
-        self.write("values.yaml", block("how-to/upgrade.md", "yaml", "existingClaim"))
-        self.shell(block("how-to/upgrade.md", "sh", "delete statefulset"))
-        self.start("statefulset/sigyn", self.kubelet.port)
-        self.expect_lines(["before"])
-        self.assertIn("join_lines: false", self.get("configmap/sigyn")["data"]["sigyn.yaml"])
-        self.assertEqual(request(self.url, "GET", "/loki/api/v1/labels").status, 401)

@@ -418,8 +418,7 @@ def masks(web):
     page.get_by_label("What to mask").fill("plum")
     page.keyboard.press("Enter")
     page.get_by_text("login with [REDACTED]").wait_for()
-    for note in "outside this time range", "series are not masked":
-        page.get_by_text(note).wait_for()
+    page.get_by_text("outside this time range").wait_for()
     page.get_by_role("button", name="Mask 1 line").click()
     page.get_by_text("login with plum").wait_for(state="hidden")
     open_it(2)

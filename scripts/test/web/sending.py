@@ -60,9 +60,8 @@ class Sender:
         item = {"name": "sigyn-session/full/", "value": session}
         state = {"origins": [{"origin": origin, "localStorage": [item]}]}
         address = f"{origin}/full/#/send?org={TENANT}"
-        self.page = web.view(
-            address, allow=STATUSES, permissions=CLIPBOARD, storage_state=state
-        ).page
+        self.view = web.view(address, allow=STATUSES, permissions=CLIPBOARD, storage_state=state)
+        self.page = self.view.page
 
     def open(self, title):
         page = self.page
@@ -239,5 +238,10 @@ def mistakes(sender):
     page.get_by_text("A token has no spaces").wait_for()
     assert page.locator(".copyable").count() == 0
     page.get_by_label("Token", exact=True).fill("wrong")
+    # A server that has just been closed lets agents retry (decision 0115).
+    sender.view.allowed.add(503)
+    # Only a rejection after the first check counts as new.
+    page.get_by_text("Waiting for a line").wait_for()
     press(page, "Send from here")
-    page.locator(".arrival", has_text="was rejected").wait_for()
+    page.locator("#notice", has_text="unknown token").wait_for()
+    page.locator(".arrival", has_text="was rejected: unknown user, wrong password").wait_for()

@@ -362,12 +362,6 @@
 {"logql/counts.js", (const unsigned char[]){
 #embed "page/logql/counts.js" suffix(, 0)
 }},
-{"logql/extracted.js", (const unsigned char[]){
-#embed "page/logql/extracted.js" suffix(, 0)
-}},
-{"logql/metric.js", (const unsigned char[]){
-#embed "page/logql/metric.js" suffix(, 0)
-}},
 {"logql/plain.js", (const unsigned char[]){
 #embed "page/logql/plain.js" suffix(, 0)
 }},
@@ -493,9 +487,6 @@
 }},
 {"shell/rejections.js", (const unsigned char[]){
 #embed "page/shell/rejections.js" suffix(, 0)
-}},
-{"shell/released.js", (const unsigned char[]){
-#embed "page/shell/released.js" suffix(, 0)
 }},
 {"shell/session.js", (const unsigned char[]){
 #embed "page/shell/session.js" suffix(, 0)

@@ -1,13 +1,18 @@
 """The requests of the pages that the current one is compared with."""
 
 import json
+import re
 import time
+from collections.abc import Mapping
 from functools import partial
+from typing import Any
 from urllib.parse import urlencode
 
 from log_stores import Store
 
 from .page import FIRST_PAGE_LINES, SECOND, Page, together
+
+STRING = r'"(?:[^"\\]|\\.)*"|`[^`]*`'
 
 
 class ReleasedPage(Page):
@@ -28,6 +33,15 @@ class ReleasedPage(Page):
 
     def stats(self, text: str) -> dict[str, int]:
         return self._stats(text)
+
+    def _counts(self, query: str, count: Mapping[str, object], **times: object) -> Any:
+        has_parser = "| " in re.sub(STRING, "", query)
+        drop = " | drop __error__, __error_details__" if has_parser else ""
+        window_ms = int(str(times.pop("window"))) // 10**6
+        lines = f"{query}{drop} [{window_ms}ms] offset {times.pop('offset', 0)}ns"
+        bars = f"sum by ({count['field']}) (count_over_time({lines}))"
+        route = "query_range" if "step" in times else "query"
+        return self._json(f"loki/api/v1/{route}", query=bars, **times)["data"]["result"]
 
     def _translate(self, text: str, **more: object) -> str:
         form = {"query": text, "start": self.start, "end": self.end} | more

@@ -7,15 +7,13 @@ those for the session and the alerts, are left out.
 import http.client
 import json
 import math
-import re
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 from urllib.parse import urlencode
 
-MILLISECOND = 10**6
 SECOND = 10**9
 STEPS_SECONDS = (
     *(1, 2, 5, 10, 15, 30),
@@ -26,7 +24,8 @@ STEPS_SECONDS = (
 FIRST_PAGE_LINES = 500
 PIECE_SECONDS = 4
 HISTORY = 7 * 86400 * SECOND
-STRING = r'"(?:[^"\\]|\\.)*"|`[^`]*`'
+BARS = {"kind": "bars", "field": "detected_level", "parsers": "none"}
+TOP_SERVICES = {"kind": "top", "field": "service_name", "parsers": "none", "limit": 21}
 
 
 def step_for(span_ns: int, bars_max: int) -> int:
@@ -36,17 +35,6 @@ def step_for(span_ns: int, bars_max: int) -> int:
 def together(jobs: Sequence[Callable[[], Any]], workers: int = 6) -> list[Any]:
     with ThreadPoolExecutor(workers) as pool:
         return list(pool.map(lambda job: job(), jobs))
-
-
-def by_level(query: str, window: str, offset: str = "") -> str:
-    has_parser = "| " in re.sub(STRING, "", query)
-    drop = "\n| drop __error__, __error_details__" if has_parser else ""
-    return f"sum by (detected_level) (count_over_time({query}{drop}\n[{window}]{offset}))"
-
-
-def by_service(query: str, window: str) -> str:
-    lines = f'{query}\n| service_name!=""\n| drop __error__, __error_details__'
-    return f"topk(21, sum by (service_name) (count_over_time({lines}\n[{window}])))"
 
 
 class Page:
@@ -67,7 +55,7 @@ class Page:
         jobs: list[Callable[[], Any]] = [partial(self._count, *page)]
         # The sidebar counts services only where that is cheap, and the loaded lines are not all.
         if not text and page[2] != self.first:
-            jobs.append(partial(self._instant, partial(by_service, page[0]), self.first, self.end))
+            jobs.append(partial(self._instant, page[0], TOP_SERVICES, self.first, self.end))
         return int(together(jobs)[0])
 
     def errors(self, text: str) -> int:
@@ -156,21 +144,22 @@ class Page:
         jobs = []
         if end > self.end:
             end -= self.step
-            jobs.append(partial(self._instant, partial(by_level, query), end, self.end))
+            jobs.append(partial(self._instant, query, BARS, end, self.end))
         if start < end:
-            bars = by_level(query, f"{self.step // SECOND}s", " offset 1ns")
-            jobs.append(partial(self._range, bars, start, end, self.step))
+            jobs.append(partial(self._range, query, start, end))
         return int(sum(together(jobs)))
 
-    def _range(self, query: str, start: int, end: int, step: int) -> float:
-        form = {"query": query, "start": start + step, "end": end, "step": f"{step // SECOND}s"}
-        result = self._json("loki/api/v1/query_range", **form)["data"]["result"]
+    def _range(self, query: str, start: int, end: int) -> float:
+        times = {"start": start + self.step, "end": end, "step": f"{self.step // SECOND}s"}
+        result = self._counts(query, BARS, window=self.step, offset=1, **times)
         return sum(float(value) for series in result for _, value in series["values"])
 
-    def _instant(self, expression: Callable[[str], str], start: int, end: int) -> float:
-        query = expression(f"{(end - start) // MILLISECOND}ms")
-        result = self._json("loki/api/v1/query", query=query, time=end - 1)["data"]["result"]
+    def _instant(self, query: str, count: Mapping[str, object], start: int, end: int) -> float:
+        result = self._counts(query, count, window=end - start, time=end - 1)
         return sum(float(series["value"][1]) for series in result)
+
+    def _counts(self, query: str, count: Mapping[str, object], **times: object) -> Any:
+        return self._json("sigyn/api/v1/counts", query=query, **count, **times)["data"]["result"]
 
     def _export(self, query: str, start: int, end: int, **more: object) -> list[Any]:
         form = {"query": query, "start": start, "end": end, "direction": "backward"} | more

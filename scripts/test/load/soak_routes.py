@@ -181,6 +181,7 @@ def requests() -> list[Request]:
         Request("/sigyn/api/v1/dashboards"),
         Request("/sigyn/api/v1/dashboards/*", method="DELETE", names=("soak",), statuses=(404,)),
         Request("/sigyn/api/v1/stats", {"query": "absent | stats count(), p95(took) by service"}),
+        Request("/sigyn/api/v1/counts", {"query": '{service_name=~".+"} |= "absent"', "kind": "bars"}),
         Request("/sigyn/api/v1/searches"),
         Request("/sigyn/api/v1/searches/*", method="DELETE", names=("soak",), statuses=(404,)),
         Request("/sigyn/api/v1/translate", {"query": "absent status>=500"}),

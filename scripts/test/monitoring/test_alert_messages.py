@@ -102,7 +102,7 @@ class AlertMessageTests(ReceiverTest):
         self.log_errors(*(f"service-{number}" for number in range(12)))
         self.fire("Each", BY_SERVICE)
         text = self.first("chat")["text"]
-        link = "<http://logs.example/#page=alerts&amp;org=a|all alerts>"
+        link = "<http://logs.example/#/alerts?org=a|all alerts>"
         self.assertIn(f"and {12 - text.count('•')} more · {link}", text)
 
     def test_service_in_routes_groups_and_silences(self) -> None:

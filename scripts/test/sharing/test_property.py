@@ -42,6 +42,7 @@ COMPARED = {
     LOKI + "compare": ("query", "log"),
     SIGYN + "export": ("query", "log"),
     SIGYN + "errors": ("query", "log"),
+    SIGYN + "counts": ("query", "log"),
     SIGYN + "stats": ("query", "stats"),
     SIGYN + "backtest": ("group", "group"),
     SIGYN + "delete/count": ("query", "log"),

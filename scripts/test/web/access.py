@@ -58,7 +58,7 @@ def sign_in(web):
     page.reload()
     view.rows()
     page.click("#live")
-    view.wait("document.querySelector('#found b').textContent === 'Live'")
+    view.wait("document.querySelector('#found b')?.textContent === 'Live'")
     view.rows()
     assert not any("ann" in request.url or "secret" in request.url for request in view.requests)
     page.click("#more")
@@ -82,7 +82,7 @@ def tenants(web):
     view.rows()
     assert view.texts("#lines .line") == ["of a"] and "org=a" in page.url
     page.click("#live")
-    view.wait("document.querySelector('#found b').textContent === 'Live'")
+    view.wait("document.querySelector('#found b')?.textContent === 'Live'")
     view.rows()
     page.click("#live")
     push(server, ["of b"], headers={"X-Scope-OrgID": "b"})

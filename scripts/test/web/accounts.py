@@ -5,10 +5,10 @@ import re
 import subprocess
 
 import pytest
-from browser import test
+from browser import test, until
 
 from listener import Receiver
-from server_process import LOOPBACK, ROOT, ServerProcess, free_port, isolated_environment, until
+from server_process import LOOPBACK, ROOT, ServerProcess, free_port, isolated_environment
 
 PASSWORD = "naïve öcelot juggles quinces"
 OTHER_PASSWORD = "seven herons mend a kettle"
@@ -107,6 +107,7 @@ def first_day(web, link):
 
     take_step(0)
     press(page, "Create token")
+    page.get_by_text("Waiting for a line").wait_for()
     press(page, "Send from here")
     page.locator(".arrival pre", has_text="hello, Sigyn").wait_for()
     take_step(1)

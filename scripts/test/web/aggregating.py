@@ -18,9 +18,9 @@ SLOWEST = [f"/route/{number}" for number in range(ROUTES, 2, -1)]
 
 
 @shared
-def server(web, name="aggregating"):
+def server(web):
     """Route N of checkout has 10 lines that take N tenths of a second; its first line fails."""
-    made = web.server(name)
+    made = web.server("aggregating")
     now = time.time_ns()
     lines = []
     for index in range(10 * ROUTES):
@@ -69,7 +69,7 @@ def logq(web, command):
 @test
 def ten_slowest(web):
     """stats: the ten slowest routes of checkout are on our dashboard after at most six actions, also on a phone"""
-    source = server(web, "six-actions")
+    source = server(web)
     for width, height, target in [(1280, 800, "Create"), (390, 844, "Our dashboard")]:
         view = web.view(source.url + "/#/search", width, height)
         page = view.page
@@ -150,7 +150,7 @@ def built_by_clicks(web):
 @test
 def own_dashboard(web):
     """stats: a dashboard's panels share a filter, can be changed, show on a wall, and export as valid JSON for Grafana"""
-    source = server(web, "own-dashboard")
+    source = server(web)
     panels = {
         "Routes": {"query": "service=checkout | stats count(), p95(took), count_distinct(user) by route | head 3"},
         "Trend": {"query": '{service_name="checkout"} | stats avg(took) by status, time(5m)'},

@@ -6,14 +6,13 @@ import time
 
 from aggregating import look
 from alerting import await_text, click, load, row
-from browser import push, test
+from browser import push, test, until
 from inbox import guarded, signed_in
 from playwright.sync_api import expect
 from searching import typed
 
 from client import MINUTE, SECOND
 from listener import Receiver
-from server_process import until
 
 HEADLINE = "OperationalError: too many clients <b>already</b>"
 RULE = {
@@ -170,7 +169,6 @@ def alert_page_of_a_team(web):
     expect(top).to_contain_text("it may be firing for others")
     page.goto(server.url + "/#/alerts/Total")
     page.get_by_text("This alert is not visible").wait_for()
-    server.send("DELETE", "/loki/api/v1/rules/n", None, administrator).checked("the removal")
 
 
 @test

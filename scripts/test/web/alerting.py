@@ -4,11 +4,11 @@ import json
 import time
 import urllib.parse
 
-from browser import push, test
+from browser import push, test, until
 from oncall import opened
 
 from client import MINUTE
-from server_process import free_port, until
+from server_process import free_port
 
 
 def load(server, *rules):

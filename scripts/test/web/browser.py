@@ -1,4 +1,4 @@
-"""The browser and the servers that the tests share. A window reports every console error, dialog and external request."""
+"""The browser that the tests share. A window reports every console error, dialog and external request."""
 import contextlib
 import functools
 import json
@@ -10,20 +10,21 @@ import urllib.parse
 
 from axe_playwright_python.base import AXE_SCRIPT
 from playwright.sync_api import Error, expect
+from servers import Servers
 
+import server_process
 from client import HOUR, SECOND
-from node import Node
-from server_process import PATIENCE, until
 
-expect.set_options(timeout=PATIENCE * 1000)
+# No step of a page takes long, so a failed wait ends sooner than one for a process.
+WAIT_SECONDS = min(server_process.PATIENCE, 120)
+until = functools.partial(server_process.until, seconds=WAIT_SECONDS)
+expect.set_options(timeout=WAIT_SECONDS * 1000)
 
 # The address bar's popups are web pages, and cost a third of each window's CPU. The flag replaces Playwright's list, which follows them.
 DISABLED_FEATURES = """WebUIOmniboxPopup WebUIOmniboxAimPopup AimEnabled AvoidCorsURLLoaderRestartOnRedirect
     AvoidUnnecessaryBeforeUnloadCheckSync DestroyProfileOnBrowserClose HttpsFirstBalancedModeAutoEnable HttpsUpgrades LensOverlay
     MediaRouter NetworkTimeServiceQuerying OptimizationHints PaintHolding PreconnectToSearch ThirdPartyStoragePartitioning"""
 CHROMIUM_FLAGS = ["--host-resolver-rules=MAP logs.test 127.0.0.1", "--disable-features=" + ",".join(DISABLED_FEATURES.split())]
-# Most tests look at the last hour. On a slow machine, servers are filled again before their lines leave it.
-SERVER_SECONDS_MAX = 600
 # In seconds. The demo has an incident at the start of each period, and the hour of `fresh_demo` ends between two.
 DEMO_PERIOD, DEMO_PHASE = 1800, 900
 # A toast disappears after seconds, which a test on a busy machine can miss.
@@ -40,18 +41,16 @@ def test(function):
 
 
 def shared(setup):
-    """Caches a function that fills a server for several tests, for as long as the servers live."""
+    """Caches a function that fills a server, until a test changes that server. Setups do not nest."""
     @functools.wraps(setup)
-    def cached(web, *arguments):
-        if (setup, arguments) not in web.fixtures:
-            web.fixtures[setup, arguments] = setup(web, *arguments)
-        return web.fixtures[setup, arguments]
+    def cached(web):
+        return web.servers.shared(setup, lambda: setup(web))
 
     return cached
 
 
-def address(server, query, **more):
-    return server.url + "/#/search?" + urllib.parse.urlencode({"q": query, "t": "1h", **more})
+def address(server, query, page="search", **more):
+    return f"{server.url}/#/{page}?" + urllib.parse.urlencode({"q": query, "t": "1h", **more})
 
 
 def push(server, lines, labels=None, headers=None, metadata=None):
@@ -65,19 +64,21 @@ def push(server, lines, labels=None, headers=None, metadata=None):
     assert response.status == 204, response
 
 
+def fill_demo(server, *options):
+    subprocess.run([server.binary, "demo", "--once", "--seed", "7", "--addr", server.url, *options], check=True)
+    return server
+
+
 class Web:
     """The argument of every test."""
 
     def __init__(self, playwright, binaries, directory, page_folder, takes_pictures, latency):
         self.binaries = binaries
         self.directory = directory
-        self.page_folder = page_folder
         self.takes_pictures = takes_pictures
         self.latency = latency
         self.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=CHROMIUM_FLAGS)
-        self.servers = {}
-        self.fixtures = {}
-        self.expiry = time.monotonic() + SERVER_SECONDS_MAX
+        self.servers = Servers(directory, binaries, ["--page", page_folder] if page_folder else [])
         self.views = []
 
     def write(self, name, content):
@@ -88,37 +89,26 @@ class Web:
         return str(path)
 
     def server(self, name, server=None, **sections):
-        """Returns the server of this name. The first call starts it, with these sections in its configuration."""
-        if name not in self.servers:
-            node = self.servers[name] = Node(self.directory, name, self.binaries)
-            node.config["server"] |= server or {}
-            node.config |= sections
-            if self.page_folder:
-                node.arguments += ["--page", self.page_folder]
-            node.start()
-        return self.servers[name]
+        """Returns the test's server of this name. The first call starts it, with these sections in its configuration."""
+        return self.servers.node(name, server or {}, sections)
 
-    def demo(self, *options, **sections):
+    @shared
+    def demo(self):
         """Returns a server with the last hour of the demo's logs. Its lines differ in each run, unlike those of `fresh_demo`."""
-        if "demo" not in self.servers:
-            url = self.server("demo", **sections).url
-            subprocess.run([self.binaries / "sigyn", "demo", "--once", "--seed", "7", "--addr", url, *options], check=True)
-        return self.servers["demo"]
+        return fill_demo(self.server("demo"))
 
+    @shared
     def fresh_demo(self):
         """Returns the URL of a demo whose incidents are at the same places in each run. They depend on the minute of the clock."""
-        if "fixed-demo" not in self.servers:
-            end = (int(time.time()) - DEMO_PHASE) // DEMO_PERIOD * DEMO_PERIOD + DEMO_PHASE
-            command = [self.binaries / "sigyn", "demo", "--once", "--until", str(end), "--seed", "7"]
-            subprocess.run([*command, "--addr", self.server("fixed-demo").url], check=True)
-            self.fixtures["fixed-demo"] = f"from={end * SECOND - HOUR}&to={end * SECOND}"
-        return f"{self.servers['fixed-demo'].url}/#{self.fixtures['fixed-demo']}"
+        end = (int(time.time()) - DEMO_PHASE) // DEMO_PERIOD * DEMO_PERIOD + DEMO_PHASE
+        server = fill_demo(self.server("fixed-demo"), "--until", str(end))
+        return f"{server.url}/#/search?from={end * SECOND - HOUR}&to={end * SECOND}"
 
     def view(self, url, width=1280, height=800, allow=(), context=None, zone="Europe/Berlin", others=(), **options):
         """Opens a window. `allow` has the statuses that the test provokes (0: a failed connection), and `others` origins it may visit."""
         if context is None:
             context = self.browser.new_context(viewport={"width": width, "height": height}, timezone_id=zone, locale="en-GB", **options)
-            context.set_default_timeout(PATIENCE * 1000)
+            context.set_default_timeout(WAIT_SECONDS * 1000)
             context.add_init_script(RECORD_TOASTS)
         view = View(context, url, set(allow), others, self.latency)
         self.views.append(view)
@@ -143,17 +133,9 @@ class Web:
         self.views = []
         return problems
 
-    def remove_servers(self):
-        for server in self.servers.values():
-            server.stop(kill=True)
-            shutil.rmtree(server.data)
-        self.servers = {}
-        self.fixtures = {}
-        self.expiry = time.monotonic() + SERVER_SECONDS_MAX
-
     def stop(self):
         self.browser.close()
-        self.remove_servers()
+        self.servers.stop()
 
 
 class View:

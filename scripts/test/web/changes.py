@@ -12,7 +12,7 @@ from client import SECOND
 
 def opened(web, server, query, start, end):
     times = [time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(at)) for at in (start, end)]
-    view = web.view(server.url + "/#" + urllib.parse.urlencode({"q": query, "from": times[0], "to": times[1]}))
+    view = web.view(server.url + "/#/search?" + urllib.parse.urlencode({"q": query, "from": times[0], "to": times[1]}))
     view.rows()
     view.settled()
     return view
@@ -132,7 +132,7 @@ def lines_of_a_pattern(web):
 def access_log_patterns(web):
     """B6: the patterns of ALB and CloudFront lines begin with method, path and status"""
     for job, expected in (("aws_alb", "GET /api/products/<_> 200 shop.example.com"), ("aws_cloudfront", "GET /api/products/<_> 200")):
-        view = web.view(web.demo().url + "/#" + urllib.parse.urlencode({"q": f'{{job="{job}"}}'}))
+        view = web.view(web.demo().url + "/#/search?" + urllib.parse.urlencode({"q": f'{{job="{job}"}}'}))
         view.rows()
         view.page.click("#tab-patterns")
         view.page.locator("#patterns code").first.wait_for()

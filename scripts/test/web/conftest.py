@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import time
 from pathlib import Path
 
 import pytest
@@ -27,11 +26,6 @@ def pytest_itemcollected(item):
     item.add_marker(pytest.mark.xdist_group("web" if is_first_half else "web-rest"))
     if is_core:
         item.add_marker("core")
-
-
-def pytest_collection_modifyitems(items):
-    # The tests of `pictures` add rules to the demo's server, so they run last.
-    items.sort(key=lambda item: item.path.name == "pictures.py")
 
 
 @contextlib.contextmanager
@@ -72,10 +66,10 @@ def web(shared_web, request):
     """Fails the test if a window had a console error, a dialog or an external request."""
     if request.path.stem in MODULES_WITH_PACKAGES:
         installed("setup/system-packages", "web-rest")
-    if time.monotonic() > shared_web.expiry:
-        shared_web.remove_servers()
     failures = request.session.testsfailed
     yield shared_web
     if request.session.testsfailed > failures:
         shared_web.save_failure(request.node.originalname)
-    assert shared_web.close_views() == []
+    problems = shared_web.close_views()
+    shared_web.servers.end_test()
+    assert problems == []

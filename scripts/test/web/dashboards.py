@@ -30,7 +30,7 @@ def save(view, **fields):
 @test
 def built_in_place(web):
     """a new dashboard gets panels with a preview, sizes and an order, and its link survives"""
-    source = server(web, "built-in-place")
+    source = server(web)
     clipboard = ["clipboard-read", "clipboard-write"]
     view = web.view(source.url + "/#/dashboards", permissions=clipboard, allow={400})
     page = view.page
@@ -70,7 +70,7 @@ def built_in_place(web):
 @test
 def shipped(web):
     """each shipped panel has data from a plain search, also in a copy, and leads to its lines"""
-    view = web.view(web.fresh_demo().replace("#", "#/dashboards?"), allow={400})
+    view = web.view(web.fresh_demo().replace("#/search", "#/dashboards"), allow={400})
     page = view.page
     for name in "cloudfront", "alb":
         page.click("#dashboards")
@@ -91,7 +91,7 @@ def shipped(web):
     page.locator(".panel .wrong").first.wait_for()
     page.fill("#variable-filter", "status>=500")
     page.keyboard.press("Enter")
-    page.locator(".stats-numbers b", has_text="100%").wait_for()
+    page.locator(".stats-numbers b", has_text="100%").first.wait_for()
     view.settled()
     count = int(view.texts(".stats-numbers b")[0].replace(",", ""))
     page.locator(".stats-numbers button").first.click()

@@ -3,7 +3,7 @@
 import time
 
 from browser import push, test
-from oncall import PINO, counted, field, opened, server
+from oncall import PINO, counted, field, opened
 
 
 @test
@@ -103,19 +103,3 @@ def saved_and_refreshed(web):
     page.click("#history")
     page.locator(".saved .query", has_text="mine").click()
     view.edited('{service="test"} != "x"')
-
-
-@test
-def old_link(web):
-    """a link of an earlier release, with a hash of the line, opens its line"""
-    view = opened(web, '{service_name="burst"}')
-    at = view.page.evaluate("document.querySelector('#lines > .row').entry.time")
-    value = 0x811C9DC5
-    for byte in b"line 700":
-        value = (value ^ byte) * 0x01000193 % 2**32
-    digits = ""
-    while value:
-        value, digit = divmod(value, 36)
-        digits = "0123456789abcdefghijklmnopqrstuvwxyz"[digit] + digits
-    view.visit(f'{server(web).url}/#q={{service_name="burst"}}&t=1h&at={at}.{digits}')
-    assert view.page.locator(".row.open").evaluate("row => row.entry.text") == "line 700"

@@ -31,7 +31,7 @@ def errors_before_line_filter(web):
     server = web.server("errors-joined")
     push(server, ["ERROR in cart", "ERROR in till", "INFO in till"])
     board = store(server, {"Others": {"query": '{service="test"} != "till"'}})
-    view = web.view(f"{server.url}/#dashboard={board}&var-filter=is:error")
+    view = web.view(f"{server.url}/#/dashboards/{board}?var-filter=is:error")
     view.page.locator(".panel .row").first.wait_for()
     assert view.texts(".panel .line") == ["in cart"]
     check = """async (dropped) => {

@@ -62,11 +62,11 @@ def empty_pages(web):
     view = web.view(url)
     steps = [
         ("/services", "Send your first logs", "Waiting for a line"),
-        ("dashboard=alb", "send logs", "Waiting for a line"),
-        ("dashboard=metrics", "Record a series", None),
-        ('q=rate({a="b"}[1m])', "send logs", "Waiting for a line"),
-        ("page=usage", "Send logs", "Waiting for a line"),
-        ("page=alerts", "Add a receiver", "sigyn setup-link"),
+        ("/dashboards/alb", "send logs", "Waiting for a line"),
+        ("/dashboards/metrics", "Record a series", None),
+        ('/search?q=rate({a="b"}[1m])', "send logs", "Waiting for a line"),
+        ("/usage", "Send logs", "Waiting for a line"),
+        ("/alerts", "Add a receiver", "sigyn setup-link"),
     ]
     for fragment, name, text in steps:
         view.visit(f"{url}/#{fragment}")

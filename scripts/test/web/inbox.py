@@ -7,12 +7,11 @@ import json
 import re
 import time
 
-from browser import address, push, shared, test
+from browser import push, shared, test, until
 from playwright.sync_api import expect
 
 from client import MINUTE, SIGYN
 from listener import Receiver
-from server_process import until
 
 HOSTILE = '<img src=x onerror=alert(1)>"\\ +%?#/'
 LINKS = ".inbox tbody a"
@@ -215,21 +214,19 @@ def inbox_of_many(web):
     server = web.server("inbox-many")
     names = ["".join(letters) for letters in itertools.product("bcd", "aeiou", "lmnr")]
     push(server, [f'level=error msg="{name} failed" error_group={name}' for name in names])
-    view = web.view("about:blank")
+    view = web.view(server.url + "/#/errors")
     page, links = view.page, view.page.locator(LINKS)
-    for url in address(server, "", view="errors"), server.url + "/#page=errors":
-        view.visit(url)
-        press(view, "Show more")
-        expect(links).to_have_count(len(names))
-        assert len(set(view.texts(LINKS))) == len(names)
-        links.nth(52).hover()
-        place = links.nth(52).bounding_box()
-        links.nth(52).click()
-        page.locator(".occurrence").wait_for()
-        page.go_back()
-        expect(links.nth(52)).to_be_focused()
-        view.settled()
-        assert abs(links.nth(52).bounding_box()["y"] - place["y"]) < 5
+    press(view, "Show more")
+    expect(links).to_have_count(len(names))
+    assert len(set(view.texts(LINKS))) == len(names)
+    links.nth(52).hover()
+    place = links.nth(52).bounding_box()
+    links.nth(52).click()
+    page.locator(".occurrence").wait_for()
+    page.go_back()
+    expect(links.nth(52)).to_be_focused()
+    view.settled()
+    assert abs(links.nth(52).bounding_box()["y"] - place["y"]) < 5
     page.reload()
     page.get_by_label("Select all").click()
     press(view, "Select all 60")

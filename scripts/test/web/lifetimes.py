@@ -16,11 +16,10 @@ from accounts import (
     sign_in,
 )
 from alerting import load, row
-from browser import test
+from browser import test, until
 from playwright.sync_api import expect
 
 from client import SIGYN, Client
-from server_process import until
 
 
 def client_of(server, token):

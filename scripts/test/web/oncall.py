@@ -38,15 +38,9 @@ def pino_line(index):
 
 
 @shared
-def end_of_lines(web):
-    """Fixed ranges are relative to this time, since the tests may run much later."""
-    return time.time_ns()
-
-
-@shared
-def server(web):
-    made = web.server("oncall")
-    now = end_of_lines(web)
+def filled(web):
+    """Returns the server, and the end of its lines. Fixed ranges are relative to that, since the tests may run much later."""
+    made, now = web.server("oncall"), time.time_ns()
 
     def service(name, lines, **more):
         push(made, lines, {"service_name": name}, **more)
@@ -62,7 +56,15 @@ def server(web):
     )
     pods = [*range(600), 77, 77, 77, 77]
     made.push((now - index * MS, {"job": "k8s", "pod": f"pod-{pod}"}, "ready") for index, pod in enumerate(pods)).checked("the pods")
-    return made
+    return made, now
+
+
+def server(web):
+    return filled(web)[0]
+
+
+def end_of_lines(web):
+    return filled(web)[1]
 
 
 def opened(web, query, source=None, **more):

@@ -5,8 +5,8 @@ import access
 import oncall
 import usage
 import pytest
-from browser import address, test
-from server_process import ROOT, until
+from browser import address, fill_demo, test, until
+from server_process import ROOT
 
 ALL = '{service_name=~".+"}'
 SIZES = [(1280, 800), (390, 844)]
@@ -108,7 +108,7 @@ def stack_trace(view):
 
 def live(view):
     view.rows(5)
-    view.wait("document.querySelector('#found b').textContent === 'Live'")
+    view.wait("document.querySelector('#found b')?.textContent === 'Live'")
     view.page.focus("#lines")
     view.page.keyboard.press("p")
     view.page.locator("#fresh").wait_for()
@@ -259,7 +259,7 @@ def looks(web):
 @test
 def readme(web):
     """the README's pictures of the demo: the home page, a service, a search and the errors"""
-    demo = web.demo("--monitoring", ruler={"directory": ROOT + "/scripts/demo/rules"})
+    demo = fill_demo(web.server("demo", ruler={"directory": ROOT + "/scripts/demo/rules"}), "--monitoring")
     until(lambda: {"ServiceOutage", "NewError"} <= {alert["alertname"] for alert in demo.alerts()}, "the demo's alerts fire")
 
     def save(view, name):

@@ -7,16 +7,6 @@ from server_process import ROOT
 
 QUERIES = [
     # What is done, to which query, and what it becomes.
-    ("withStage", ['{app="a"} | json | status="1"', '|= "x"'], '{app="a"} |= "x" | json | status="1"'),
-    ("withStage", ['{app="a"} | line_format "{{.x}}"', '|= "x"'], '{app="a"} | line_format "{{.x}}" |= "x"'),
-    ("withStage", ['{app="a"} # why\n', '|= "x"'], '{app="a"} |= "x" # why\n'),
-    ("selectorOf", ['{app="}", b=`"`} | json'], '{app="}", b=`"`}'),
-    ("counting", ['{app="a"} # why', "5m"], 'count_over_time({app="a"} # why\n[5m])'),
-    ("linesOf", ['sum by (a) (rate({b="c"} | path=~".*" | json | unwrap x [5m] offset 1d))', {"a": '"'}],
-     {"query": '{b="c"} | json | a="\\""', "range": "5m", "offset": "1d"}),
-    ("linesOf", ["1 + 1"], None),
-    ("linesOf", ['approx_count_distinct(u, {a="b"} | r in ({c="d"}) [1d]) by ()'], {"query": '{a="b"} | r in ({c="d"})', "range": "1d", "offset": ""}),
-    ("withoutSort", ['{a="b"} | sort="x" | sort t desc, p != "y"'], '{a="b"} | sort="x" != "y"'),
     ("fieldName", [["user", "first-name"]], "user_first_name"),
     ("quote", ["a\\b\n\u202e\""], '"a\\\\b\\n\\u202e\\""'),
 ]
@@ -71,7 +61,7 @@ def queries(web):
     view = web.view(web.demo().url)
     wrong = []
     for name, args, expected in QUERIES:
-        got = values(view, "logql/metric" if name == "linesOf" else "logql/query", name, args)
+        got = values(view, "logql/query", name, args)
         if got != expected:
             wrong.append("%s(%s): %r instead of %r" % (name, args, got, expected))
     for query, field, value, source, exclude, expected in EDITS:
@@ -112,12 +102,10 @@ def texts(web):
 
 @test
 def units(web):
-    """sizes and the units in names are shown as the server and logq show them"""
+    """sizes are shown as the server and logq show them"""
     view = web.view(web.demo().url)
     for count, expected in [(1000, "1000 B"), (2048, "2 KiB"), (1_500_000, "1.43 MiB")]:
         assert values(view, "charts/units", "withUnit", [count, "bytes"]) == expected
-    for unwrap, unit in [("responseTime", "ms"), ("quantity(took_us)", "µs"), ("bytes(size)", "bytes"), ("duration(took_ms)", "s")]:
-        assert values(view, "charts/units", "unitOfQuery", ['max_over_time({a="b"} | unwrap %s [1m])' % unwrap]) == unit
 
 
 @test

@@ -34,12 +34,12 @@ def behind_nginx(web):
     server = web.server("proxied", server={"hosts_allowed": ["logs.test"]})
     push(server, ["needle"])
     with nginx(server) as (url, log):
-        view = web.view(url + '/bare/#q={service="test"} |= "needle"', allow={0, 400, 502})
+        view = web.view(url + '/bare/#/search?q={service="test"} |= "needle"', allow={0, 400, 502})
         page = view.page
         view.rows()
         page.click("#live")
         page.locator("#notice", has_text="Upgrade, Connection and Host headers").wait_for()
-        view.visit(url + '/full/#q={service="test"} |= "needle"&live=1', allow={0, 400, 502, 503})
+        view.visit(url + '/full/#/search?q={service="test"} |= "needle"&live=1', allow={0, 400, 502, 503})
         view.rows()
         page.click("#live")
         view.settled()

@@ -3,8 +3,7 @@ import re
 import time
 import urllib.parse
 
-from browser import address, push, test
-from server_process import until
+from browser import address, push, test, until
 
 ALL = '{service_name=~".+"}'
 
@@ -16,6 +15,8 @@ def first_line(web):
     view = web.view(server.url + "/#/search")
     view.page.get_by_role("heading", name="No logs yet").wait_for()
     view.page.get_by_role("link", name="Send your first logs").click()
+    # Only a line after the first check counts as new.
+    view.page.get_by_text("Waiting for a line").wait_for()
     view.page.get_by_role("button", name="Send from here").click()
     view.page.get_by_role("link", name="Search its logs").click()
     view.rows()
@@ -61,8 +62,7 @@ def walk_by_mouse(web):
     page.get_by_role("button", name='Remove: path="/api/cart"').click()
     view.edited(shop + " | json")
     page.go_back()
-    view.settled()
-    assert page.input_value("#query") == shop + ' | json | path="/api/cart"'
+    view.edited(shop + ' | json | path="/api/cart"')
     page.evaluate("document.getElementById('scroller').scrollTop = 500")
     line = page.locator("#lines > .row").nth(30)
     line.scroll_into_view_if_needed()
@@ -103,8 +103,8 @@ def walk_by_keys(web):
     keys.press("Escape")
     assert page.evaluate("document.activeElement.id") == "lines", "Escape does not lead back"
     keys.press("e")
+    view.wait("document.querySelector('.row.current')?.entry.isError")
     current = page.locator(".row.current")
-    assert current.evaluate("row => row.entry.isError")
     assert page.get_attribute("#lines", "aria-activedescendant") == current.get_attribute("id")
     keys.press("ArrowRight")
     page.locator(".row.open .details").wait_for()
@@ -114,7 +114,7 @@ def walk_by_keys(web):
     view.wait("!document.querySelector('.row.open')")
     assert page.evaluate("document.activeElement.id") == "lines"
     keys.press("c")
-    view.wait("async () => await navigator.clipboard.readText() === document.querySelector('.row.current').entry.text")
+    view.wait("async () => await navigator.clipboard.readText() === document.querySelector('.row.current')?.entry.text")
     keys.press("G")
     last = int(page.get_attribute("#lines", "aria-activedescendant").split("-")[1])
     keys.press("k")
@@ -149,8 +149,8 @@ def zoom(web):
     view.scroll_to_end()
     assert int(re.sub("[^0-9]", "", page.inner_text("#found b"))) == bars == int(page.get_attribute("#lines", "aria-rowcount"))
     page.go_back()
+    view.wait("document.getElementById('range').textContent === 'Last hour'")
     view.settled()
-    assert page.inner_text("#range") == "Last hour"
     page.focus("#plot")
     for key in ("Home", "ArrowRight", "Shift+ArrowRight", "Shift+ArrowRight", "Enter"):
         page.keyboard.press(key)
@@ -163,7 +163,7 @@ def zoom(web):
     page.get_by_role("button", name="Hide histogram").click()
     view.settled()
     def bars():
-        return [request for request in view.requests if "sum+by+%28detected_level%29" in (request.post_data or "") and "topk" not in request.post_data]
+        return [request for request in view.requests if "kind=bars" in (request.post_data or "")]
 
     asked = len(bars())
     page.click("#run")
@@ -180,10 +180,10 @@ def link(web):
     view.rows(10)
     view.settled()
     page.evaluate("document.getElementById('scroller').scrollTop = 6000")
-    view.wait("document.querySelector('#lines > .row').index > 100")
-    row = page.locator("#lines > .row").nth(25)
-    text = row.evaluate("row => row.entry.text")
-    row.locator(".line").click()
+    view.wait("document.querySelector('#lines > .row')?.index > 100")
+    page.locator("#lines > .row").nth(25).locator(".line").click()
+    # Scrolling draws other rows, so a position may not name the same row twice.
+    text = page.locator(".row.open").evaluate("row => row.entry.text")
     page.get_by_role("button", name="Copy link").click()
     view.toast("Link copied")
     copied = page.evaluate("navigator.clipboard.readText()")
@@ -255,7 +255,7 @@ def live(web):
     page = view.page
     view.rows()
     page.click("#live")
-    view.wait("document.querySelector('#found b').textContent === 'Live'")
+    view.wait("document.querySelector('#found b')?.textContent === 'Live'")
     # The tail's history has 200 lines at most, so it must arrive before the next push.
     view.rows()
     push(server, ["line %d" % index for index in range(200)])
@@ -274,7 +274,7 @@ def live(web):
     # After a failed attempt, the page asks for the reason: a starting server responds with 503, and a ready one with 400.
     view.allowed |= {0, 400, 503}
     server.stop()
-    view.wait("document.querySelector('#found b').textContent === 'Connection lost'")
+    view.wait("document.querySelector('#found b')?.textContent === 'Connection lost'")
     server.start()
     push(server, ["after"])
     view.wait("document.querySelector('#lines > .row:last-child')?.entry.text === 'after'")
@@ -318,7 +318,7 @@ def fields(web):
     now = time.time()
     # In numbers: a range that moves loses lines while one looks.
     stamp = lambda seconds: time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now + seconds))  # noqa: E731
-    view = web.view(web.demo().url + "/#" + urllib.parse.urlencode({"q": ALL, "from": stamp(-3000), "to": stamp(0)}))
+    view = web.view(web.demo().url + "/#/search?" + urllib.parse.urlencode({"q": ALL, "from": stamp(-3000), "to": stamp(0)}))
     page = view.page
     view.rows()
     view.settled()
@@ -327,7 +327,7 @@ def fields(web):
     count = checkout.locator("b").inner_text()
     checkout.locator("button").first.click()
     view.edited('{service_name="checkout"}')
-    view.wait("count => document.querySelector('#found b').textContent === `${count} lines`", count)
+    view.wait("count => document.querySelector('#found b')?.textContent === `${count} lines`", count)
     page.click("#tab-patterns")
     page.locator("#patterns").get_by_role("button", name="Exclude").first.click()
     until(lambda: ' | headline not "' in page.input_value("#query"), "the pattern is excluded")
@@ -488,7 +488,7 @@ def what_changed(web):
                 lines += [(at + again, "level=error msg=\"upstream gave no answer\" took=%dms" % (second % 7)) for again in range(1, 4)]
         push(server, lines[::-1], {"service": "shop", "host": "web-%d" % host})
     start, end = (time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime((now - back) / 1e9)) for back in (60 * 10**9, -10**9))
-    view = web.view(server.url + "/#" + urllib.parse.urlencode({"q": '{service="shop"}', "from": start, "to": end}))
+    view = web.view(server.url + "/#/search?" + urllib.parse.urlencode({"q": '{service="shop"}', "from": start, "to": end}))
     page = view.page
     view.rows(10)
     view.settled()

@@ -1,55 +1,9 @@
-"""Each page has an address of its own, and released addresses keep working."""
+"""Each page has an address of its own."""
 
 import re
 
 from browser import address, push, shared, test
-
-DAY = "from=2026-08-20T10:00:00Z&to=2026-08-20T11:00:00.25Z"
-LONG_DAY = "from=2026-08-20T10:00:00.000000000Z&to=2026-08-20T11:00:00.250000000Z"
-BOARD = "0123456789abcdef01234567"
-SELECTOR = "%7Bapp%3D%22shop%22%7D"
-SHOP = "q={app=%22shop%22}"
-# What any released address could carry along from the last search.
-LEFTOVER = "q=ann%40example.com&c=user&order=oldest&view=patterns&at=1.a&live=1"
-RELEASED = {
-    # The search, with a line's hash or ID.
-    "t=15m": "search?t=15m",
-    "org=a|b": "search?t=1h&org=a|b",
-    f"{SHOP}&t=today&z=UTC&c=a,b&org=a": f"search?{SHOP}&c=a,b&t=today&z=UTC&org=a",
-    f"{SHOP}&{DAY}&c=&at=17.1x2y3z": f"search?{SHOP}&c=&at=17.1x2y3z&{DAY}",
-    "at=17.0123456789abcdef": "search?at=17.0123456789abcdef&t=1h",
-    "q=/a?b%26c%23%2B%252F+%C3%A4`": "search?q=/a%3Fb%26c%23%2B%252F+%C3%A4%60&t=1h",
-    "order=by:took&split=pod&view=patterns": "search?order=by:took&split=pod&view=patterns&t=1h",
-    "q=vector(1)&step=5m&refresh=30s": "search?q=vector(1)&step=5m&refresh=30s&t=1h",
-    f"{SHOP}&trace=r-17+request_id": "search?q=r-17&trace=r-17&t=1h",
-    "trace=r-17": "search?q=r-17&trace=r-17&t=1h",
-    f"{DAY}&changes=1-17": f"search?changes=1-17&{DAY}",
-    "q=service=api&view=errors": "errors?q=service=api&t=1h",
-    "q=error:0123456789abcdef%40api": "search?q=error:0123456789abcdef@api&t=1h",
-    # Written by logq, by /explore and in notifications.
-    f"q={SELECTOR}%20%7C%20json&{LONG_DAY}&org=a%20b": f"search?{SHOP}+|+json&{DAY}&org=a+b",
-    f"q={SELECTOR}&live=1": f"search?{SHOP}&live=1&t=1h",
-    "from=1787220000000000000&to=1787223600250000000": f"search?{DAY}",
-    "page=alerts&org=a": "alerts?t=1h&org=a",
-    f"page=alerts&silence={SELECTOR}": "alerts?silence={app=%22shop%22}&t=1h",
-    # Other pages.
-    f"{LEFTOVER}&t=3h&dashboard=alb&var-lb=a": "dashboards/alb?var-filter=lb==%22a%22&t=3h",
-    "dashboard=logs": "services?t=1h",
-    "dashboard=requests&var-service=api&t=3h": "services/api?t=3h",
-    "/dashboards/errors?var-filters=pay": "errors?q=pay&t=1h",
-    f"dashboard={BOARD}&refresh=30s&var-wall=1": f"dashboards/{BOARD}?refresh=30s&var-wall=1&t=1h",
-    "dashboard=first": "dashboards?t=1h",
-    f"{LEFTOVER}&t=7d&page=errors": "errors?t=7d",
-    f"{LEFTOVER}&t=7d&page=alerts&dashboard=alb": "alerts?t=7d",
-    f"{LEFTOVER}&t=1h&page=usage&by=-&days=7": "usage?by=-&days=7",
-    f"{LEFTOVER}&page=admin": "admin",
-    "page=admin&section=people": "admin/people",
-    "page=send&section=files&org=a": "send/files?org=a",
-    "page=manual&section=reference/logql%3Aerrors": "manual/reference/logql:errors",
-    # Invalid values were ignored.
-    "q=a&page=nowhere&dashboard=a/b&order=up&t=never&days=7": "search?q=a&t=1h",
-    "page=manual&section=../../ready": "manual",
-}
+from playwright.sync_api import expect
 
 
 @shared
@@ -71,24 +25,16 @@ def shows(view, fragment, title):
 
 
 @test
-def released_addresses(web):
-    """every form of a released address becomes the address of one page"""
-    view = web.view(server(web).url + "/#q=pay&org=a")
-    shows(view, "#/search?q=pay&t=1h&org=a", "pay")
-    convert = """async (fragments) => {
-        const {converted} = await import("./ui/shell/released.js");
-        const {formatAddress, parseAddress} = await import("./ui/common/routes.js");
-        return Object.fromEntries(fragments.map((fragment) => {
-            const {page, state, ...scope} = parseAddress(converted(`#${fragment}`));
-            return [fragment, formatAddress(page, {...state, ...scope}).slice(2)];
-        }));
-    }"""
-    assert view.page.evaluate(convert, list(RELEASED)) == RELEASED
-    # Pasted into an open tab, it makes one history entry.
-    view.page.evaluate("location.hash = 'q=pay&org=a&page=alerts'")
-    shows(view, "#/alerts?t=1h&org=a", "Alerts")
-    view.page.go_back()
-    shows(view, "#/search?q=pay&t=1h&org=a", "pay")
+def addresses_without_a_path(web):
+    """the links in the notifications of 0.8.0 open their page, and older ones the home page"""
+    url = server(web).url
+    view = web.view(url + "/#page=alerts&org=a", allow={401})
+    shows(view, "#/alerts?t=24h&org=a", "Alerts")
+    view.visit(url + "/#page=alerts&silence=%7Bapp%3D%22shop%22%7D&org=a")
+    expect(view.page.get_by_label("Matchers")).to_have_value('{app="shop"}')
+    for fragment in "q=a/b?c&t=1h", "page=admin", "dashboard=alb":
+        view.visit(f"{url}/#{fragment}", allow={401})
+        expect(view.page.locator("body")).to_have_attribute("data-page", "services")
 
 
 @test

@@ -12,7 +12,7 @@ from playwright.sync_api import expect
 from client import HOUR, SECOND
 from felt.page import Page
 
-COUNTS = re.compile(r"/v1/query(_range)?$")
+COUNTS = re.compile(r"/v1/counts$")
 LINES = 3000
 
 
@@ -107,7 +107,7 @@ def counted_from_lines(web):
             results.append(counts(view))
         assert results[0] == results[1] == results[2]
         assert results[0][2] == [f"{LINES:,} lines"]
-    assert not [request for request in view.requests if "topk" in (request.post_data or "")]
+    assert not [request for request in view.requests if "kind=top" in (request.post_data or "")]
 
 
 @test
@@ -184,7 +184,11 @@ def partial_counts(web):
     page = view.page
     whole = counts(view)
     held = []
-    page.route("**/query_range", lambda route: held.append(route))
+
+    def hold_pieces(route):
+        return held.append(route) if "step=" in route.request.post_data else route.continue_()
+
+    page.route(COUNTS, hold_pieces)
     page.click("#run")
     view.until(lambda: held, "the first piece")
     held.pop().continue_()
@@ -199,7 +203,7 @@ def partial_counts(web):
     page.get_by_role("button", name="Stop").click()
     expect(page.locator("#notice")).to_contain_text("The search was stopped.")
     assert counts(view) == partial != whole
-    page.unroute("**/query_range")
+    page.unroute(COUNTS)
     page.get_by_role("button", name="Continue").click()
     view.settled()
     assert counts(view) == whole

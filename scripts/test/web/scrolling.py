@@ -1,6 +1,7 @@
 """A new result begins at its first row."""
 
 import itertools
+import re
 
 from aggregating import store
 from browser import address, push, shared, test
@@ -39,7 +40,8 @@ def first_row_of_tables(web):
     """new patterns, errors, stats and completions begin at their first row"""
     view = web.view(varied(web).url + "/#/search", height=500)
     for box, search in ("patterns", ""), ("page", ""), ("chart", "| stats count() by service"):
-        view.visit(address(varied(web), search, view=box.replace("page", "errors")))
+        page = "errors" if box == "page" else "search"
+        view.visit(address(varied(web), search, page=page, view=box))
         view.page.locator(f"#{box} tbody tr").first.wait_for()
         scroll(view, f"#{box}")
         view.ask(f"-gumer {search}")
@@ -73,6 +75,7 @@ def first_row_of_pages(web):
     view.visit(f"{server.url}/#/usage")
     page.locator("#usage table").first.wait_for()
     scroll(view, "#usage")
-    page.evaluate("location.hash += '?days=7'")
+    with page.expect_request(re.compile("/v1/usage")):
+        page.evaluate("location.hash += '?days=7'")
     view.settled()
     assert position(view, "#usage") == 0

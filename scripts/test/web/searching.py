@@ -4,7 +4,8 @@ import json
 import re
 import time
 
-from browser import push, test
+from aggregating import store
+from browser import address, push, test
 from oncall import MS, PINO, counted, field, filter_by, legend, opened, server
 from playwright.sync_api import expect
 
@@ -85,6 +86,81 @@ def slow_edit(web):
 
 
 @test
+def quick_clicks(web):
+    """clicks before the first response all apply, with one translation each"""
+    source = web.server("quick-clicks")
+    lines = [f"zone={zone} tier={tier}" for zone in "abc" for tier in "xy"]
+    push(source, lines, {"service": "shop"})
+    view = opened(web, "zone", source)
+    page, held = view.page, []
+
+    def hold():
+        page.route("**/v1/translate", lambda route: held.append(route))
+
+    def release():
+        # The newest handler wins.
+        page.route("**/v1/translate", lambda route: route.continue_())
+        while held:
+            held.pop().continue_()
+
+    def value(name, text):
+        return field(view, name).locator(".pair", has=page.get_by_text(text, exact=True))
+
+    def apply(clicks, text, count):
+        hold()
+        for control in clicks:
+            control.click()
+        for _ in clicks:
+            view.until(lambda: held, "the next edit is requested")
+            held.pop(0).continue_()
+        view.edited(text)
+        counted(view, count)
+        release()
+        # The sidebar translates a search without its chosen values, to count the others.
+        field(view, "zone")
+
+    def chip(label):
+        return page.get_by_role("button", name=f"Remove: {label}", exact=True)
+
+    filters = [value("zone", "a").locator(".only"), value("tier", "x").locator(".not")]
+    apply(filters, "zone zone=a -tier=x", 1)
+    apply([chip("zone=a"), chip("-tier=x")], "zone", 6)
+    apply([value("zone", text).locator("input") for text in "ab"], "zone (zone=a OR zone=b)", 4)
+
+    # A search that is typed meanwhile replaces the click.
+    hold()
+    chip("zone").click()
+    view.until(lambda: held, "the edit is requested")
+    late = held.pop()
+    release()
+    page.fill("#query", "tier=y")
+    page.press("#query", "Enter")
+    counted(view, 3)
+    late.continue_()
+    assert typed(view) == "tier=y"
+
+
+@test
+def lines_of_a_series(web):
+    """a point of a chart and a key of a panel lead to the lines of their series"""
+    source = web.server("series-lines")
+    push(source, [(time.time_ns() - 600_000 * MS + n, f"zone={'ab'[n % 2]} n={n}") for n in range(5)])
+    counts = 'sum by (zone) (count_over_time({service="test"} | logfmt [2h]))'
+    query = f'label_replace({counts}, "copy", "$1", "zone", "(.*)")'
+    view = web.view(address(source, query))
+    page = view.page
+    page.locator("#chart .chart-plot svg").focus()
+    for key in "End", "Enter":
+        page.keyboard.press(key)
+    view.edited('{service="test"} | logfmt | zone="a"')
+    counted(view, 3)
+    view.visit(f"{source.url}/#/dashboards/{store(source, {'Zones': {'query': query}})}")
+    page.locator(".panel .key").last.click()
+    view.edited('{service="test"} | logfmt | zone="b"')
+    counted(view, 2)
+
+
+@test
 def grouping(web):
     """Chips show how operators group, and a word that looks like an operator gets a warning"""
     view = opened(web, "nowhere OR errored AND res.status>=500")
@@ -106,13 +182,12 @@ def other_products(web):
     counted(view, 300)
     view.ask("filter res.status >= 500 | STATS count(*) by bin(1d)")
     page.locator(".stats-chart svg").first.wait_for()
-    panels = [{"title": "A", "query": "filter res.status >= 500 | limit 3"}, {"title": "B", "query": "*:errored"}]
-    boards = server(web).url.rstrip("/") + "/sigyn/api/v1/dashboards"
-    board = page.request.post(boards, data={"name": "Pasted", "panels": panels}).json()
-    page.goto(f"{server(web).url}/#dashboard={board['id']}")
+    source = web.server("pasted")
+    push(source, [json.dumps({"res": {"status": 500}, "n": number}) for number in range(5)])
+    board = store(source, {"A": {"query": "filter res.status >= 500 | limit 3"}, "B": {"query": "*:errored"}})
+    view.visit(f"{source.url}/#/dashboards/{board}")
     page.get_by_text("is taken literally").wait_for()
     view.wait("document.querySelectorAll('[aria-label=Lines]:not(#lines) .row').length === 3")
-    page.request.delete(f"{boards}/{board['id']}")
 
 
 @test

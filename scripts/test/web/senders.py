@@ -2,10 +2,9 @@
 
 import time
 
-from browser import test
+from browser import test, until
 
 from client import SECOND, SIGYN
-from server_process import until
 
 HOSTILE = "<img src=x onerror=alert(1)>"
 

@@ -1,6 +1,7 @@
 """The snippets of "Send logs", run as copied: behind a proxy, with a token and an odd tenant."""
 
 import contextlib
+import json
 import os
 import shutil
 import signal
@@ -9,13 +10,14 @@ from pathlib import Path
 
 import pytest
 import yaml
-from accounts import STATUSES, administrator, press, setup_link
-from browser import push, shared, test
+from accounts import PASSWORD, STATUSES, press, setup_link
+from browser import push, test, until
 from playwright.sync_api import expect
 from proxies import nginx
 
+from client import SIGYN
 from harness import installed, make_certificate
-from server_process import LOOPBACK, ROOT, isolated_environment, until
+from server_process import LOOPBACK, ROOT, isolated_environment
 
 TENANT = "ann's(*)!"
 SERVICE = "café-1"
@@ -38,13 +40,14 @@ logging.warning("{LINE}")
 """
 
 
-@shared
 def closed_server(web):
     """Returns a server with other logs, and its administrator's session."""
     server = web.server("sending", auth_enabled=True)
     push(server, ["earlier"], headers={"X-Scope-OrgID": TENANT})
-    page = administrator(web, setup_link(server)).page
-    return server, page.evaluate("localStorage['sigyn-session/']")
+    link = {"Authorization": "Bearer " + setup_link(server).partition("#setup=")[2]}
+    response = server.send("POST", SIGYN + "setup", {"user": "ann", "password": PASSWORD}, link)
+    session = json.loads(response.checked("the setup"))["token"]
+    return server, json.dumps(f"Bearer {session}")
 
 
 class Sender:
@@ -197,6 +200,7 @@ def through_a_tunnel(web, section, key):
     expect(page.locator(".copyable pre").last).to_contain_text('"host": "10.0.0.5"')
     page.get_by_role("link", name="curl", exact=True).click()
     expect(page.locator(".copyable pre").last).to_contain_text("'http://10.0.0.5:3100/sigyn/")
+    page.get_by_text("Waiting for a line").wait_for()
     press(page, "Send from here")
     page.locator(".arrival pre", has_text=LINE).wait_for()
 
@@ -226,6 +230,7 @@ def with_tls(web, tmp_path):
     script = page.inner_text(".copyable pre")
     assert url in script and "Authorization" not in script
     environment = isolated_environment(tmp_path) | {"CURL_CA_BUNDLE": certificate}
+    page.get_by_text("Waiting for a line").wait_for()
     subprocess.run(["sh", "-c", script], env=environment, check=True)
     page.locator(".arrival pre", has_text=LINE).wait_for()
 

@@ -2,12 +2,11 @@
 
 import time
 
-from browser import push, shared, test
+from browser import push, shared, test, until
 from oncall import counted
 
 from client import SIGYN
 from monitoring.service_logs import ORDERS, SEARCH, company
-from server_process import until
 
 HOSTILE = '<img src=x onerror=alert(1)>"\\ /?#%'
 

@@ -6,17 +6,17 @@ import re
 import subprocess
 import urllib.parse
 
-from browser import push, test
+from browser import WAIT_SECONDS, push, test, until
 from oncall import exported
 from proxies import nginx
 
 from fake_oidc import openssl
 from harness import installed
-from server_process import PATIENCE, ROOT, ServerProcess, free_port, isolated_environment, until
+from server_process import ROOT, ServerProcess, free_port, isolated_environment
 
 STATIC = "static-token-of-the-tests"
 SHIPPER = {"Authorization": f"Bearer {STATIC}"}
-LINK = "#" + urllib.parse.urlencode({"q": '{app=~".+"}', "t": "2h"})
+LINK = "#/search?" + urllib.parse.urlencode({"q": '{app=~".+"}', "t": "2h"})
 
 
 class Site:
@@ -51,7 +51,7 @@ class Site:
         command = [python, f"{ROOT}/scripts/test/web/provider.py", self.directory, str(self.port), self.url, self.below_path,
                    "http://127.0.0.1/callback"]
         self.provider = ServerProcess(command, self.origin, self.directory / "log")
-        self.provider.await_ready(PATIENCE, "/o/.well-known/openid-configuration")
+        self.provider.await_ready(WAIT_SECONDS, "/o/.well-known/openid-configuration")
 
     def view(self, url, **options):
         return self.web.view(url, allow={0, 400, 401, 403, 502}, others=(self.origin,), **options)
@@ -132,7 +132,7 @@ def export_outlives_its_token(web):
     with site(web, "export") as own:
         lines = [f"line {index}" for index in range(600)]
         push(own.server, lines, {"app": "shop", "kind": "bulk"}, SHIPPER)
-        view = own.view(own.url + "#" + urllib.parse.urlencode({"q": '{kind="bulk"}'}))
+        view = own.view(own.url + "#/search?" + urllib.parse.urlencode({"q": '{kind="bulk"}'}))
         sign_in(view, "shop-team")
         has_line(view, "line 599")
         tokens = []
@@ -170,16 +170,17 @@ def provider_outage(web):
         login = ServerProcess([*logq, "login", "--redirect-url", "http://127.0.0.1:0/callback"], "", own.directory / "login", environment)
         until(lambda: re.search(r"open \S+\n", login.log.read_text()), f"{login.log} has the URL")
         tab = page.context.browser.new_page()
-        tab.set_default_timeout(PATIENCE * 1000)
+        tab.set_default_timeout(WAIT_SECONDS * 1000)
         tab.goto(login.log.read_text().split()[-1])
         log_in(tab, "shop-team")
         tab.get_by_text("return to logq").wait_for()
         tab.context.close()
-        assert login.process.wait(PATIENCE) == 0, login.log.read_text()
+        assert login.process.wait(WAIT_SECONDS) == 0, login.log.read_text()
 
         own.provider.stop(kill=True)
         sign_in_form = page.get_by_role("heading", name="Sign in")
-        until(lambda: sign_in_form.is_visible() or page.click("#run"), "the token has expired")
+        # The form can hide the button at any moment, and `click` would then wait for it.
+        until(lambda: sign_in_form.is_visible() or page.dispatch_event("#run", "click"), "the token has expired")
         page.get_by_text("cannot reach").wait_for()
         static = own.view(own.url + LINK)
         static.page.get_by_text("Use a password or token").click()

@@ -2,10 +2,9 @@
 import hashlib
 import time
 
-from browser import push, shared, test
+from browser import WAIT_SECONDS, push, shared, test
 
 from client import DAY, avoid_midnight
-from server_process import PATIENCE
 
 HOSTILE = '<img src=x onerror=alert(1)>"\\'
 
@@ -40,7 +39,7 @@ def cells(view, section):
 @test
 def usage(web):
     """usage: by tenant and by any label, per day, quotas, the largest patterns and unqueried services; a pattern leads to its lines"""
-    view = web.view(company(web).url + "/#org=south", allow={401})
+    view = web.view(company(web).url + "/#/search?org=south", allow={401})
     page = view.page
     view.rows()
     page.click("#admin")
@@ -193,7 +192,7 @@ def running_queries(web):
     web.picture(view, "running-queries")
     row.get_by_role("button", name="Cancel").click()
     page.get_by_text("No queries are running").wait_for()
-    assert tail.ended.wait(PATIENCE) and "cancelled" in tail.close_frame[1], tail.close_frame
+    assert tail.ended.wait(WAIT_SECONDS) and "cancelled" in tail.close_frame[1], tail.close_frame
 
 
 @test

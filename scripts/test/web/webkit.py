@@ -6,10 +6,10 @@ import json
 import os
 import signal
 
-from browser import push, test
+from browser import push, test, until
 
 from client import Client
-from server_process import ServerProcess, free_port, until
+from server_process import ServerProcess, free_port
 
 ENTER = "\ue007"
 
@@ -109,7 +109,7 @@ def walk_in_webkit(web):
         browser.wait("document.querySelector('.changes .summary')")
         browser.act("dialog .title button")
         browser.act("#live")
-        browser.wait("document.querySelector('#found b').textContent === 'Live'")
+        browser.wait("document.querySelector('#found b')?.textContent === 'Live'")
         headline = browser.run("document.getElementById('query').value").split('"')[1]
         push(server, [f'{{"level":"error","msg":"{headline}","status":599}}'], {"env": "demo", "service": "checkout"})
         browser.wait("document.querySelector('#lines > .row:last-child')?.textContent.includes('status=599')")

@@ -36,11 +36,7 @@ struct LogQLSource {
         if matchers != log.matchers {
             result.replaceSubrange(selector, with: LogQuery(matchers: matchers).description)
         }
-        // Only these stages have seen the line as it is shown.
-        let present = log.stages.reversed().prefix { !$0.changesFields }
-        let stages = added.stages.filter { stage in
-            !present.contains(stage) && !(stage.isImpliedParser && present.contains(.autoparse))
-        }
+        let stages = log.lacking(added.stages)
         return PlainSearch.appending(Self.text(of: stages, after: log.stages.last), to: result)
     }
 
@@ -73,12 +69,5 @@ extension Stage {
     /// Directly after such a stage, `!= "text"` would be a label filter.
     fileprivate var endsInName: Bool {
         [Stage.autoparse, .outcomes, .errors, .fingerprint, .fingerprintVariant].contains(self)
-    }
-
-    fileprivate var changesFields: Bool {
-        switch self {
-        case .lineFormat, .unpack, .keep: true
-        default: false
-        }
     }
 }

@@ -10,6 +10,8 @@ public enum SearchEdit: Sendable {
     case text(String, excludes: Bool)
     /// Stages of LogQL, such as those of a pattern.
     case stages(String)
+    /// Only the lines of a series, which have all of these labels.
+    case labels([Matcher])
     /// Words and conditions of a plain search.
     case terms(String)
     /// What follows `| stats`.
@@ -26,7 +28,7 @@ public enum SearchEdit: Sendable {
         else {
             throw SyntaxError(
                 .query,
-                "invalid edits: expected up to \(editsMax) objects, each with field and values, text, stages, terms or stats"
+                "invalid edits: expected up to \(editsMax) objects, each with field and values, text, stages, labels, terms or stats"
             )
         }
         return edits
@@ -42,7 +44,13 @@ public enum SearchEdit: Sendable {
         } else if let text = json["text"]?.string {
             self = .text(text, excludes: excludes)
         } else if let stages = json["stages"]?.string {
-            self = .stages(stages)
+            self = .stages((Self.parsers(strings("sources")) + [stages]).joined(separator: " "))
+        } else if let labels = json["labels"]?.object {
+            let matchers = labels.compactMap { name, value in
+                value.string.map { Matcher(PlainSearch.fieldName(name), .equal, $0) }
+            }
+            guard matchers.count == labels.count else { return nil }
+            self = .labels(matchers)
         } else if let terms = json["terms"]?.string {
             self = .terms(terms)
         } else if let clause = json["stats"]?.string {
@@ -50,6 +58,13 @@ public enum SearchEdit: Sendable {
         } else {
             return nil
         }
+    }
+
+    /// Returns the stages for the sources that are parsers.
+    private static func parsers(_ sources: [String]) -> [String] {
+        let simple = sources.contains("autoparse") ? ["autoparse"] : ["json", "logfmt"]
+        let names = simple.filter(sources.contains) + sources.filter { $0.hasPrefix("regexp ") }
+        return names.map { "| " + $0 }
     }
 
     /// The same as LogQL. It is empty for terms and `stats`, which the text takes as they are.
@@ -70,14 +85,11 @@ public enum SearchEdit: Sendable {
                     : "| search " + tests.joined(separator: " or ")
                 return LogQuery(matchers: [], stages: try PlainSearch.stages("| autoparse " + text))
             }
-            let simple = sources.contains("autoparse") ? ["autoparse"] : ["json", "logfmt"]
-            let parsers =
-                simple.filter(sources.contains) + sources.filter { $0.hasPrefix("regexp ") }
             let filters = tests.map(LabelFilter.string)
             let joined = filters.dropFirst().reduce(filters[0]) {
                 excludes ? .and($0, $1) : .or($0, $1)
             }
-            let stages = try PlainSearch.stages(parsers.map { "| " + $0 }.joined(separator: " "))
+            let stages = try PlainSearch.stages(Self.parsers(sources).joined(separator: " "))
             return LogQuery(matchers: [], stages: stages + [.labelFilter(joined)])
         case .text(let text, let excludes):
             let filter = LineFilter(
@@ -85,6 +97,8 @@ public enum SearchEdit: Sendable {
                 alternatives: [.text(Array(text.utf8))])
             return LogQuery(matchers: [], stages: [.lineFilter(filter)])
         case .stages(let text): return LogQuery(matchers: [], stages: try PlainSearch.stages(text))
+        case .labels(let matchers):
+            return LogQuery(matchers: [], stages: matchers.map { .labelFilter(.string($0)) })
         case .terms, .stats: return LogQuery(matchers: [])
         }
     }

@@ -47,8 +47,7 @@ extension LogQuery {
                 label: LabelFilter.string(matcher).description, remainder: rest.description,
                 choice: [matcher].choice)
         }
-        let ofStages = stages.indices.filter { stages[$0].description != Stage.droppingErrors }.map
-        {
+        let ofStages = stages.indices.filter { stages[$0] != .dropErrors }.map {
             var rest = self
             let stage = rest.stages.remove(at: $0)
             return SearchPart(

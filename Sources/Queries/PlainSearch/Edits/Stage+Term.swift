@@ -26,10 +26,8 @@ extension Stage {
     }
 
     var isImpliedParser: Bool {
-        ["| json", "| logfmt", "| autoparse", Self.droppingErrors].contains(description)
+        ["| json", "| logfmt", "| autoparse"].contains(description) || self == .dropErrors
     }
-
-    static let droppingErrors = "| drop __error__, __error_details__"
 }
 
 extension LabelFilter {

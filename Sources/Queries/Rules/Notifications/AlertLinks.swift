@@ -17,7 +17,7 @@ public struct AlertLinks: Sendable {
 
     private var tenantParameter: String { tenant.map { "&org=" + LinkText.escaped($0) } ?? "" }
 
-    var alertList: String { pageURL + "/#page=alerts" + tenantParameter }
+    var alertList: String { page("alerts") }
 
     /// The page of the alerts that have these labels; without a name, the list of all.
     func alertPage(_ labels: Labels, since: Timestamp) -> String {
@@ -71,7 +71,7 @@ public struct AlertLinks: Sendable {
     public func silenceURL(for labels: Labels) -> String {
         let selector = LogQuery(matchers: labels.pairs.map { Matcher($0.name, .equal, $0.value) })
             .description
-        return pageURL + "/#page=alerts&silence=" + LinkText.escaped(selector) + tenantParameter
+        return pageURL + "/#/alerts?silence=" + LinkText.escaped(selector) + tenantParameter
     }
 }
 

@@ -19,6 +19,7 @@ enum PlainSearchRoutes {
         let form = try call.form()
         let id = form["id"] ?? ""
         let hasServiceNames = !call.scope.limits.push.discoverServiceName.isEmpty
+        let other = try form["overlap"].map { try QueryService.logQuery($0) }
         if !id.isEmpty { call.trace.update { $0.query = id } }
         do {
             var edited = SearchText(form["query"] ?? "", hasServiceNames: hasServiceNames)
@@ -38,7 +39,12 @@ enum PlainSearchRoutes {
                 ("warnings", .array(search?.warnings.map { .text($0) } ?? [])),
             ]
             if form["edits"] != nil { members.append(("text", .text(edited.text))) }
-            if form["describe"] == "true" { members += try describe(text, search, hasStats: stats != nil) }
+            do throws(SyntaxError) {
+                if form["describe"] == "true" {
+                    members += try SearchDescription.members(lines: text, search: search, logQL: query, hasStats: stats != nil)
+                }
+                if let other { members.append(("overlaps", try SearchDescription.overlaps(of: query, with: other))) }
+            } catch { throw APIError(400, error.description) }
             if let listing = search?.listing { members += json(listing) }
             if form["diagnose"] == "true" {
                 let now = try call.ready().clock.now()
@@ -48,26 +54,6 @@ enum PlainSearchRoutes {
             }
             return .json(Array(JSONValue.members(members).text.utf8))
         } catch let error as SyntaxError { throw APIError(400, "parse error: \(error.message)") }
-    }
-
-    /// What a client needs to show a search without reading it.
-    private static func describe(_ lines: String, _ search: PlainSearch?, hasStats: Bool) throws(APIError)
-        -> [(name: String, value: JSONValue)]
-    {
-        var kind = hasStats ? "stats" : "lines"
-        var parts = search?.parts ?? []
-        if search == nil {
-            do throws(SyntaxError) {
-                if case .log(let log) = try Query(typed: lines) { parts = log.parts } else if !hasStats { kind = "metric" }
-            } catch { throw APIError(400, error.description) }
-        }
-        let listed = parts.map { part in
-            JSONValue.members([
-                ("label", .text(part.label)), ("without", .text(part.remainder)), ("field", part.choice.map { .text($0.field) } ?? .null),
-                ("values", .array(part.choice?.values.map { .text($0) } ?? [])),
-            ])
-        }
-        return [("kind", .text(kind)), ("lines", .text(lines)), ("parts", .array(listed))]
     }
 
     private static func diagnose(_ search: PlainSearch?, _ logQL: String, hasServiceNames: Bool, _ diagnosis: EmptyResultDiagnosis)

@@ -11,8 +11,8 @@ import WorkScheduling
 /// Queries and their text.
 enum QueryRoutes {
     static let all = [
-        Route("/loki/api/v1/query_range", [.get, .post], .query) { try await range($0) },
-        Route("/loki/api/v1/query", [.get, .post], .query) { try await instant($0) },
+        Route("/loki/api/v1/query_range", [.get, .post], .query) { try await range($0, $0.form()) },
+        Route("/loki/api/v1/query", [.get, .post], .query) { try await instant($0, $0.form()) },
         Route("/loki/api/v1/format_query", [.get, .post], .query, .open) { try format($0) },
         Route("/prometheus/api/v1/query", [.get, .post], .query) { try await currentValues($0) },
     ]
@@ -31,9 +31,9 @@ enum QueryRoutes {
         try await SplitQuery(header, part: part)?.check(bytesMax: bytesMax, over: source)
     }
 
-    private static func range(_ call: Call) async throws -> Reply {
+    static func range(_ call: Call, _ form: FormValues) async throws -> Reply {
         let services = try call.ready()
-        let parameters = try RangeQueryParameters(try call.form(), now: services.clock.now())
+        let parameters = try RangeQueryParameters(form, now: services.clock.now())
         try await checkWholeQuery(of: parameters.query, call)
         let flags = EncodingFlags(call.request.header(EncodingFlags.header))
         let mode = mode(call)
@@ -41,9 +41,9 @@ enum QueryRoutes {
         return .pieces(try await call.queries().range(parameters, flags: flags, mode: mode, over: source, in: call.work))
     }
 
-    private static func instant(_ call: Call) async throws -> Reply {
+    static func instant(_ call: Call, _ form: FormValues) async throws -> Reply {
         let services = try call.ready()
-        let parameters = try InstantQueryParameters(try call.form(), now: services.clock.now())
+        let parameters = try InstantQueryParameters(form, now: services.clock.now())
         try await checkWholeQuery(of: parameters.query, call)
         let mode = mode(call)
         let source = call.source(takesParts: mode.takesParts)

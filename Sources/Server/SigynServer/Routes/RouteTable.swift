@@ -21,6 +21,7 @@ struct RouteTable: Sendable {
         + (BlindnessRoutes.all + RecommendedRuleRoutes.all + ErrorNotificationRoutes.all).needing(.read) + ReceiverRoutes.all
         + (QueryRoutes.all + TailRoutes.all + LabelRoutes.all + VolumeRoutes.all + DrilldownRoutes.all + LegacyRoutes.all).needing(.read)
         + (RuleRoutes.all + AlertingRoutes.all + ExploreRoutes.all + UsageRoutes.all + RunningQueryRoutes.all).needing(.read)
+        + CountRoutes.all.needing(.read)
         + (PlainSearchRoutes.all + StatsRoutes.all + BacktestRoutes.all + ErrorRoutes.all + SavedSearchRoutes.all).needing(.read)
         + (RejectionRoutes.all + AgentRoutes.all + ServiceRoutes.all + AlertPageRoutes.all + IncidentRoutes.all).needing(.read)
         + (DeleteRoutes.all + RewriteRoutes.all + DestructionRoutes.all + VolumeSettingsRoutes.all).needing(.admin)

@@ -14,10 +14,11 @@ import WorkScheduling
 
 /// Runs a search that ends in `| stats`.
 enum StatsRoutes {
-    static let all = [Route("/sigyn/api/v1/stats", [.get, .post], .query) { try await stats($0) }]
+    static let all = [
+        Route("/sigyn/api/v1/stats", [.get, .post], .query) { try await stats($0, $0.form()) }
+    ]
 
-    private static func stats(_ call: Call) async throws -> Reply {
-        let form = try call.form()
+    static func stats(_ call: Call, _ form: FormValues) async throws -> Reply {
         if form["parse"] == "true" { return try parse(form["query"] ?? "", call) }
         let parameters = try PatternParameters(form, now: call.ready().clock.now())
         let logQL: String

@@ -132,8 +132,14 @@ function navigate(hash) {
     return begin();
 }
 
-/** @type {(text: string, changes?: State) => Promise<void>} runs a search */
-function show(text, changes) {
+/**
+ * Runs a search. One that the server has just translated is not sent to it again.
+ * @type {(wanted: string | import("./logql/plain.js").Translation, changes?: State) =>
+ *     Promise<void>}
+ */
+function show(wanted, changes) {
+    const text = typeof wanted === "string" ? wanted : wanted.text;
+    search.prepared = typeof wanted === "string" ? null : wanted;
     if (current.page !== "search")
         return navigate(
             linkTo("search", { ...(!changes?.typed && rangeState()), text, ...changes }),
@@ -340,7 +346,7 @@ function enter({ page, state, tenant, zone }) {
 /** @returns {Promise<void>} shows the page that the address names */
 async function begin() {
     stop();
-    let { hash } = location;
+    const { hash } = location;
     if (hash.startsWith("#setup=")) {
         // The secret must not stay in the history.
         history.replaceState(null, "", "#");
@@ -349,13 +355,6 @@ async function begin() {
             hash.slice("#setup=".length),
             begin,
         );
-    }
-    if (/^#[^/]|^#\/dashboards\/[a-z]+(\?|$)|[?&]view=errors/.test(hash)) {
-        progress(0);
-        const released = await later(() => import("./shell/released.js"));
-        if (hash !== location.hash) return;
-        if (!released) return stop();
-        hash = released.converted(hash);
     }
     const route = parseAddress(hash, kept.get("zone", null));
     if (!route) return (await later(() => import("./shell/states.js")))?.notFound();

@@ -63,6 +63,7 @@ import Testing
         "/sigyn/api/v1/silences/*": .read, "/sigyn/api/v1/receivers": .read, "/sigyn/api/v1/receivers/*/test": .read,
         "/sigyn/api/v1/receivers/route": .read, "/sigyn/api/v1/admin/receivers": .management,
         "/sigyn/api/v1/admin/receivers/*": .management, "/sigyn/api/v1/admin/receivers/*/test": .management,
+        "/sigyn/api/v1/counts": .read,
         "/sigyn/api/v1/translate": .read, "/sigyn/api/v1/searches": .read, "/sigyn/api/v1/searches/*": .read,
         "/sigyn/api/v1/ingest_rules/preview": .read, "/sigyn/api/v1/errors": .read, "/sigyn/api/v1/errors/resolution": .read,
         "/sigyn/api/v1/errors/group": .read, "/sigyn/api/v1/errors/occurrence": .read, "/sigyn/api/v1/errors/mute": .read,

@@ -97,7 +97,7 @@ function changesSection({ deployment, errors }, { search, query }, range, { show
     async function load() {
         /** @type {import("../logql/plain.js").Narrow} */
         const narrow = async (edits, changes) =>
-            show((await translate(search, {}, { edits })).text, changes);
+            show(await translate(search, {}, { edits }), changes);
         const question = { query, ...range, zone: scope.zone, isPlain: search !== query, narrow };
         const listed = errors.slice(0, errorsMax).map(({ term }) => term);
         const found = await changeRows(question, { count: changesMax, listed }, signal);

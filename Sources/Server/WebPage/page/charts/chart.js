@@ -10,8 +10,7 @@ import { iso, scope, states } from "../common/state.js";
 import { number } from "../common/text.js";
 import { lasting } from "../common/time.js";
 import { parseDuration } from "../common/timeinput.js";
-import { unitOfQuery } from "./units.js";
-import { linesOf } from "../logql/metric.js";
+import { seriesEdits } from "../logql/plain.js";
 
 const colors = 10;
 const pointsMax = 10_500;
@@ -35,20 +34,21 @@ function exportCSV(rows) {
 }
 
 /**
- * @param {import("../logql/search.js").Question} question
+ * @param {import("../logql/plain.js").Translation} search
+ * @param {{from: bigint, to: bigint}} range
  * @param {AbortSignal} signal
- * @param {import("./figure.js").Hooks} hooks
+ * @param {import("./figure.js").Hooks & {narrow: import("../logql/plain.js").Narrow}} hooks
  */
-export async function runMetric({ query, from, to }, signal, hooks) {
+export async function runMetric({ query, metric }, { from, to }, signal, hooks) {
     const seconds = Number(to - from) / 1e9;
-    const window = Number(parseDuration(linesOf(query)?.range ?? "") ?? Infinity) / 1e9;
+    const window = Number(metric.range ?? Infinity) / 1e9;
     const chosen = Number(parseDuration(states.search.step) ?? 0) / 1e9;
     // A step longer than the query's own range would skip lines.
     const wanted = chosen || Math.min(stepFor(from, to, 240), window);
     const step = seconds / wanted <= pointsMax ? wanted : stepFor(from, to, pointsMax);
     const grid = gridOf(from, to, step);
     const response = await loadSeries(withIntervals(query, step, seconds), grid, signal);
-    const rows = topSeries(query, response.series)
+    const rows = topSeries(metric, response.series)
         .map(({ labels, points }) => ({
             name: nameOf(labels),
             color: "",
@@ -64,24 +64,24 @@ export async function runMetric({ query, from, to }, signal, hooks) {
 
     /** @type {(labels: Record<string, string>, range?: {from: bigint, to: bigint}) => void} */
     function showLines(labels, range) {
-        const lines = linesOf(query, labels);
-        if (!lines) return;
-        if (!range) return hooks.show(lines.query, {});
-        const back = parseDuration(lines.offset) ?? 0n;
-        const length = parseDuration(lines.range);
-        const start = length ? range.to - length : range.from;
-        hooks.show(lines.query, { from: start - back, to: range.to - back });
+        if (!metric.lines) return;
+        const back = BigInt(metric.offset);
+        const changes = range && {
+            from: (metric.range ? range.to - BigInt(metric.range) : range.from) - back,
+            to: range.to - back,
+        };
+        hooks.narrow(seriesEdits(metric, labels), changes, metric.lines);
     }
 
     const tools = chartTools(hooks, {
         step: stepMenu(states.search.step, step, (step) => hooks.go({ step })),
-        lines: linesOf(query) && (() => showLines({})),
+        lines: metric.lines ? () => showLines({}) : null,
         csv: () => exportCSV(rows),
     });
     const note = `Not shown: ${number(leftOut)} more series that the query chose at fewer steps.`;
     showChart((width) => [
         tools,
-        ...figure(rows, unitOfQuery(query), {
+        ...figure(rows, metric.unit, {
             grid,
             width,
             height,

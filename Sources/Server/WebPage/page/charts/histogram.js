@@ -61,8 +61,7 @@ export class Histogram {
 
     #filter(conditions) {
         const all = [...conditions].sort().map((text) => (conditions.size > 1 && text.includes(" and ") ? `(${text})` : text));
-        const parsers = this.asked.split.query.slice(this.asked.question.query.trimEnd().length);
-        this.act.narrow([{stages: `${parsers} | ${all.join(" or ")}`}]);
+        this.act.narrow([{stages: `| ${all.join(" or ")}`, sources: this.asked.split.sources}]);
     }
 
     #draw(levels, isLoading) {

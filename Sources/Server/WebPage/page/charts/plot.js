@@ -2,7 +2,6 @@
 import {series as querySeries} from "../common/api.js";
 import {el, say, svg} from "../common/dom.js";
 import {barStart, stepFor} from "./histogram.js";
-import {tokens} from "../logql/query.js";
 import {duration, spoken} from "../common/time.js";
 
 /**
@@ -37,17 +36,13 @@ export async function loadSeries(query, {start, end, step}, signal) {
 /**
  * `topk(5, …)` chooses anew at each step, so it may return more than five series. This keeps those that were chosen most often.
  * @template {{points: Map<number, number>}} T
- * @param {string} query
+ * @param {import("../logql/plain.js").MetricFacts} metric
  * @param {T[]} all
  */
-export function topSeries(query, all) {
-    const code = tokens(query).filter(({kind}) => kind !== "space").map(({text}) => text);
-    let depth = 0;
-    const end = code.findIndex((text) => { depth += Number(text === "(") - Number(text === ")"); return text === ")" && !depth; });
-    const count = Number(code[2]);
-    if (!/^((approx_)?top|bottom)k$/.test(code[0]) || !(count > 0) || end !== code.length - 1) return all;
-    const sum = (/** @type {T} */ {points}) => [...points.values()].reduce((total, value) => total + value, 0) * (code[0] === "bottomk" ? -1 : 1);
-    return [...all].sort((a, b) => b.points.size - a.points.size || sum(b) - sum(a)).slice(0, count);
+export function topSeries({ranking}, all) {
+    if (!ranking) return all;
+    const sum = (/** @type {T} */ {points}) => [...points.values()].reduce((total, value) => total + value, 0) * (ranking.isBottom ? -1 : 1);
+    return [...all].sort((a, b) => b.points.size - a.points.size || sum(b) - sum(a)).slice(0, ranking.count);
 }
 
 /**

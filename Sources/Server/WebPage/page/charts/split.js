@@ -1,13 +1,13 @@
 // How the histogram divides its bars: by level, by HTTP status, or by the top values of a field.
-import {anyParser, escapeRegex, quote, withParsers} from "../logql/query.js";
+import {escapeRegex, quote} from "../logql/query.js";
 import {levelClass, levelOrder} from "../common/text.js";
 
 /**
  * @typedef {import("../logql/counts.js").Field} Field
  * @typedef {Field & {values: Map<string, number>, lines: number}} Summary
  * @typedef {{title: string, color: string, rank: number, condition: string}} Group `condition` is the label filter for its lines
- * @typedef {{name: string, sources?: string[], query: string, filters?: string[], by: string, group: (labels: Record<string, string>) => Group}} Split
- *     the lines of `query` are counted `by` labels; with `filters`, those of the first by labels and those of the second as one
+ * @typedef {{name: string, sources?: string[], values?: string[], by: string, group: (labels: Record<string, string>) => Group}} Split
+ *     lines are counted `by` a field; with `values`, all other values are counted as one
  */
 
 export const valuesMax = 8;
@@ -15,41 +15,36 @@ export const valuesMax = 8;
 /** @type {Record<string, string>} by the first digit */
 const statusColors = {1: "trace", 2: "info", 3: "debug", 4: "warn", 5: "error"};
 
-/**
- * @param {string} query
- * @returns {Split}
- */
-const byLevel = (query) => ({
-    name: "level", query, by: "detected_level",
+/** @type {Split} */
+const byLevel = {
+    name: "level", by: "detected_level",
     group: ({detected_level: detected = ""}) => {
         const level = levelClass(detected);
         return {title: level, color: level, rank: levelOrder.indexOf(level), condition: `detected_level=${quote(detected)}`};
     },
-});
+};
 
 /**
- * @param {string} query
  * @param {Field} field
  * @returns {Split}
  */
-const byStatus = (query, {name, sources}) => ({
-    name: `${name} class`, query: withParsers(query, sources), by: name,
+const byStatus = ({name, sources}) => ({
+    name: `${name} class`, sources, by: name,
     group: ({[name]: status}) => (/^[1-5]\d\d$/.test(status)
         ? {title: `${status[0]}xx`, color: statusColors[status[0]], rank: Number(status[0]), condition: `${name}=~"${status[0]}.."`}
         : {title: "no status", color: "unknown", rank: 0, condition: `${name}!~"[1-5].."`}),
 });
 
 /**
- * @param {string} query
  * @param {Field} field
  * @param {[string, number][]} counts
  * @returns {Split}
  */
-export function byField(query, {name, sources}, counts) {
+export function byField({name, sources}, counts) {
     const top = counts.sort((a, b) => b[1] - a[1]).slice(0, valuesMax).map(([value]) => value);
     const pattern = quote(top.map(escapeRegex).join("|")), others = top.length ? `${name}!~${pattern}` : `${name}=""`;
     return {
-        name, sources, query: withParsers(query, sources), by: name, filters: top.length ? [`${name}=~${pattern}`, others] : undefined,
+        name, sources, by: name, values: top,
         group: ({[name]: value}) => (top.includes(value)
             ? {title: value, color: `c${top.indexOf(value)}`, rank: -top.indexOf(value), condition: `${name}=${quote(value)}`}
             : {title: "other", color: "unknown", rank: -valuesMax, condition: others}),
@@ -57,16 +52,15 @@ export function byField(query, {name, sources}, counts) {
 }
 
 /**
- * @param {string} query
  * @param {string} name the chosen field; empty to choose by the loaded lines
  * @param {Summary[]} fields of the loaded lines
  * @param {boolean} hidesFailures whether many of them have failed at a harmless level
  */
-export function chooseSplit(query, name, fields, hidesFailures) {
+export function chooseSplit(name, fields, hidesFailures) {
     const chosen = fields.find((field) => field.name === name);
-    if (name) return byField(query, chosen ?? {name, sources: anyParser}, [...chosen?.values ?? []]);
+    if (name) return byField(chosen ?? {name, sources: ["autoparse"]}, [...chosen?.values ?? []]);
     const levels = fields.find((field) => field.name === "detected_level")?.values ?? new Map();
     const status = fields.find((field) => /(^|_)status(_?code)?$/i.test(field.name) && [...field.values.keys()].some((value) => /^[1-5]\d\d$/.test(value)));
     const hasLevels = [...levels.keys()].some((level) => levelClass(level) !== "unknown");
-    return status && (!hasLevels || hidesFailures) ? byStatus(query, status) : byLevel(query);
+    return status && (!hasLevels || hidesFailures) ? byStatus(status) : byLevel;
 }

@@ -1,8 +1,8 @@
 // The counts of a search by bar: from its lines, and beyond them from the server (decision 0089).
-import { aggregate, incidental, series } from "../common/api.js";
+import { countRange, countSeries, incidental } from "../common/api.js";
 import { duration } from "../common/time.js";
 import { valueOf as fieldValue } from "../lines/line.js";
-import { counting, wholeRangeStages } from "../logql/query.js";
+import { parsersFor } from "../logql/plain.js";
 import { barStart, nanoseconds, stepFor } from "./histogram.js";
 
 /** @typedef {{labels: Record<string, string>, value: number}} Sample */
@@ -17,12 +17,11 @@ export class Tally {
     /** @type {any} */
     split;
 
-    /** @param {import("../logql/search.js").Question & {zone: string}} question */
+    /** @param {import("../logql/search.js").Described & {zone: string}} question */
     constructor(question) {
-        const { query, from, to, zone } = question;
-        const { distinct, subquery } = wholeRangeStages(query);
+        const { log, from, to, zone } = question;
         this.question = question;
-        this.isDivisible = !distinct && !subquery;
+        this.isDivisible = !log.hasDistinct && !log.hasSubquery;
         this.step = stepFor(from, to);
         this.size = nanoseconds(this.step);
         this.first = barStart(from, this.step, zone);
@@ -74,45 +73,41 @@ export class Tally {
         );
     }
 
-    /** @type {(range: string, offset?: string) => string} */
-    #expression = (range, offset) => {
-        const { query, by, filters = [""] } = this.split;
-        /** @type {(filter: string, index: number) => string} */
-        const sum = (filter, index) => {
-            const names = new Set(["detected_level", ...(index ? [] : [by])]);
-            const lines = query + (filter && `\n| ${filter}`);
-            return `sum by (${[...names]}) (${counting(lines, range, offset)})`;
-        };
-        return filters.map(sum).join(" or ");
-    };
+    /** @returns {import("../common/api.js").Count} */
+    get counted() {
+        const { by: field, sources = [], values: value } = this.split;
+        const { query } = this.question;
+        return { query, kind: "bars", field, parsers: parsersFor(sources), value };
+    }
 
     /** @type {(low: number, high: number, signal: AbortSignal) => Promise<Sample[][]>} */
     async #request(low, high, signal) {
         const { from, to } = this.question;
-        const { size, startOf } = this;
+        const { size, startOf, counted } = this;
         // A bar that reaches beyond the range is counted on its own.
         const edges = Array.from({ length: high - low }, (_, index) => {
             const [start, end] = [startOf(low + index), startOf(low + index + 1)];
             if (start >= from && end <= to) return null;
             const part = { from: start < from ? from : start, to: end > to ? to : end };
-            return aggregate(part, this.#expression, signal, incidental);
+            return countRange(part, counted, signal, incidental);
         });
         // Points lie on multiples of the step, and a window includes its end.
         const shift = ((-this.first % size) + size) % size;
-        const step = duration(this.step);
         const form = {
-            query: this.#expression(step, ` offset ${shift + 1n}ns`),
+            ...counted,
+            window: size,
+            offset: shift + 1n,
             start: startOf(low + (edges[0] ? 2 : 1)) + shift,
             end: startOf(high - (edges.at(-1) ? 1 : 0)) + shift,
-            step,
+            step: duration(this.step),
         };
         const [inner, ...outer] = await Promise.all([
-            edges.includes(null) ? series("query_range", form, signal, incidental) : null,
+            edges.includes(null) ? countSeries(form, signal, incidental) : [],
             ...edges,
         ]);
         const bars = outer.map((samples) => samples ?? []);
         const origin = Number(startOf(low + 1) + shift) / 1e9;
-        for (const { labels, points } of inner?.series ?? []) {
+        for (const { labels, points } of inner) {
             for (const [seconds, value] of points) {
                 const index = Math.round((seconds - origin) / this.step);
                 if (edges[index] === null) bars[index].push({ labels, value });

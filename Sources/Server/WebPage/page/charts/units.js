@@ -1,7 +1,5 @@
 // Units of numbers, under the names that Grafana has for them.
-import { tokens } from "../logql/query.js";
 import { bytes, number, percent, short } from "../common/text.js";
-import { unitInName } from "./named-units.js";
 
 /** @type {[number, string][]} */
 const timeUnits = [
@@ -53,20 +51,4 @@ export function withUnit(value, unit = "") {
     if (!Number.isFinite(value)) return "–";
     const format = Object.hasOwn(formats, unit) ? formats[unit] : number;
     return format(Number(value));
-}
-
-/** @type {(query: string) => string} the unit of a metric query; empty unless it is certain */
-export function unitOfQuery(query) {
-    const code = tokens(query)
-        .filter(({ kind }) => kind === "word" || kind === "sign")
-        .map(({ text }) => text)
-        .join(" ");
-    const changesUnit =
-        /[*/%^]|\{.*\{|\b(count|bool|rate|rate_counter|stdvar\w*|absent_over_time)\b/.test(code);
-    if (changesUnit) return "";
-    if (code.includes("bytes_rate (")) return "Bps";
-    if (code.includes("bytes_over_time (")) return "bytes";
-    const [, conversion, name = ""] = /unwrap (?:(\w+) \( )?(\w+)/.exec(code) ?? [];
-    if (conversion?.startsWith("duration")) return "s";
-    return conversion === "bytes" ? conversion : unitInName(name);
 }

@@ -66,7 +66,7 @@ export async function request(path, {method = "GET", form, body, type, signal, m
     const request = {method, signal, headers: {"X-Sigyn-Page": "1", ...more}, credentials: "same-origin", cache: "no-store", redirect: "manual"};
     if (form) {
         request.method = "POST";
-        request.body = new URLSearchParams(Object.entries(form).filter(([, value]) => value != null));
+        request.body = new URLSearchParams(Object.entries(form).flatMap(([name, value]) => [value ?? []].flat().map((one) => [name, one])));
     } else if (body !== undefined) {
         request.body = body;
         request.headers["Content-Type"] = type;
@@ -99,9 +99,10 @@ export const postJSON = async (path, form, signal, more) => (await send(P + path
 /// Headers for counts that only accompany the user's query, so that usage does not report their streams as queried.
 export const incidental = {"X-Sigyn-Incidental": "1"};
 
+export const series = async (path, form, signal, more = {}) => seriesOf(await postJSON(path, form, signal, more));
+
 /// Series as `{labels, points: [[seconds, number]]}`; one point each for an instant query.
-export async function series(path, form, signal, more = {}) {
-    const answer = await postJSON(path, form, signal, more);
+function seriesOf(answer) {
     const {resultType, result} = answer.data;
     const warnings = answer.warnings ?? [];
     if (resultType === "scalar") return {series: [{labels: {}, points: [[result[0] / 1000, Number(result[1])]]}], warnings, stats: answer.data.stats};
@@ -112,14 +113,25 @@ export async function series(path, form, signal, more = {}) {
 }
 
 /**
- * Evaluates a metric query once.
- * @param {{from: bigint, to: bigint, query?: string}} range
- * @param {(range: string) => string} expression
+ * @typedef {{query: string, kind: string, field?: string, parsers?: string, value?: string[], limit?: number, stages?: number}} Count
+ *     the parameters of the counts route, which writes the query
+ */
+
+/** @type {(form: Count & Record<string, unknown>, signal?: AbortSignal, more?: Record<string, string>) => Promise<any>} */
+export const requestCounts = async (form, signal, more) => (await send("sigyn/api/v1/counts", {form, signal, more})).json();
+
+/** @type {(...all: Parameters<typeof requestCounts>) => Promise<{labels: Record<string, string>, points: number[][]}[]>} */
+export const countSeries = async (form, signal, more) => seriesOf(await requestCounts(form, signal, more)).series;
+
+/**
+ * Counts once, over a whole range.
+ * @param {{from: bigint, to: bigint}} range
+ * @param {Count} count
  * @param {AbortSignal} [signal]
  * @param {Record<string, string>} [headers]
  * @returns {Promise<{labels: Record<string, string>, value: number}[]>}
  */
-export async function aggregate({from, to}, expression, signal, headers) {
-    const {series: found} = await series("query", {query: expression(`${(to - from + 999_999n) / 1_000_000n}ms`), time: to - 1n}, signal, headers);
-    return found.map((/** @type {{labels: Record<string, string>, points: number[][]}} */ {labels, points}) => ({labels, value: points[0][1]}));
+export async function countRange({from, to}, count, signal, headers) {
+    const found = await countSeries({...count, window: ((to - from + 999_999n) / 1_000_000n) * 1_000_000n, time: to - 1n}, signal, headers);
+    return found.map(({labels, points}) => ({labels, value: points[0][1]}));
 }

@@ -151,7 +151,11 @@ export function readState(page, parts = new URLSearchParams(), zone = browserZon
  *     {page: string, state: State, tenant: string, zone: string} | undefined}
  */
 export function parseAddress(hash, ownZone) {
-    const [, first, encoded, query] = /^#?\/?([^/?]*)\/?([^?]*)(.*)/s.exec(hash) ?? [];
+    // The notifications of 0.8.0 link to `#page=alerts&silence=…`.
+    const address = hash.replace(/^#page=alerts(&|$)/, "#/alerts?");
+    // An address without a path is the home page's.
+    const [, first = "", encoded = "", query = ""] =
+        /^#\/([^/?]*)\/?([^?]*)(.*)/s.exec(address) ?? [];
     const parts = new URLSearchParams(query);
     // Unlike decodeURIComponent, this accepts a link that was cut off.
     const below =
@@ -159,11 +163,7 @@ export function parseAddress(hash, ownZone) {
     const zone =
         [parts.get("z"), ownZone, browserZone].find((zone) => zone && isZone(zone)) ?? "UTC";
     for (const [page, { path = page, rest }] of Object.entries(routes)) {
-        if (
-            path !== (first || (parts.has("q") ? "search" : "services")) ||
-            !(rest?.[1] ?? /^$/).test(below)
-        )
-            continue;
+        if (path !== (first || "services") || !(rest?.[1] ?? /^$/).test(below)) continue;
         const state = { ...readState(page, parts, zone), ...(rest && { [rest[0]]: below }) };
         return { page, state, tenant: parts.get("org") ?? "", zone };
     }

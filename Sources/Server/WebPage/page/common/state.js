@@ -14,7 +14,7 @@ export { iso } from "./routes.js";
 export const auditTenant = "@audit";
 export const scope = { tenant: "", zone: browserZone };
 
-/** Besides its address, a search has the LogQL `query` that ran for its `text`. */
+/** Besides its address, a search has the LogQL `query` for its `text`, and its facts in `log`. */
 export const states = Object.fromEntries(
     Object.keys(routes).map((page) => [page, readState(page)]),
 );

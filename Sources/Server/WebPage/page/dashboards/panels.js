@@ -1,15 +1,13 @@
 // The content of a panel: the result of `stats`, the series of a metric query, or lines.
 import { stepFor } from "../charts/histogram.js";
 import { gridOf, loadSeries, plot, topSeries } from "../charts/plot.js";
-import { formats, unitOfQuery } from "../charts/units.js";
-import { el } from "../common/dom.js";
+import { formats } from "../charts/units.js";
+import { el, notice } from "../common/dom.js";
 import { noDataAdvice } from "../common/links.js";
 import { appendText, short } from "../common/text.js";
-import { parseDuration } from "../common/timeinput.js";
 import { makeRow, missingFields } from "../lines/line.js";
-import { linesOf } from "../logql/metric.js";
-import { columnsOf } from "../logql/plain.js";
-import { wholeRangeStages, withIntervals } from "../logql/query.js";
+import { columnsOf, seriesEdits, translate } from "../logql/plain.js";
+import { withIntervals } from "../logql/query.js";
 import { cursorOf, stream } from "../logql/search.js";
 import { renderStats } from "../stats/result.js";
 import { orderOf, resolve, unitOf } from "./resolve.js";
@@ -17,7 +15,9 @@ import { orderOf, resolve, unitOf } from "./resolve.js";
 /**
  * @typedef {import("./stored.js").Panel} Panel
  * @typedef {{from: bigint, to: bigint, zone: string, signal: AbortSignal, filter: string,
- *     go: (changes: object) => void, show: (query: string, changes?: object) => void}} Context
+ *     go: (changes: object) => void,
+ *     show: (search: string | import("../logql/plain.js").Translation, changes?: object) => void
+ *     }} Context
  * @typedef {(panel: Panel, resolved: import("./resolve.js").Resolved, context: Context,
  *     width: number) => Promise<(Node | string)[]>} Renderer
  */
@@ -37,13 +37,14 @@ export const widthOf = ({ width = "" }) => (Object.hasOwn(widths, width) ? width
 const note = (text) => el("p", {}, text);
 
 /** @type {Renderer} */
-async function metric(panel, { query }, { from, to, zone, signal, go, show }, width) {
+async function metric(panel, { query, search }, { from, to, zone, signal, go, show }, width) {
+    const facts = search.metric;
     const grid = gridOf(from, to, Math.max(1, stepFor(from, to, stepsWanted)));
     // A step includes its start, as the range of lines does.
     const exact = query.replace(/\[\$__auto\](?! offset)/g, "$& offset 1ns");
     const filled = withIntervals(exact, grid.step, grid.end - grid.start);
     const { series, warnings } = await loadSeries(filled, grid, signal);
-    const all = topSeries(query, series)
+    const all = topSeries(facts, series)
         .map(({ labels, points }) => ({
             name: Object.values(labels).join(", ") || "all",
             labels,
@@ -53,12 +54,15 @@ async function metric(panel, { query }, { from, to, zone, signal, go, show }, wi
         .sort((a, b) => b.max - a.max);
     if (!all.length) return [el("p", {}, noDataAdvice()), ...warnings.map(note)];
     const drawn = all.slice(0, seriesMax).map((one, index) => ({ ...one, color: `c${index}` }));
-    const format = formats[unitOf(panel) || unitOfQuery(query)] ?? short;
+    const format = formats[unitOf(panel) || facts.unit] ?? short;
     /** @type {(labels: Record<string, string>, from: bigint, to: bigint) => void} */
     function showLines(labels, from, to) {
-        const lines = linesOf(query, labels);
-        const back = parseDuration(lines?.offset ?? "") ?? 0n;
-        show(lines?.query ?? query, { from: from - back, to: to - back });
+        const back = BigInt(facts.offset);
+        const edits = facts.lines ? seriesEdits(facts, labels) : [];
+        translate(facts.lines ?? query, {}, { edits, signal }).then(
+            (lines) => show(lines, { from: from - back, to: to - back }),
+            (error) => signal.aborted || notice(error.message),
+        );
     }
     const keys = drawn.map(({ name, color, labels, max }) => {
         const text = el("span", {});
@@ -81,7 +85,7 @@ async function metric(panel, { query }, { from, to, zone, signal, go, show }, wi
         format,
         height: 180,
         // Stored series may have fewer samples than there are steps.
-        connects: query.includes("__metric__"),
+        connects: facts.readsSeries,
         zoom: (from, to) => go({ from, to }),
         pick: ({ labels }, from, to) => showLines(labels, from, to),
     });
@@ -116,7 +120,7 @@ async function lines(panel, { query, search }, { from, to, zone, signal, show })
     const template = `12ch 5ch ${"minmax(0, 16ch) ".repeat(columns.length)}minmax(0, 1fr)`;
     grid.style.setProperty("--template", template);
     const byTime = forward ? "oldest" : "newest";
-    const end = wholeRangeStages(query).sort ? "first" : byTime;
+    const end = search.log.sortField || orderOf(panel).includes(":") ? "first" : byTime;
     const cut =
         entries.length > linesMax && `The ${end} ${linesMax} lines; click the title for all.`;
     return [grid, ...[cut || [], warnings, missingFields(entries, chosen)].flat().map(note)];

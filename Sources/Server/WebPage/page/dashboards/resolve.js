@@ -1,8 +1,7 @@
 // What a panel runs: its search with the dashboard's filter.
 import { formats } from "../charts/units.js";
 import { searchSetting } from "../common/links.js";
-import { sortedBy } from "../lines/export.js";
-import { translate } from "../logql/plain.js";
+import { sortedBy, translate } from "../logql/plain.js";
 import { loadStats } from "../stats/result.js";
 
 /**
@@ -24,7 +23,7 @@ export async function resolve(panel, filter, range) {
     const edits = filter ? [{ terms: filter }] : [];
     const search = await translate(panel.query, range, { signal, edits });
     if (search.kind === "metric") return { search, query: search.query };
-    if (search.kind === "lines") return { search, query: sortedBy(search.query, orderOf(panel)) };
+    if (search.kind === "lines") return { search, query: sortedBy(search, orderOf(panel)) };
     const stats = await loadStats(search.text, range, signal);
     for (const measure of stats.measures) measure.unit ||= unitOf(panel);
     return { search, query: stats.logql, stats };

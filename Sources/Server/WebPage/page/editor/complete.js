@@ -4,7 +4,7 @@ import {phrase, translate} from "../logql/plain.js";
 import {addsFailureRate, loadClause} from "../stats/compose.js";
 import {aroundStats, looksLikeLogQL} from "./syntax.js";
 import {read} from "../logql/search.js";
-import {escapeRegex, fieldName, parse, quote, tokens, unquote, withParsers} from "../logql/query.js";
+import {escapeRegex, fieldName, quote, tokens, unquote} from "../logql/query.js";
 
 const stages = [
     ["json", "parse JSON"], ["logfmt", "parse key=value"], ["autoparse", "parse any format"], ["errors", "only errors"], ["fingerprint", "group errors"],
@@ -127,11 +127,20 @@ export async function candidates(text, caret, range, isAskedFor = false) {
     return null;
 }
 
+/// The complete matchers with which some tokens begin.
+function matchersOf(signs) {
+    const matchers = [];
+    for (let at = 0; signs[at + 2]?.kind === "string" && signs[at].kind === "word"; at += 4) {
+        matchers.push(signs.slice(at, at + 3).map(({text}) => text).join(""));
+        if (signs[at + 3]?.text !== ",") break;
+    }
+    return matchers;
+}
+
 async function inSelector(text, caret, signs, {typed, from, previous, range}) {
     // The other conditions narrow what can stand here.
-    const done = [];
-    for (let at = 0; at + 2 < signs.length; at += 4) if (signs[at + 2].kind === "string") done.push(signs.slice(at, at + 3).map(({text}) => text).join(""));
-    const after = parse(`{${text.slice(caret).replace(/^[^,}]*,?/, "")}`).matchers.map(({name, op, value}) => name + op + quote(value));
+    const done = matchersOf(signs);
+    const after = matchersOf(tokens(text.slice(caret).replace(/^[^,}]*,?/, "")).filter(({kind}) => kind !== "space"));
     const others = [...done, ...after].filter((condition) => !/(=~?"")$/.test(condition));
     const selector = others.length ? `{${others.join(", ")}}` : "";
     if (["=", "!=", "=~", "!~"].includes(previous)) {
@@ -151,8 +160,8 @@ async function inSelector(text, caret, signs, {typed, from, previous, range}) {
 
 /** @type {(search: string, range: Range) => Promise<[string, string][]>} the labels, metadata and fields of the newest lines */
 const sample = (search, range) => cached(`sample ${search} ${timesKey(range)}`, async () => {
-    const {query} = await translate(search, range, {fields: "all"});
-    const entries = await read({query: withParsers(query, ["autoparse"]), from: range.from, to: range.to, limit: 300});
+    const {log} = await translate(search, range, {fields: "all"});
+    const entries = await read({query: log.extracting.any, from: range.from, to: range.to, limit: 300});
     return entries.flatMap(({labels, metadata, parsed}) => [labels, metadata, parsed].flatMap((pairs) => Object.entries(pairs ?? {})));
 });
 

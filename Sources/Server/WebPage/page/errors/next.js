@@ -1,10 +1,8 @@
 // Finds the next error among the loaded lines.
 import { notice } from "../common/dom.js";
 import { shownRange } from "../common/state.js";
-import { sortedBy } from "../lines/export.js";
 import { singlePage } from "../lines/pager.js";
-import { edited } from "../logql/plain.js";
-import { wholeRangeStages } from "../logql/query.js";
+import { sortedBy, translate } from "../logql/plain.js";
 import { cursorOf, stream } from "../logql/search.js";
 
 /** @typedef {import("../logql/search.js").Entry & {isError?: boolean}} Entry */
@@ -15,11 +13,13 @@ import { cursorOf, stream } from "../logql/search.js";
  * @param {{query: string, order: string}} source
  */
 async function markErrors(entries, { query, order }) {
-    const errors = sortedBy(await edited(query, [{ terms: "is:error" }]), order);
-    const { sort, subquery } = wholeRangeStages(errors);
+    const search = await translate(query, {}, { edits: [{ terms: "is:error" }] });
+    const errors = sortedBy(search, order);
+    const { sortField, hasSubquery } = search.log;
     const times = BigInt64Array.from(entries, ({ time }) => BigInt(time)).sort();
-    const range = subquery ? shownRange() : { from: times[0], to: times[times.length - 1] + 1n };
-    const limit = sort ? singlePage : undefined;
+    const loaded = { from: times[0], to: times[times.length - 1] + 1n };
+    const range = hasSubquery ? shownRange() : loaded;
+    const limit = sortField || errors !== search.query ? singlePage : undefined;
     const request = { query: errors, ...range, forward: order === "oldest", limit };
     const found = new Set();
     await stream(request, undefined, (batch) => {

@@ -5,7 +5,7 @@ import {dialog} from "../common/popups.js";
 import {withUnit} from "../charts/units.js";
 import {termName} from "../logql/plain.js";
 import {copyLink, linkTo, rangeState, states, update} from "../common/state.js";
-import {parse, quote, selectorOf} from "../logql/query.js";
+import {quote} from "../logql/query.js";
 import {appendPattern} from "./placeholders.js";
 import {appendText, number, percent, plural} from "../common/text.js";
 import {lasting, rangeLabel, second, spoken} from "../common/time.js";
@@ -38,17 +38,22 @@ function rounded(length) {
     return unit ? ((length + unit / 2n) / unit) * unit : length;
 }
 
+/** @type {(range: Range) => Baseline} */
+function previous({from, to}) {
+    const length = rounded((to - from) * baseFactor);
+    return {label: `Previous ${lasting(length)}`, parameters: {base_start: from - length, base_end: from}};
+}
+
 /**
- * @param {string} query
+ * @param {import("../logql/plain.js").LogFacts} log
  * @param {Range} range
  * @returns {Baseline[]}
  */
-function baselinesOf(query, {from, to}) {
-    const length = rounded((to - from) * baseFactor);
+function baselinesOf({selector, stages}, {from, to}) {
     return [
-        {label: `Previous ${lasting(length)}`, parameters: {base_start: from - length, base_end: from}},
+        previous({from, to}),
         {label: "A day earlier", parameters: {base_start: from - day, base_end: to - day}, obstacle: to - from > day ? "The range is longer than a day" : ""},
-        {label: "Other lines", parameters: {base_query: selectorOf(query)}, obstacle: parse(query).stages.length ? "" : "Add a filter first"},
+        {label: "Other lines", parameters: {base_query: selector}, obstacle: stages.length ? "" : "Add a filter first"},
     ];
 }
 
@@ -166,7 +171,7 @@ function coverage({parameters: {base_start: start, base_end: end}}, {baseStart, 
  * @param {AbortSignal} signal
  */
 export async function changeRows({query, from, to, zone, isPlain, narrow}, {count, listed}, signal) {
-    const form = {query, start: from, end: to, ...baselinesOf(query, {from, to})[0].parameters};
+    const form = {query, start: from, end: to, ...previous({from, to}).parameters};
     /** @type {Comparison} */
     const {changes, baseLines} = (await postJSON("compare", form, signal)).data;
     const timeText = (/** @type {string} */ time) => spoken(BigInt(time), zone, {day: to - from > day});
@@ -176,8 +181,8 @@ export async function changeRows({query, from, to, zone, isPlain, narrow}, {coun
     return {rows, hasBaseline: baseLines > 0, hasListed: others.length < changes.length};
 }
 
-/** @param {Page} page */
-export function openChanges({query, from, to, zone, isPlain, narrow}, chosen = "") {
+/** @param {Page & import("../logql/search.js").Described} page */
+export function openChanges({query, log, from, to, zone, isPlain, narrow}, chosen = "") {
     const heading = el("p", {});
     const ranges = el("div", {role: "group", "aria-label": "Range"});
     const baselines = el("div", {class: "ways", role: "group", "aria-label": "Baseline"});
@@ -214,7 +219,7 @@ export function openChanges({query, from, to, zone, isPlain, narrow}, chosen = "
             return el("button", {type: "button", class: "small", title, "aria-pressed": other === spike, onclick: () => load(other, index)}, label);
         });
         ranges.replaceChildren(spikes?.length ? el("div", {class: "ways"}, "Spikes", rangeButtons) : "");
-        baselines.replaceChildren("Baseline", ...baselinesOf(query, range).map((baseline, at) => {
+        baselines.replaceChildren("Baseline", ...baselinesOf(log, range).map((baseline, at) => {
             const properties = {type: "button", class: "small", disabled: Boolean(baseline.obstacle), title: baseline.obstacle || null};
             const label = baseline.label + (data && at === index ? coverage(baseline, data) : "");
             return el("button", {...properties, "aria-pressed": at === index, onclick: () => load(spike, at)}, label);
@@ -246,7 +251,7 @@ export function openChanges({query, from, to, zone, isPlain, narrow}, chosen = "
         showChoices(spike, index);
         body.replaceChildren(el("p", {}, "Loading…"));
         try {
-            const form = {query, start: range.from, end: range.to, ...baselinesOf(query, range)[index].parameters};
+            const form = {query, start: range.from, end: range.to, ...baselinesOf(log, range)[index].parameters};
             /** @type {Comparison} */
             const data = (await postJSON("compare", form, signal)).data;
             if (!spikes) {

@@ -3,7 +3,6 @@ import {byId, el, later} from "../common/dom.js";
 import {fieldsOf, traceKey} from "../lines/line.js";
 import {isLevelKey, numericLevel} from "../lines/message.js";
 import {termName, translate} from "../logql/plain.js";
-import {parse} from "../logql/query.js";
 import {kept, states} from "../common/state.js";
 import {appendText, levelClass, number, plural, short, shortened} from "../common/text.js";
 
@@ -141,7 +140,7 @@ export class Fields {
     }
 
     /// The part of the search that lists the wanted values of a field.
-    #choice(name) { return this.hooks.search().parts.find(({field}) => field === name); }
+    #choice(name, search = this.hooks.search()) { return search.parts.find(({field}) => field === name); }
 
     /// A field with chosen values also lists the others, so that they can be added.
     async #count(field) {
@@ -175,7 +174,7 @@ export class Fields {
                 }
                 const choice = this.#choice(name);
                 const known = !choice && (this.#coverage === "all" ? {top: all} : name === "detected_level" && this.#levels);
-                const isCheap = !parse(this.hooks.question().query).stages.length;
+                const isCheap = !this.hooks.search().log.stages.length;
                 if (!known && !isCheap && !this.#asked.has(name)) return body.lastChild.append(" · ", el("button", {type: "button", class: "small", onclick: () => { this.#asked.add(name); load(); }}, "Count all"));
                 if (!known && !this.#counts.has(name)) this.#counts.set(name, this.#count(field));
                 const {top, estimate, isPartial} = known || await this.#counts.get(name), counts = grouped(top);
@@ -219,10 +218,14 @@ export class Fields {
         appendText(text, level ? `${level} (${value})` : shortened(value, 200));
         bar.style.width = `${share * 100}%`;
         const choice = this.#choice(name), isOwn = (other) => (name === "detected_level" ? levelClass(other) === value : other === value);
-        const choose = (values) => this.#run(values.length ? [{field: name, values, sources}] : [], {}, choice?.without);
-        const run = (isNot) => (isNot ? this.#run([{field: name, values: spellings, sources, exclude: true}]) : choose(spellings));
+        // An earlier click may have chosen values that the sidebar does not show yet.
+        const choose = (change) => this.#run((search) => {
+            const {values: before = [], without} = this.#choice(name, search) ?? {}, values = change(before);
+            return {edits: values.length ? [{field: name, values, sources}] : [], text: without};
+        });
+        const run = (isNot) => (isNot ? this.#run([{field: name, values: spellings, sources, exclude: true}]) : choose(() => spellings));
         const checked = choice?.values.some(isOwn) ?? false;
-        const onchange = () => choose([...choice?.values.filter((other) => !isOwn(other)) ?? [], ...checked ? [] : spellings]);
+        const onchange = ({target: {checked: isWanted}}) => choose((before) => [...before.filter((other) => !isOwn(other)), ...isWanted ? spellings : []]);
         return el("div", {class: "pair"},
             el("input", {type: "checkbox", checked, "aria-label": `Add ${value.slice(0, 200)}`, onchange}),
             el("button", {type: "button", class: "only", title: `Include ${termName(name)} = ${value.slice(0, 200)}; with Alt, exclude it`, onclick: (event) => run(event.altKey)}, bar, text, el("b", {}, short(count))),

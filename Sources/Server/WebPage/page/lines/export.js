@@ -4,14 +4,14 @@ import {menuKeys, popUp} from "../common/popups.js";
 import {valueOf as fieldValue} from "./line.js";
 import {levelOf} from "./message.js";
 import {singlePage} from "./pager.js";
-import {withExtracted} from "../logql/extracted.js";
-import {anyParser, wholeRangeStages, withoutSort, withStage} from "../logql/query.js";
+import {sortedBy} from "../logql/plain.js";
 import {stream} from "../logql/search.js";
 import {copyLink, iso, scope, shownRange, states} from "../common/state.js";
 import {number, plural} from "../common/text.js";
 
 /**
  * @typedef {import("../logql/search.js").Entry} Entry
+ * @typedef {import("../logql/plain.js").Translation} Translation
  * @typedef {{extension: string, type: string, head?: (columns: string[]) => string, line: (entry: Entry, columns: string[]) => string}} Format
  */
 
@@ -21,20 +21,10 @@ export const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 /** The flags of logq for this server and tenant. */
 export const serverFlags = () => `${scope.tenant ? ` --org-id ${quoted(scope.tenant)}` : ""} --addr ${quoted(new URL(".", location.href).href.replace(/\/$/, ""))}`;
 
-/**
- * A log query with the `sort` stage for an order of the view, such as `by:took`.
- * @param {string} query
- * @param {string} order
- */
-export function sortedBy(query, order) {
-    const [direction, name] = order.split(":");
-    return name ? withStage(withExtracted(withoutSort(query), anyParser), `| sort ${name} ${direction === "by" ? "desc" : "asc"}`) : query;
-}
-
-/** @param {string} lines a log query */
-function command(lines) {
-    const {from, to} = shownRange(), query = sortedBy(lines, states.search.order);
-    const limit = wholeRangeStages(query).sort ? singlePage : 0;
+/** @param {Translation} search */
+function command(search) {
+    const {from, to} = shownRange(), query = sortedBy(search, states.search.order);
+    const limit = search.log.sortField || query !== search.query ? singlePage : 0;
     /** @type {string[]} */
     const columns = states.search.columns ?? [];
     const fields = columns.length ? ` --fields ${quoted([...new Set([...columns, "__line__"])].join(","))}` : "";
@@ -76,10 +66,10 @@ export function save(parts, {extension, type}, name = "logs") {
 
 /**
  * @param {HTMLElement} opener
- * @param {{results: import("./results.js").Results, query: string, total: number | null,
+ * @param {{results: import("./results.js").Results, search: Translation, total: number | null,
  *     notice: (text: string, action?: () => void, label?: string, isCalm?: boolean) => void}} page
  */
-export function openExport(opener, {results, query, total, notice}) {
+export function openExport(opener, {results, search, total, notice}) {
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Export"}));
     const panel = popUp(menu, opener, {align: "right"});
     /** @type {(text: string, action: () => unknown) => HTMLElement} */
@@ -94,7 +84,7 @@ export function openExport(opener, {results, query, total, notice}) {
         const report = () => notice(`Exporting: ${plural(count, "line")}…`, () => stop.abort(), "Cancel", true);
         report();
         try {
-            await stream({query: withoutSort(query), ...shownRange(), forward: true}, stop.signal, (entries, {warnings}) => {
+            await stream({query: search.log.unsorted, ...shownRange(), forward: true}, stop.signal, (entries, {warnings}) => {
                 parts.push(piece(format, entries));
                 count += entries.length;
                 warning = warnings.join("\n");
@@ -111,7 +101,7 @@ export function openExport(opener, {results, query, total, notice}) {
     menu.append(el("h2", {}, "All matching lines", el("small", {}, total === null ? "" : number(total))), ...all.map(([name, format]) => item(name, () => saveAll(format))));
     menu.append(el("hr", {}), el("h2", {}, "Loaded lines", el("small", {}, number(results.list.count))),
         ...all.map(([name, format]) => item(name, () => save([format.head?.(columns) ?? "", piece(format, results.list.entries)], format))));
-    menu.append(el("hr", {}), item("Copy as a logq command", () => copy(command(query), "Command copied")), item("Copy link", () => copyLink({at: ""})));
+    menu.append(el("hr", {}), item("Copy as a logq command", () => copy(command(search), "Command copied")), item("Copy link", () => copyLink({at: ""})));
     panel.place();
     menu.querySelector("button").focus();
 }

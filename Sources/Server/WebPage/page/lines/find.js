@@ -1,6 +1,5 @@
 // Finds text in all loaded lines, also in those that are no elements now, and marks it where it is seen.
 import {byId, el} from "../common/dom.js";
-import {parse, unquote} from "../logql/query.js";
 import {appendText, bare, plural} from "../common/text.js";
 
 const canMark = typeof Highlight === "function" && CSS.highlights;
@@ -43,9 +42,6 @@ export function mark(rows, texts, name) {
     }
     CSS.highlights.set(name, new Highlight(...ranges));
 }
-
-/// The texts that a query looks for.
-export const wantedBy = (query) => parse(query).stages.filter(({op}) => op === "|=").flatMap(({words}) => words.filter(({kind}) => kind === "string").map(({text}) => unquote(text)));
 
 export class Find {
     text = "";

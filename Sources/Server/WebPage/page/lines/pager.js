@@ -1,7 +1,6 @@
 // Keeps the list filled from a search as the reader scrolls, within a memory limit, and says how much of the result it holds.
 import { Refusal } from "../common/api.js";
 import { byId, el, later, notice, say } from "../common/dom.js";
-import { wholeRangeStages } from "../logql/query.js";
 import { cursorOf, firstPage, laterPage, Search } from "../logql/search.js";
 import { address, sortKey, states } from "../common/state.js";
 import { bytes, number, plural } from "../common/text.js";
@@ -62,7 +61,7 @@ export class Pager {
 
     /**
      * Returns a function that loads the first page, or the one around the line of the link. After a failure, it continues.
-     * @param {import("../logql/search.js").Question} question
+     * @param {import("../logql/search.js").Described} question
      * @param {{signal: AbortSignal, isReturn: boolean}} options `isReturn` restores the reader's place
      * @param {() => void} replacing called before the previous lines are replaced
      * @returns {Promise<(signal: AbortSignal, onBatch: () => void) => Promise<void>>}
@@ -73,14 +72,14 @@ export class Pager {
             at = place?.first ?? states.search.at;
         const module = key || at ? await later(() => import("./seek.js")) : null;
         if (module === undefined) throw new Refusal(0, "The server does not respond.");
-        const sorted = key && (await module?.sorted(question, key, signal));
+        const sorted = key && (await module?.sorted(question, states.search.order, signal));
         const { query, sample } = sorted || { ...question, sample: null };
         const search = new Search({
             ...question,
             query,
             forward: states.search.order === "oldest",
         });
-        const isSinglePage = Boolean(wholeRangeStages(query).sort || this.limit);
+        const isSinglePage = Boolean(key || question.log.sortField || this.limit);
         this.#pageSize = Math.min(this.limit ?? singlePage, singlePage);
         const link = at && !isSinglePage ? await module?.seek(search, at, signal) : null;
         let limit = isSinglePage ? this.#pageSize : firstPage;

@@ -8,15 +8,14 @@ import { incidental, postJSON } from "../common/api.js";
 import { linkTo } from "../common/state.js";
 import { number } from "../common/text.js";
 import { summarise } from "../fields/fields.js";
-import { phrase } from "../logql/plain.js";
-import { withExtracted } from "../logql/extracted.js";
-import { escapeRegex, everything, fieldName, quote, withoutSort } from "../logql/query.js";
+import { parsersFor, phrase } from "../logql/plain.js";
+import { escapeRegex, everything, fieldName, quote } from "../logql/query.js";
 import { cursorOf, read } from "../logql/search.js";
 import { traceKey, valueOf as fieldValue } from "./line.js";
 
 /**
  * @typedef {import("../logql/search.js").Entry} Entry
- * @typedef {import("../logql/search.js").Question} Question
+ * @typedef {import("../logql/search.js").Described} Question
  * @typedef {import("../logql/counts.js").Field} Field
  * @typedef {{name: string, value: string, kind?: string}} ID
  * @typedef {{from: bigint, to: bigint, labels: string[], signal?: AbortSignal}} Streams
@@ -150,13 +149,10 @@ export async function requestLines(entry, signal) {
     return { ids: ids.map(({ value }) => value), entries, isPartial, href };
 }
 
-/** @type {(query: string, rest: string) => string} a line feed ends a comment of LogQL */
-const appended = (query, rest) => `${query}${query.includes("#") ? "\n" : " "}${rest}`;
-
 /** @type {(question: Question, field: Field, signal?: AbortSignal) => Promise<Entry[]>} */
 function lineForEachValue(question, { name, sources }, signal) {
-    const lines = withExtracted(withoutSort(question.query), sources);
-    const query = appended(lines, `| ${name}!="" | distinct ${name}`);
+    const lines = question.log.extracting[parsersFor(sources)];
+    const query = `${lines} | ${name}!="" | distinct ${name}`;
     return read({ ...question, query, limit: manyRequests.idsMax + 1 }, signal);
 }
 
@@ -175,11 +171,10 @@ async function bySubquery(question, { name, sources }, sample, { labels, signal 
     const names = [...new Set([name, ...others.map((field) => field.name)])];
     const merged =
         names.length > 1 ? ` | label_format ${name}="{{ or .${names.join(" .")} }}"` : "";
-    const outer = withExtracted(selector, [...sources, "autoparse"]);
-    const lines = withExtracted(withoutSort(question.query), sources);
-    const inner = traceKey.test(name) ? appended(lines, `| ${name}!~${quote(placeholder)}`) : lines;
+    const lines = question.log.extracting[parsersFor(sources)];
+    const inner = traceKey.test(name) ? `${lines} | ${name}!~${quote(placeholder)}` : lines;
     return {
-        text: `${outer}${merged}\n| ${name} in (${appended(inner, ")")}`,
+        text: `${selector} | autoparse${merged}\n| ${name} in (${inner})`,
         note:
             `Matched by the field ${names.join(" or ")} only. ` +
             `To find an ID in other text, open one of its lines and choose "Follow trace".`,
@@ -214,7 +209,7 @@ export async function sameValues(question, field, signal) {
 export async function sameRequests(question, fields, signal) {
     const { linesMax } = manyRequests;
     const streams = await streamsIn(question, signal);
-    const query = withoutSort(question.query);
+    const query = question.log.unsorted;
     const entries = await read({ ...question, query, limit: linesMax }, signal);
     const isCut = entries.length === linesMax;
     for (const field of isCut ? fields : [])

@@ -3,7 +3,6 @@ import {byId, el, later, toast} from "../common/dom.js";
 import {makeRow, valueOf} from "./line.js";
 import {List} from "./list.js";
 import {levelOf} from "./message.js";
-import {wholeRangeStages} from "../logql/query.js";
 import {cursorOf} from "../logql/search.js";
 import {copyLink, kept, range, scope, sortKey, states, update} from "../common/state.js";
 import {termName} from "../logql/plain.js";
@@ -74,8 +73,7 @@ export class Results {
 
     #chooseColumns(entries) {
         const services = new Set(entries.slice(0, 500).map((entry) => entry.labels.service_name));
-        const sorted = sortKey()?.name ?? wholeRangeStages(states.search.query).sort?.words
-            .slice(1).find(({text}) => !["field", "("].includes(text))?.text.replaceAll('"', "");
+        const sorted = sortKey()?.name ?? states.search.log?.sortField;
         this.columns = states.search.columns ?? [...new Set([services.size > 1 && "service_name", sorted].filter(Boolean))];
         this.#template(entries);
     }

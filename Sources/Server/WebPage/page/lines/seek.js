@@ -1,8 +1,7 @@
 // Where a list begins if not at the end of its range: at a linked line, or by a field's order.
 import { byId, notice } from "../common/dom.js";
 import { summarise } from "../fields/fields.js";
-import { withExtracted } from "../logql/extracted.js";
-import { anyParser, withoutSort, withStage } from "../logql/query.js";
+import { parsersFor, sortedBy } from "../logql/plain.js";
 import { cursorOf, firstPage, read, stream } from "../logql/search.js";
 
 const sampleSize = 200;
@@ -10,27 +9,21 @@ const sampleSize = 200;
 /**
  * The query for the lines in the order of a field, and the sample of them that shows
  * which parsers the field needs.
- * @param {import("../logql/search.js").Question} question
- * @param {{name: string, isDescending: boolean}} key
+ * @param {import("../logql/search.js").Described} question
+ * @param {string} order such as `by:took`
  * @param {AbortSignal} signal
  */
-export async function sorted(question, { name, isDescending }, signal) {
-    const query = withoutSort(question.query);
+export async function sorted(question, order, signal) {
+    const query = question.log.unsorted;
     const sample = await read({ ...question, query, limit: sampleSize }, signal);
-    const sources = summarise(sample).find((field) => field.name === name)?.sources ?? anyParser;
-    return {
-        sample,
-        query: withStage(
-            withExtracted(query, sources),
-            `| sort ${name} ${isDescending ? "desc" : "asc"}`,
-        ),
-    };
+    const field = summarise(sample).find(({ name }) => name === order.split(":")[1]);
+    return { sample, query: sortedBy(question, order, field ? parsersFor(field.sources) : "any") };
 }
 
 /**
  * Moves a search to the line of a link. Returns its cursor and the entries before it.
  * @param {import("../logql/search.js").Search} search
- * @param {string} link `TIME.ID`, or `TIME.HASH` from a release without IDs
+ * @param {string} link `TIME.ID`
  * @param {AbortSignal} signal
  */
 export async function seek(search, link, signal) {
@@ -41,7 +34,7 @@ export async function seek(search, link, signal) {
     /** @type {import("../logql/search.js").Entry | undefined} */
     let found;
     await stream({ query, from: time, to: time + 1n }, signal, (entries) => {
-        found ??= entries.find((entry) => (name.length > 7 ? entry.id : hash(entry.text)) === name);
+        found ??= entries.find((entry) => entry.id === name);
     });
     const cursor = found && cursorOf(found);
     const beside = `${time + (forward ? -1n : 1n)}`;
@@ -58,12 +51,4 @@ export function openLine(list, cursor, isSinglePage) {
     list.select(index, { center: true });
     list.toggle(index, true);
     byId("lines").focus({ preventScroll: true });
-}
-
-/** @type {(text: string) => string} FNV-1a, 32 bits */
-function hash(text) {
-    let value = 0x811c9dc5;
-    for (let at = 0; at < text.length; at++)
-        value = Math.imul(value ^ text.charCodeAt(at), 0x01000193);
-    return (value >>> 0).toString(36);
 }

@@ -1,7 +1,7 @@
 // Aggregates over exactly the range of a question.
-import {aggregate, incidental, send} from "../common/api.js";
-import {duration} from "../common/time.js";
-import {counting, dropErrors, withoutSort, withParsers} from "./query.js";
+import {countRange, incidental, requestCounts} from "../common/api.js";
+import {nanoseconds} from "../charts/histogram.js";
+import {parsersFor} from "./plain.js";
 
 /**
  * @typedef {import("./search.js").Question} Question
@@ -10,9 +10,12 @@ import {counting, dropErrors, withoutSort, withParsers} from "./query.js";
 
 /**
  * @param {Question} question
- * @param {AbortSignal} [signal]
+ * @param {number} stages how many of its stages apply
  */
-export const countLines = async (question, signal) => (await aggregate(question, (range) => `sum(${counting(question.query, range)})`, signal))[0]?.value ?? 0;
+export const countLines = async (question, stages) => (await countRange(question, {query: question.query, kind: "total", stages}))[0]?.value ?? 0;
+
+/** @type {(question: Question, field: Field) => {query: string, field: string, parsers: string}} */
+const byField = ({query}, {name, sources}) => ({query, field: name, parsers: parsersFor(sources)});
 
 /**
  * The most frequent values of a field, with their counts.
@@ -22,10 +25,9 @@ export const countLines = async (question, signal) => (await aggregate(question,
  * @param {AbortSignal} [signal]
  * @returns {Promise<[string, number][]>}
  */
-export async function topValues(question, {name, sources}, limit, signal) {
-    const lines = `${withParsers(question.query, sources)}\n| ${name}!=""`;
-    const found = await aggregate(question, (range) => `topk(${limit}, sum by (${name}) (${counting(lines, range)}))`, signal);
-    return found.sort((a, b) => b.value - a.value).map(({labels, value}) => [labels[name], value]);
+export async function topValues(question, field, limit, signal) {
+    const found = await countRange(question, {...byField(question, field), kind: "top", limit}, signal);
+    return found.sort((a, b) => b.value - a.value).map(({labels, value}) => [labels[field.name], value]);
 }
 
 /**
@@ -33,9 +35,8 @@ export async function topValues(question, {name, sources}, limit, signal) {
  * @param {Question} question
  * @param {Field} field
  */
-async function distinctCount(question, {name, sources}) {
-    const lines = `${withParsers(question.query, sources)}\n${dropErrors}`;
-    const [found] = await aggregate(question, (range) => `approx_count_distinct(${name}, ${lines} [${range}]) by ()`);
+async function distinctCount(question, field) {
+    const [found] = await countRange(question, {...byField(question, field), kind: "distinct"});
     return Math.round(found?.value ?? 0);
 }
 
@@ -51,14 +52,14 @@ export async function countValues(question, field, limit) {
 }
 
 /**
- * Runs a search that ends in `| stats`, and returns all of its rows.
- * @param {{query: string, start: bigint, end: bigint, timezone: string}} form
+ * Counts with `stats`, and returns all rows.
+ * @param {Parameters<typeof requestCounts>[0]} form
  * @param {AbortSignal} signal
  * @returns {Promise<import("../stats/result.js").Row[]>}
  */
 async function allRows(form, signal) {
-    const {rows, groups} = await (await send("sigyn/api/v1/stats", {form, signal, more: incidental})).json();
-    return rows.length < groups ? allRows({...form, query: `${form.query.replace(/ \| head \d+$/, "")} | head ${groups}`}, signal) : rows;
+    const {rows, groups} = await requestCounts(form, signal, incidental);
+    return rows.length < groups ? allRows({...form, limit: groups}, signal) : rows;
 }
 
 /**
@@ -67,19 +68,14 @@ async function allRows(form, signal) {
  * @param {import("../charts/tally.js").Tally} tally
  * @param {AbortSignal} signal
  */
-export async function countBars({question, split, step, count, indexOf}, signal) {
-    const {query, by, filters = [""]} = split;
+export async function countBars({question, counted, split: {by, values = []}, step, count, indexOf}, signal) {
     // The steps of `stats` follow the zone's clock, and its weeks start on another day than the bars.
     const seconds = Math.min(step, 86400);
     const range = {start: question.from, end: question.to, timezone: step < 1800 ? "" : question.zone};
     /** @type {import("../charts/tally.js").Sample[][]} */
     const bars = Array.from({length: count}, () => []);
-    for (const [position, filter] of filters.entries()) {
-        const isSplit = position === 0 && by !== "detected_level";
-        // In `stats`, some names and arrays have a meaning of their own, so the field is copied.
-        const stages = [filter && `| ${filter}`, isSplit && `| label_format bar_part="{{.${by}}}"`].filter(Boolean);
-        const clause = `count() by detected_level, ${isSplit ? "bar_part, " : ""}time(${duration(seconds)})`;
-        const rows = await allRows({...range, query: [withoutSort(query), ...stages, `| stats ${clause}`].join("\n")}, signal);
+    for (const others of values.length ? [false, true] : [false]) {
+        const rows = await allRows({...counted, ...range, kind: "stats", window: nanoseconds(seconds), others}, signal);
         for (const {by: [level, part], points = []} of rows) {
             for (const [start, value] of points) {
                 const middle = BigInt(Math.round((Number(start) + seconds / 2) * 1e6)) * 1000n;

@@ -8,13 +8,26 @@ import { send } from "../common/api.js";
  *     `without` is the search without it; with a `field`, it requires one of the `values`
  * @typedef {{cause: string, message: string, suggestions: string[], start: string | null,
  *     end: string | null}} Diagnosis
+ * @typedef {"none" | "structured" | "any"} Parsers those that a field needs
+ * @typedef {{selector: string, stages: string[], words: string[], sortField: string | null,
+ *     hasDistinct: boolean, hasSubquery: boolean, unsorted: string,
+ *     extracting: Record<Parsers, string>}} LogFacts
+ *     `unsorted` is the query in time order, and `extracting` the same with parsers
+ * @typedef {{lines: string | null, range: string | null, offset: string, writtenLabels: string[],
+ *     unit: string, ranking: {count: number, isBottom: boolean} | null,
+ *     readsSeries: boolean}} MetricFacts `range` and `offset` are nanoseconds
  * @typedef {{text: string, kind: "lines" | "metric" | "stats", plain: boolean, lines: string,
  *     query: string, terms: Term[], parts: Part[], warnings?: string[], limit?: number,
- *     order?: string, columns?: string[], diagnosis?: Diagnosis}} Translation
- *     `lines` is the text before `| stats`, and `query` its LogQL
+ *     order?: string, columns?: string[], diagnosis?: Diagnosis, log: LogFacts,
+ *     metric: MetricFacts, overlaps?: {streams: string, lines: string}[]}} Translation
+ *     `lines` is the text before `| stats`, and `query` its LogQL. It has `metric` if that is its
+ *     kind, and otherwise `log`
  * @typedef {{field: string, values: string[], exclude?: boolean, sources?: string[]} |
- *     {text: string, exclude?: boolean} | {stages: string} | {terms: string} |
- *     {stats: string}} Edit `sources` says where LogQL finds the field
+ *     {text: string, exclude?: boolean} | {stages: string, sources?: string[]} | {terms: string} |
+ *     {labels: Record<string, string>} | {stats: string}} Edit
+ *     `sources` says where LogQL finds the field
+ * @typedef {(search: Translation) => {edits: Edit[], text?: string}} Plan
+ *     returns edits that depend on the search, which an earlier click may yet change
  * @typedef {(edits: Edit[], changes?: object, text?: string) => unknown} Narrow
  *     runs the shown search, or another text, with edits
  */
@@ -23,12 +36,13 @@ import { send } from "../common/api.js";
  * @param {string} text a plain search or LogQL
  * @param {{from?: bigint, to?: bigint}} [range] only a diagnosis depends on it
  * @param {{isID?: boolean, signal?: AbortSignal, fields?: string, diagnose?: boolean,
- *     edits?: Edit[], more?: Record<string, string>}} [options] `isID`: the text is a trace or
- *     request ID, whatever it looks like; `diagnose`: explains an empty result
+ *     edits?: Edit[], overlap?: string, more?: Record<string, string>}} [options] `isID`: the text
+ *     is a trace or request ID, whatever it looks like; `diagnose`: explains an empty result;
+ *     `overlap`: a log query, for which `overlaps` has the queries of the common lines
  * @returns {Promise<Translation>}
  */
 export async function translate(text, { from, to } = {}, options = {}) {
-    const { isID, signal, fields, diagnose, edits, more } = options;
+    const { isID, signal, fields, diagnose, edits, overlap, more } = options;
     const form = {
         [isID ? "id" : "query"]: text,
         start: from,
@@ -36,6 +50,7 @@ export async function translate(text, { from, to } = {}, options = {}) {
         describe: true,
         fields,
         diagnose,
+        overlap,
         edits: edits?.length ? JSON.stringify(edits) : null,
     };
     const response = await send("sigyn/api/v1/translate", { form, signal, more });
@@ -45,6 +60,28 @@ export async function translate(text, { from, to } = {}, options = {}) {
 /** @type {(text: string, edits: Edit[], signal?: AbortSignal) => Promise<string>} */
 export const edited = async (text, edits, signal) =>
     edits.length ? (await translate(text, {}, { edits, signal })).text : text;
+
+/** @type {(sources: string[]) => Parsers} */
+export function parsersFor(sources) {
+    if (sources.includes("autoparse")) return "any";
+    return sources.includes("json") || sources.includes("logfmt") ? "structured" : "none";
+}
+
+/** @type {(metric: MetricFacts, labels: Record<string, string>) => Edit[]} for a series' lines */
+export function seriesEdits({ writtenLabels }, labels) {
+    const own = Object.entries(labels).filter(([name]) => !writtenLabels.includes(name));
+    return own.length ? [{ labels: Object.fromEntries(own) }] : [];
+}
+
+/**
+ * Returns the log query in an order of the view, such as `by:took`.
+ * @type {(search: {query: string, log: LogFacts}, order: string, parsers?: Parsers) => string}
+ */
+export function sortedBy({ query, log }, order, parsers = "any") {
+    const [direction, name] = order.split(":");
+    if (!name) return query;
+    return `${log.extracting[parsers]} | sort ${name} ${direction === "by" ? "desc" : "asc"}`;
+}
 
 /** @param {Translation} search a row always has its level and line */
 export const columnsOf = ({ columns }) =>

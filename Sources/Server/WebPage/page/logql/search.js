@@ -10,6 +10,7 @@ import {Refusal, credentials, send} from "../common/api.js";
  *     fromMetadata?: boolean, logged?: string, exception?: Exception, outer?: Exception, trace?: TracePart[], error?: string, failed?: boolean,
  *     ids?: {name: string, value: string, kind: string}[]}} Reading how the server reads the line
  * @typedef {{query: string, from: bigint, to: bigint}} Question a log query; `to` is exclusive
+ * @typedef {Question & {log: import("./plain.js").LogFacts}} Described
  * @typedef {Question & {forward?: boolean, limit?: number, cursor?: string | null, progress?: boolean}} Request
  * @typedef {{next: string | null, bytes: number, seconds: number, warnings: string[], searched?: string, end: boolean}} Status
  * @typedef {(entries: Entry[], status: Status) => void} Receiver

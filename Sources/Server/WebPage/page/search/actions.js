@@ -18,10 +18,10 @@ export async function openQueries({ app, editor }) {
 }
 
 /** @type {(page: Page, choice?: string) => Promise<void>} `choice` is that of a link */
-export async function openChanges({ search, narrow }, choice) {
-    const question = { query: search.query, isPlain: search.plain, ...shownRange() };
+export async function openChanges({ search, narrow, question }, choice) {
+    const shown = { ...question(), isPlain: search.plain };
     (await later(() => import("../fields/changes.js")))?.openChanges(
-        { ...question, zone: scope.zone, narrow },
+        { ...shown, zone: scope.zone, narrow },
         choice,
     );
 }
@@ -34,9 +34,9 @@ export async function openAlert({ app, search, fields }) {
 
 /** @param {Page} page */
 export async function openExport({ search, pager, results }) {
-    const lines = { query: search.query, total: pager.total };
     (await later(() => import("../lines/export.js")))?.openExport(byId("export"), {
-        ...lines,
+        search,
+        total: pager.total,
         results,
         notice,
     });
@@ -94,7 +94,7 @@ export async function followTrace(page, entry) {
 
 /** @type {(page: Page, field?: import("../logql/counts.js").Field) => Promise<void>} */
 export async function showRequests(page, field) {
-    const question = { query: page.search.query, ...shownRange() };
+    const question = page.question();
     const fields = page.fields.all.filter(({ name }) => traceKey.test(name));
     fields.sort((a, b) => b.lines - a.lines);
     const found = await findRelated(page, ({ sameValues, sameRequests }, signal) =>
@@ -113,8 +113,14 @@ export async function runChart(page, signal) {
     const module = await later(() => import("../charts/chart.js"));
     if (!module || signal.aborted) return;
     state.shown = range();
-    const hooks = { go: page.app.go, show: page.app.show, link: () => copyLink() };
-    const { count, warnings, summary } = await module.runMetric(page.question(), signal, hooks);
+    const { app, narrow, search } = page;
+    const hooks = { go: app.go, show: app.show, narrow, link: () => copyLink() };
+    const { count, warnings, summary } = await module.runMetric(
+        search,
+        shownRange(),
+        signal,
+        hooks,
+    );
     page.arrived();
     const { totalBytesProcessed: size, execTime } = summary;
     byId("found").replaceChildren(

@@ -1,7 +1,6 @@
 // Draws the controls of the Search page from its state.
 import { byId, el, showView } from "../common/dom.js";
 import { current, kept, linkTo, rangeState, sortKey, states } from "../common/state.js";
-import { wholeRangeStages } from "../logql/query.js";
 
 /**
  * @typedef {object} PageState what the page shows, besides the parameters of its address
@@ -21,22 +20,22 @@ export const tabs = ["lines", "patterns"];
 function orderName() {
     const key = sortKey();
     if (key) return `${key.isDescending ? "Largest" : "Smallest"} ${key.name} first`;
-    if (wholeRangeStages(address.query).sort) return "Sorted by the query";
+    if (address.log?.sortField) return "Sorted by the query";
     return address.order === "oldest" ? "Oldest first" : "Newest first";
 }
 
 /** What the chips were drawn from. Drawing them again would take their focus. */
 let drawnChips = "";
 
-/** @type {(state: PageState, edit: (text: string) => void) => void} */
-function drawChips({ search, typed, showsLogQL }, edit) {
+/** @type {(state: PageState, removePart: (index: number) => void) => void} */
+function drawChips({ search, typed, showsLogQL }, removePart) {
     const { plain, warnings = [] } = search;
     // A log query needs its only matcher.
     const parts = plain || search.parts.length > 1 ? search.parts : [];
     const disabled = typed !== search.text;
-    const chips = parts.map(({ label, without }) => {
+    const chips = parts.map(({ label }, index) => {
         const remove = { type: "button", "aria-label": `Remove: ${label}`, title: "Remove" };
-        const button = el("button", { ...remove, disabled, onclick: () => edit(without) }, "×");
+        const button = el("button", { ...remove, disabled, onclick: () => removePart(index) }, "×");
         return el("li", {}, el("span", { title: label }, label), button);
     });
     const key = JSON.stringify([parts, disabled]);
@@ -53,13 +52,13 @@ function drawChips({ search, typed, showsLogQL }, edit) {
 
 /**
  * @param {PageState} state
- * @param {(text: string) => void} edit runs another text
+ * @param {(index: number) => void} removePart runs the search without one of its parts
  */
-export function draw(state, edit) {
+export function draw(state, removePart) {
     const { search, view, hasResult, isCurrent, hasHistogram, hasRequests } = state;
     const isShown = current.page === "search";
     if (isShown) showView(view);
-    drawChips(state, edit);
+    drawChips(state, removePart);
     document.body.classList.toggle("live", isShown && address.live);
     byId("live").ariaPressed = address.live;
     for (const tab of tabs) byId(`tab-${tab}`).ariaPressed = `${view === tab}`;

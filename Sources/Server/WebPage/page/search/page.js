@@ -18,13 +18,12 @@ import {
 import { nowNanoseconds, spoken } from "../common/time.js";
 import { Editor } from "../editor/editor.js";
 import { Fields, summarise } from "../fields/fields.js";
-import { Find, mark, wantedBy } from "../lines/find.js";
+import { Find, mark } from "../lines/find.js";
 import { traceKey } from "../lines/line.js";
 import { isFailure } from "../lines/message.js";
 import { Pager } from "../lines/pager.js";
 import { Results } from "../lines/results.js";
-import { columnsOf, edited, translate } from "../logql/plain.js";
-import { wholeRangeStages } from "../logql/query.js";
+import { columnsOf, translate } from "../logql/plain.js";
 import { firstPage } from "../logql/search.js";
 import { listenToKeys } from "../shell/keys.js";
 import { draw, tabs } from "./controls.js";
@@ -48,15 +47,15 @@ function toggle(id) {
 export class SearchPage {
     /** @type {PageState} only `set` changes it */
     #shown = {
-        search: {
+        search: /** @type {Search} */ ({
             text: "",
             kind: "lines",
             plain: true,
             lines: "",
             query: "",
-            terms: [],
-            parts: [],
-        },
+            terms: /** @type {Search["terms"]} */ ([]),
+            parts: /** @type {Search["parts"]} */ ([]),
+        }),
         typed: "",
         view: "lines",
         hasResult: false,
@@ -78,6 +77,12 @@ export class SearchPage {
     interrupt = null;
     /** @type {Promise<void> | null} */
     counting = null;
+    /** @type {Search | null} the translation that the next run need not request */
+    prepared = null;
+    /** @type {Promise<Search> | null} the search after all clicks, until the page shows it */
+    #edited = null;
+    /** The changes of the address that those clicks make. */
+    #changes = {};
     #pendingEdits = 0;
 
     /** @param {import("../app.js").App} app */
@@ -182,21 +187,53 @@ export class SearchPage {
         on("tail-clear", () => this.live?.clear());
     }
 
-    question = () => ({ query: state.query, ...shownRange() });
+    question = () => ({ query: this.search.query, log: this.search.log, ...shownRange() });
 
-    /** @type {(...all: Parameters<import("../logql/plain.js").Narrow>) => Promise<void>} */
-    narrow = async (edits, changes, text = this.search.text) => {
-        const { search } = this;
+    /**
+     * Runs the shown search, or another text, with edits. Quick clicks apply one after the other.
+     * @param {import("../logql/plain.js").Edit[] | import("../logql/plain.js").Plan} edits
+     * @param {object} [changes]
+     * @param {string} [text]
+     */
+    narrow = async (edits, changes, text) => {
+        const shown = this.search;
+        const plan = Array.isArray(edits) ? () => ({ edits, text }) : edits;
+        const edited = (this.#edited ?? Promise.resolve(shown)).then((search) => {
+            const { edits, text = search.text } = plan(search);
+            return edits.length || text !== search.text ? translate(text, {}, { edits }) : search;
+        });
+        this.#edited = edited;
+        Object.assign(this.#changes, changes);
         this.#countEdits(1);
-        try {
-            const result = await edited(text, edits).finally(() => this.#countEdits(-1));
-            // The user may have gone on meanwhile.
-            if (current.page === "search" && this.search.text === search.text)
-                await this.app.show(result, changes);
-        } catch (error) {
-            this.app.refused(/** @type {any} */ (error));
+        const [outcome] = await Promise.allSettled([edited]);
+        this.#countEdits(-1);
+        // The user has clicked again, or has gone on to another search.
+        if (this.#edited !== edited) return;
+        if (outcome.status === "rejected") {
+            this.#dropEdits();
+            return void this.app.refused(outcome.reason);
         }
+        const all = this.#changes;
+        this.#changes = {};
+        await this.app.show(outcome.value === shown ? shown.text : outcome.value, all);
     };
+
+    #dropEdits() {
+        this.#edited = null;
+        this.#changes = {};
+    }
+
+    /** @param {number} index of a part of the shown search */
+    #removePart(index) {
+        const shown = this.search;
+        const { label } = shown.parts[index];
+        this.editor.box.focus();
+        this.narrow((search) => {
+            const { parts } = search;
+            const part = search === shown ? parts[index] : parts.find((one) => one.label === label);
+            return { edits: [], text: part?.without };
+        });
+    }
 
     /** @param {number} change the result is busy while the server writes the next query */
     #countEdits(change) {
@@ -217,7 +254,7 @@ export class SearchPage {
         if (changes.isCurrent && !this.isCurrent)
             for (const id of ["patterns", "chart"]) byId(id).scrollTop = 0;
         this.#shown = { ...this.#shown, ...changes };
-        draw(this.#shown, (text) => this.edit(text));
+        draw(this.#shown, (index) => this.#removePart(index));
     }
 
     /** @param {string} text */
@@ -240,6 +277,7 @@ export class SearchPage {
     }
 
     clear() {
+        this.#dropEdits();
         this.pager.reset();
         this.results.show([]);
         this.set({ view: "lines", isCurrent: false, hasResult: false, hasHistogram: false });
@@ -249,9 +287,10 @@ export class SearchPage {
 
     /** @type {(search: Search, view: string, context: Context) => void} */
     accept(search, view, { record }) {
-        const { text, query, terms } = search;
-        this.wanted = [...wantedBy(query), ...terms.flatMap(({ words }) => words ?? [])];
-        Object.assign(state, { text, query });
+        const { text, query, terms, log } = search;
+        this.wanted = [log, ...terms].flatMap((part) => part?.words ?? []);
+        Object.assign(state, { text, query, log });
+        if (!this.#pendingEdits) this.#dropEdits();
         record();
         document.title = text ? `${text.slice(0, 80)} · Sigyn` : "Search · Sigyn";
         const isPaged = view !== "chart" && !state.live;
@@ -280,10 +319,15 @@ export class SearchPage {
         const { changes } = state;
         if (!context.isRefresh) this.set({ isCurrent: false });
         if (text !== state.trace) state.trace = "";
+        const prepared = this.prepared?.text === text && !state.trace ? this.prepared : null;
+        this.prepared = null;
+        if (!prepared && text !== this.search.text) this.#dropEdits();
         try {
-            await this.#query(text, context);
+            const options = { isID: Boolean(state.trace), signal: context.signal };
+            await this.#query(prepared ?? (await translate(text, range(), options)), context);
         } catch (error) {
             if (context.signal.aborted) return;
+            if (!this.#pendingEdits) this.#dropEdits();
             this.set({ isCurrent: false });
             // A search that needs a sign-in or a retry stays in the address.
             if (/** @type {any} */ (error).status !== 400) {
@@ -298,10 +342,9 @@ export class SearchPage {
         await this.counting;
     }
 
-    /** @type {(text: string, context: Context) => Promise<void>} */
-    async #query(text, context) {
+    /** @type {(search: Search, context: Context) => Promise<void>} */
+    async #query(search, context) {
         const { signal } = context;
-        const search = await translate(text, range(), { isID: Boolean(state.trace), signal });
         if (search.kind === "stats") {
             const view = await later(() => import("../stats/view.js"));
             return signal.aborted ? undefined : view?.runStats(search, context, this);
@@ -328,7 +371,7 @@ export class SearchPage {
         const { from: exact, to, moves } = range();
         // A range that moves begins with a whole bar, if the server's limit allows that.
         const from = moves && !isExact ? barStart(exact, stepFor(exact, to), zone) : exact;
-        const tally = new Tally({ query: state.query, from, to, zone });
+        const tally = new Tally({ ...this.question(), from, to, zone });
         const readAt = nowNanoseconds();
         const isReturn = this.returnsTo === location.hash;
         this.returnsTo = "";
@@ -408,7 +451,7 @@ export class SearchPage {
         scan.needsTop =
             state.split && !(hasAll && summary.some(({ name }) => name === state.split));
         const hidesFailures = 4 * sample.filter(isFailure).length > sample.length;
-        tally.split = chooseSplit(state.query, state.split, summary, hidesFailures);
+        tally.split = chooseSplit(state.split, summary, hidesFailures);
         tally.countLines(list.entries, scan.needsTop ? tally.question : rest);
         if (!state.split) byId("split").children[0].textContent = tally.split.name;
         const ids = new Set(
@@ -416,8 +459,8 @@ export class SearchPage {
         );
         const isOneRequest = ids.size < 2 && this.search.terms.some(({ kind }) => kind === "id");
         const hasIDs = ids.size || summary.some(({ name }) => traceKey.test(name));
-        const { subquery } = wholeRangeStages(state.query);
-        this.set({ hasRequests: Boolean(hasIDs) && !isOneRequest && !subquery });
+        const { hasSubquery } = tally.question.log;
+        this.set({ hasRequests: Boolean(hasIDs) && !isOneRequest && !hasSubquery });
     }
 
     /** @type {(scan: Scan, signal: AbortSignal, show: () => void) => Promise<void>} */
@@ -427,7 +470,7 @@ export class SearchPage {
         if (scan.needsTop) {
             const { topValues } = await import("../logql/counts.js");
             const top = await topValues(tally.question, tally.split, valuesMax, signal);
-            tally.split = byField(state.query, tally.split, top);
+            tally.split = byField(tally.split, top);
             scan.needsTop = false;
         }
         while (!tally.isComplete) {

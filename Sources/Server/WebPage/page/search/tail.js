@@ -2,7 +2,7 @@
 import { chooseSplit } from "../charts/split.js";
 import { Tally } from "../charts/tally.js";
 import { byId } from "../common/dom.js";
-import { scope, states } from "../common/state.js";
+import { scope } from "../common/state.js";
 import { second } from "../common/time.js";
 import { summarise } from "../fields/fields.js";
 
@@ -12,13 +12,13 @@ let counted = {};
 
 /** @type {(page: import("./page.js").SearchPage, live: import("../lines/live.js").Live) => void} */
 export function showTail(page, live) {
-    const { query } = states.search;
+    const { query, log } = page.search;
     const { to } = live.range;
     const from = to - span;
-    const tally = new Tally({ query, from, to, zone: scope.zone });
+    const tally = new Tally({ query, log, from, to, zone: scope.zone });
     const recent = live.entries.filter(({ time }) => BigInt(time) >= from);
     const known = live.completeSince;
-    tally.split = chooseSplit(query, "", [], false);
+    tally.split = chooseSplit("", [], false);
     tally.countLines(recent, known > from && tally.isDivisible ? { from, to: known } : null);
     page.set({ hasHistogram: true });
     page.histogram.show(tally, false);

@@ -4,7 +4,6 @@ import {countLines} from "../logql/counts.js";
 import {card, el, withCode} from "../common/dom.js";
 import {manualLink, pageLink} from "../common/links.js";
 import {translate} from "../logql/plain.js";
-import {parse} from "../logql/query.js";
 import {read} from "../logql/search.js";
 import {countRejected} from "./rejections.js";
 import {linkTo, range, scope, states} from "../common/state.js";
@@ -66,14 +65,14 @@ async function newest(query) {
 }
 
 /// How many lines pass the selector and each further stage: `[{text, count}]`.
-function countsByPart({query, from, to}) {
-    const {selector, stages} = parse(query), ends = [selector.end, ...stages.map(({end}) => end)];
-    return Promise.all(ends.map(async (end, index) => ({text: query.slice(ends[index - 1] ?? 0, end).trim(), count: await countLines({query: query.slice(0, end), from, to})})));
+function countsByPart(question) {
+    const {selector, stages} = question.log;
+    return Promise.all([selector, ...stages].map(async (text, index) => ({text, count: await countLines(question, index)})));
 }
 
 /**
  * @typedef {import("../logql/plain.js").Diagnosis} Diagnosis
- * @typedef {import("../logql/search.js").Question} Question
+ * @typedef {import("../logql/search.js").Described} Question
  * @typedef {{go: (changes: object) => void, show: (text: string) => void, begin: () => void}} Hooks
  */
 
@@ -128,7 +127,7 @@ function nothingHere(question, when, diagnosis, go) {
             look.replaceWith(el("button", {type: "button", class: "strong", onclick: () => go({typed: found.days === 1 ? "24h" : `${found.days}d`})}, found.days === 1 ? "Show the last day" : `Show the last ${found.days} days`));
         }
     }}, "Look further back");
-    const explain = parse(question.query).stages.length > 0 && el("button", {type: "button", onclick: async () => {
+    const explain = question.log.stages.length > 0 && el("button", {type: "button", onclick: async () => {
         explain.disabled = true;
         const rows = await countsByPart(question).catch((error) => { answer.textContent = error.message; return []; });
         table.replaceChildren(el("table", {}, el("tbody", {}, rows.map(({text, count}) => el("tr", {}, el("td", {}, el("code", {}, text)), el("td", {}, `${number(count)} lines`))))));

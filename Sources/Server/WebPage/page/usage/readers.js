@@ -1,23 +1,8 @@
 // The dashboards and rules that read the lines which an ingest rule would drop.
 import { incidental, send } from "../common/api.js";
 import { translate } from "../logql/plain.js";
-import { joined, selectorOf, tokens, withoutSort } from "../logql/query.js";
-import { linesOf } from "../logql/metric.js";
 
 const namesMax = 4;
-
-/** @param {string} expr the log query of each of its selectors */
-const logQueries = (expr) =>
-    tokens(expr)
-        .filter(({ text }) => text === "{")
-        .flatMap(({ start }) => linesOf(expr.slice(start))?.query ?? []);
-
-/** @type {(first: string, second: string) => string} the query for the lines that both select */
-function intersection(first, second) {
-    const matchers = [first, second].map((query) => selectorOf(query).slice(1, -1));
-    const stages = [first, second].map((query) => query.slice(selectorOf(query).length));
-    return `{${matchers.join(", ")}}${stages.reduce(joined)}`;
-}
 
 /**
  * @type {(tenant: string, dropped: string, signal: AbortSignal) =>
@@ -33,11 +18,7 @@ export async function readers(tenant, dropped, signal) {
     async function anyOverlaps(queries) {
         for (const query of queries) {
             if (!overlaps.has(query)) {
-                const form = {
-                    query: intersection(dropped, withoutSort(query)),
-                    since: "24h",
-                    limit: 1,
-                };
+                const form = { query, since: "24h", limit: 1 };
                 const { data } = await load("loki/api/v1/query_range", form);
                 overlaps.set(query, data.result.length > 0);
             }
@@ -64,10 +45,10 @@ export async function readers(tenant, dropped, signal) {
     const possible = [];
     for (const [name, text] of all) {
         try {
-            const { query } = await translate(text, {}, { signal, more });
-            const queries = logQueries(query);
-            if (!(await anyOverlaps(queries.map(selectorOf)))) continue;
-            if (await anyOverlaps(queries)) certain.push(name);
+            const search = await translate(text, {}, { signal, more, overlap: dropped });
+            const common = search.overlaps ?? [];
+            if (!(await anyOverlaps(common.map(({ streams }) => streams)))) continue;
+            if (await anyOverlaps(common.map(({ lines }) => lines))) certain.push(name);
             else possible.push(name);
         } catch (error) {
             signal.throwIfAborted();

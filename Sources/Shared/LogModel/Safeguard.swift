@@ -3,7 +3,7 @@
 #endif
 
 /// A protection against losing data. A debug build disables the one named by `SIGYN_TEST_DISABLE_SAFEGUARD`, so that
-/// `make accidents-safeguards` can show that the tests notice. In a release build all are constant and enabled.
+/// `make check SUITE=safeguards` can show that the tests notice. In a release build all are constant and enabled.
 public enum Safeguard: String, Sendable {
     case storeIdentity
     case conditionProbe

@@ -19,18 +19,6 @@ public enum OutcomeTerm: String, CaseIterable, Sendable {
     public var test: String { "is(\(GoQuote.quoted(rawValue)))" }
 }
 
-extension Stage {
-    /// Whether it is `outcomes`, or a `search` that tests an outcome.
-    public var readsOutcomes: Bool {
-        guard case .search(let search) = self else { return self == .outcomes }
-        return search.alternatives.contains { if case .outcome = $0.test { true } else { false } }
-    }
-}
-
-extension LogQuery {
-    public var readsOutcomes: Bool { stages.contains(where: \.readsOutcomes) }
-}
-
 extension Parser {
     /// Parses `is("failed")` if it comes next.
     mutating func outcomeTerm() throws(SyntaxError) -> OutcomeTerm? {

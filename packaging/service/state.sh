@@ -25,7 +25,7 @@ announce_closing() { # SERVICE
     [ "$1" = sigyn ] || return 0
     if sigyn check 2>/dev/null | grep -q 'a server without credentials is closed'; then
         echo "sigyn: this server now requires credentials, and has none: run 'sudo sigyn init'. Until then it accepts only pushes."
-        echo "sigyn: see /usr/share/doc/sigyn/docs/how-to/upgrade.md"
+        echo "sigyn: see the upgrade steps in /usr/share/doc/sigyn/CHANGELOG.md"
     fi
 }
 

@@ -32,8 +32,10 @@ struct CheckCommand: ParsableCommand {
         let loaded = try deep ? options.orInstalled.load() : options.loadAsServerUser()
         if deep { return try checkSegments(loaded.config) }
         do throws(ServerError) {
-            try Server(loaded).review()
+            let server = try Server(loaded)
+            try server.review()
             print(loaded.yaml(), terminator: "")
+            if server.lacksCredentials { print("\n# Note: a server without credentials is closed. Run `sigyn init` or `sigyn setup-link`.") }
         } catch { throw CommandFailure(sentence: error.description) }
     }
 

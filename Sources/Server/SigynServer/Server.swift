@@ -67,6 +67,9 @@ public struct Server: Sendable {
         }
     }
 
+    /// Whether it requires credentials, and has none yet.
+    public var lacksCredentials: Bool { loaded.config.requiresAccounts && !context.access.isSetUp }
+
     /// - Parameter reread: reads the configuration again, on SIGHUP.
     public func run(rereading reread: @escaping @Sendable () throws -> LoadedConfig) async throws(ServerError) {
         let (events, event) = AsyncStream.makeStream(of: Event.self)
@@ -123,7 +126,7 @@ public struct Server: Sendable {
     private func warnOfOpenDoors() {
         if context.access.awaitsSetup {
             let wasOpen = context.access.acceptsFormerAgents
-            let upgrade = "; it was open before, so it accepts pushes without a token until then (docs/how-to/upgrade.md)"
+            let upgrade = "; it was open before, so it accepts pushes without a token until then (see the upgrade steps in CHANGELOG.md)"
             return context.log.warning("\(AccessRefusal.setupAdvice)\(wasOpen ? upgrade : "")")
         }
         guard let address = ListenAddress(loaded.config.server.listen), !address.isLoopback else { return }

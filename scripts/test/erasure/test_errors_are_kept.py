@@ -81,4 +81,4 @@ class ErrorsAreKeptTest(RewriteTest):
         examples = [*PAGES, *ROOT.glob("config/rules/*"), *ROOT.glob("dashboards/*.json")]
         by_level = re.compile(r'\| detected_level[=!~]+\\?"[\w|]*error')
         found = [path.name for path in examples if by_level.search(path.read_text())]
-        self.assertEqual(found, ["upgrade.md"])
+        self.assertEqual(found, ["CHANGELOG.md"])

@@ -78,7 +78,7 @@ struct AlertingRule: RuleKind {
         else { return }
         let succession = AlertSuccession(redactors, externalLabels: step.evaluation.externalLabels)
         let found = Set(present.map(\.labels))
-        var factory = AlertFactory(compiled, step, known: book)
+        var factory = AlertFactory(compiled, step)
         for (sample, old) in succession.heirs(among: present, of: book.active) {
             let new = try await factory.expand(sample, at: step.queryTime)
             guard book.add(succession.continuing(old, as: new)) else { continue }

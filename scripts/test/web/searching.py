@@ -92,14 +92,16 @@ def quick_clicks(web):
     lines = [f"zone={zone} tier={tier}" for zone in "abc" for tier in "xy"]
     push(source, lines, {"service": "shop"})
     view = opened(web, "zone", source)
-    page, held = view.page, []
+    page, held, is_holding = view.page, [], False
+    page.route("**/v1/translate", lambda route: held.append(route) if is_holding else route.continue_())
 
     def hold():
-        page.route("**/v1/translate", lambda route: held.append(route))
+        nonlocal is_holding
+        is_holding = True
 
     def release():
-        # The newest handler wins.
-        page.route("**/v1/translate", lambda route: route.continue_())
+        nonlocal is_holding
+        is_holding = False
         while held:
             held.pop().continue_()
 

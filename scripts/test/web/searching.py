@@ -128,6 +128,7 @@ def quick_clicks(web):
     apply(filters, "zone zone=a -tier=x", 1)
     apply([chip("zone=a"), chip("-tier=x")], "zone", 6)
     apply([value("zone", text).locator("input") for text in "ab"], "zone (zone=a OR zone=b)", 4)
+    expect(value("zone", "c").locator("input")).not_to_be_checked()
 
     # A search that is typed meanwhile replaces the click.
     hold()

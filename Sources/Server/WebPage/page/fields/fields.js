@@ -145,7 +145,9 @@ export class Fields {
     /// A field with chosen values also lists the others, so that they can be added.
     async #count(field) {
         const choice = this.#choice(field.name), question = this.hooks.question();
-        const query = choice ? (await translate(choice.without)).query : question.query;
+        // The chosen values may be the only reason why a plain search extracts the field.
+        const fields = field.sources.includes("parsed") ? field.name : undefined;
+        const query = choice ? (await translate(choice.without, {}, {fields})).query : question.query;
         return (await import("../logql/counts.js")).countValues({...question, query}, field, valuesMax);
     }
 

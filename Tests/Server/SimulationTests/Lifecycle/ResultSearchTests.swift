@@ -2,11 +2,11 @@ import LogCatalog
 import LogModel
 import Logging
 import Rules
-import ServerConfig
 import TestSupport
 import Testing
 
 @testable import LogStorage
+@testable import ServerConfig
 @testable import TenantData
 
 /// The search for the results of rules that a request erases.

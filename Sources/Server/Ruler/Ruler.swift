@@ -30,7 +30,7 @@ public final class Ruler: Service {
     private let tenants: TenantTable
     private let scheduler: WorkScheduler
     private let clock: WallClock
-    private let log: Logger
+    let log: Logger
     public let documents: DocumentStore
     let stateWriter: RuleStateWriter
     public let notifier: Notifier
@@ -156,7 +156,7 @@ public final class Ruler: Service {
     /// False while the receivers file or a rule file cannot be reloaded.
     public var isCurrent: Bool { notifier.isCurrent && (fileMistakes ?? []).isEmpty }
 
-    private static func place(_ key: Key, _ reason: String? = nil) -> Logger.Metadata {
+    static func place(_ key: Key, _ reason: String? = nil) -> Logger.Metadata {
         ["tenant": key.tenant, "namespace": key.namespace, "group": key.name, "reason": reason].compactMapValues { $0.map { .string($0) } }
     }
 
@@ -218,19 +218,6 @@ public final class Ruler: Service {
         }
         // After the groups, so that an adopted alert is compared with their current state.
         if !isStopped.load(ordering: .relaxed) { selfAlerts.follow(known.bodies(of: .selfAlerts)) }
-    }
-
-    /// Returns a group as it is evaluated: its unedited recommended rules are today's (decision 0118).
-    ///
-    /// - Parameter keys: include those of its namespace.
-    private func evaluated(_ written: RuleGroup, _ key: Key, among keys: some Sequence<Key>) throws(RuleMistake) -> GroupRun {
-        var group = written
-        for index in group.rules.indices { group.rules[index].migrate() }
-        guard let file = recommended(key.namespace) else { return try GroupRun(group) }
-        let names = keys.filter { $0.tenant == key.tenant && $0.namespace == key.namespace }.map(\.name)
-        let followed = file.followed(group, among: names + [key.name])
-        if followed.group != group { log.info("a rule group follows this release's recommended rules", metadata: Self.place(key)) }
-        return try GroupRun(followed)
     }
 
     private func restore(_ memory: String, to state: GroupState) {

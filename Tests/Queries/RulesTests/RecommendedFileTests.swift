@@ -1,4 +1,3 @@
-import Foundation
 import LogModel
 import TestSupport
 import Testing
@@ -10,9 +9,8 @@ import Testing
 
     private static func shipped(_ name: String, hasServiceNames: Bool = true) throws -> [RuleGroup]
     {
-        let data = try Data(
-            contentsOf: URL(filePath: "\(Repository.root)/config/rules/\(name).yaml"))
-        return try RuleGroupReader(hasServiceNames: hasServiceNames).file(Array(data)).groups
+        let text = try #require(Repository.text("config/rules/\(name).yaml"))
+        return try RuleGroupReader(hasServiceNames: hasServiceNames).file(Array(text.utf8)).groups
     }
 
     private static func rows(of groups: [RuleGroup], _ releases: ClosedRange<Int>) -> [ShippedText]
@@ -29,8 +27,7 @@ import Testing
 
     @Test(arguments: [true, false])
     func `every shipped text is listed, and a changed one needs a new row`(hasNames: Bool) throws {
-        let files = try FileManager.default.contentsOfDirectory(
-            atPath: "\(Repository.root)/config/rules")
+        let files = TemporaryFolder.entries("\(Repository.root)/config/rules")
         let names = files.filter { !$0.hasSuffix(".test.yaml") }.map { String($0.dropLast(5)) }
         #expect(Set(names) == Set(ShippedText.all.keys))
         for (name, texts) in ShippedText.all {

@@ -116,8 +116,8 @@ class ProviderChecks:
         if by_code:
             self.assertIn("WDJB-MJHT", self.logq("login"))
         else:
-            login = self.spawn("login", "logq", "login", "--redirect-url", "http://127.0.0.1:0/done")
-            self.until(lambda: re.search(r"open \S+\n", login.log.read_text()), "the URL is printed")
+            login = self.spawn("login", "logq", "login", "--redirect-url", "http://127.0.0.1:0/done", BROWSER="echo")
+            self.until(lambda: re.search(r"open (\S+)\n\1\n", login.log.read_text()), "the URL is printed, and the browser gets it")
             redirect = urlsplit(self.provider.visit(login.log.read_text().split()[-1]))
             request(f"http://{redirect.netloc}", "GET", f"/done?{redirect.query}").checked("the redirect")
             self.assertEqual(login.process.wait(PATIENCE), 0, login.log.read_text())

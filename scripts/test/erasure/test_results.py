@@ -280,23 +280,28 @@ class ResultTest(RewriteTest):
 
     def check_outage_continues(self, rule: dict, group: dict, **redaction: str) -> None:
         node = self.start(**{"deletes.cancel_period": "1h"})
-        self.load(node, "outages", rule | {"window": "6s", "keep_firing_for": "1s"}, **group)
+        # The pending request has a self-alert of its own.
+        silence = "silences", "add", '{alertname="SigynDestructionPending"}', "--comment", "known"
+        self.run_program("logq", *silence, "--author", "ann", "--addr", node.url, status=0)
 
-        def request(status: int) -> None:
+        def request(status: int, age: int = 0) -> None:
             line = f"method=GET path=/customers/marlowe/export status={status} duration=12ms"
-            now = time.time_ns()
+            now = time.time_ns() - age * SECOND
             node.push([(now + n, {"app": "shop"}, line) for n in range(10)]).checked("the push")
 
         def firing() -> set[str]:
             alerts = json.loads(node.send("GET", "/prometheus/api/v1/alerts").text)["data"]
-            return {alert["labels"]["operation"].split("/")[2] for alert in alerts["alerts"]}
+            return {alert["labels"]["operation"] for alert in alerts["alerts"]}
 
+        for age in range(1, 200, 4):
+            request(200, age)
+        self.load(node, "outages", rule | {"window": "6s", "keep_firing_for": "1s"}, **group)
         self.until(lambda: request(500) or self.keys("trigger") and self.sent("json"))
-        redact(node, **redaction).checked("the redaction")
-        self.until(firing, equals={"[REDACTED]"})
+        redact(node, end=str(time.time_ns()), **redaction).checked("the redaction")
+        self.until(firing, equals={"GET /customers/[REDACTED]/export"})
         self.assertEqual(self.showing(node, "marlowe"), [])
         # The customer tries again, and the masked lines leave the window.
-        self.until(lambda: request(500) or firing(), equals={"marlowe"})
+        self.until(lambda: request(500) or firing(), equals={"GET /customers/marlowe/export"})
         self.assertEqual(self.keys("resolve"), set())
         self.until(lambda: request(200) or self.keys("resolve"), equals=self.keys("trigger"))
         self.assertEqual(len(self.keys("trigger")), 1)

@@ -38,6 +38,8 @@ struct AlertSuccession {
         }
     }
 
+    func changes(_ series: Labels) -> Bool { !maskedForms(of: series).isEmpty }
+
     /// Whether the series is what a redaction has made of the alert's.
     func isMasked(_ series: Labels, of alert: Alert) -> Bool {
         maskedForms(of: alert.series).contains(series)

@@ -42,8 +42,8 @@ struct AlertingRule: RuleKind {
 
     mutating func evaluate(_ step: RuleStep) async throws(RuleRun.Failure) -> RuleOutput {
         let present = try await step.samples(of: compiled)
-        try await continueRedacted(present, step)
-        try await updateAlerts(present, step)
+        let withoutPast = try await continueRedacted(present, step)
+        try await updateAlerts(present, withoutPast: withoutPast, step)
         let limit = step.group.limit
         if limit > 0, case let count = book.active.count, count > limit {
             var failure = RuleRun.Failure("exceeded limit of \(limit) with \(count) alerts")
@@ -70,12 +70,14 @@ struct AlertingRule: RuleKind {
     }
 
     /// Call it after the query, so that it knows every redaction that the query has applied.
+    ///
+    /// - Returns: the series of the alerts whose earlier lines are masked.
     private mutating func continueRedacted(_ present: [RuleSample], _ step: RuleStep)
-        async throws(RuleRun.Failure)
+        async throws(RuleRun.Failure) -> Set<Labels>
     {
         guard !book.alerts.isEmpty, let redactors = step.evaluation.late?.data.redactors(),
             !redactors.isEmpty
-        else { return }
+        else { return [] }
         let succession = AlertSuccession(redactors, externalLabels: step.evaluation.externalLabels)
         let found = Set(present.map(\.labels))
         var factory = AlertFactory(compiled, step)
@@ -90,12 +92,24 @@ struct AlertingRule: RuleKind {
                 review.state.series[old.series] = nil
             }
         }
+        let unmasked = book.active.filter { succession.changes($0.series) }
+        // Masked lines get no successors, so a baseline would never see them recover.
+        for alert in book.active where !found.contains(alert.series) {
+            let hasHeir = unmasked.contains { heir in
+                heir.activeAt == alert.activeAt && found.contains(heir.series)
+                    && succession.isMasked(alert.series, of: heir)
+            }
+            if hasHeir { book.remove(alert.labels) }
+        }
+        return Set(unmasked.map(\.series))
     }
 
     /// Takes the samples of the current step, and reviews past ones if that is needed.
-    private mutating func updateAlerts(_ present: [RuleSample], _ step: RuleStep)
-        async throws(RuleRun.Failure)
-    {
+    ///
+    /// - Parameter withoutPast: these series have no baseline, so the threshold alone keeps their alerts.
+    private mutating func updateAlerts(
+        _ present: [RuleSample], withoutPast: Set<Labels>, _ step: RuleStep
+    ) async throws(RuleRun.Failure) {
         var present = present
         var held: [Labels: String] = [:]
         if let tick = step.tick {
@@ -116,10 +130,12 @@ struct AlertingRule: RuleKind {
             }
         }
         let judged = book.active.filter { held[$0.labels] == nil }
-        let unusual = try await baseline?.samples(
+        var unusual = try await baseline?.samples(
             present, alerts: judged, at: step.queryTime, offset: step.group.queryOffset,
             step.evaluation)
         var factory = AlertFactory(compiled, step)
+        let unjudged = withoutPast.subtracting((unusual ?? []).map(\.labels))
+        unusual?.append(contentsOf: present.filter { unjudged.contains($0.labels) })
         var found: [Alert] = []
         for sample in unusual ?? present { found.append(try await factory.alert(for: sample)) }
         book.take(

@@ -33,15 +33,18 @@ __attribute__((always_inline)) static inline uint32_t words(const uint8_t *windo
                 | ((b0 == 'e') & (((b1 == 'y') & ((b2 == 'J') | (b2 == 'A')))               // JWT
                                   | ((b1 == 'w') & (b3 == 'g'))))                           //
                 | ((l0 == 'a') & (((l3 == 'a') & ((b2 == 'I') | (b2 == 'z')))               // AKIA, ASIA, ABIA, AIza
+                                  | ((l2 == 'p') & (l4 == 'd') & (l5 == '='))               // appid=
                                   | ((l1 == 'u') & (l3 == 'h'))))                           // auth
                 | ((b0 == '/') & (b1 == 'T') & (b2 - '0' < 43) & (b3 - '0' < 43))           // Slack's team
                 | ((b0 - '0' < 10) & (b1 == ':') & (b2 == 'A') & (b3 == 'A'))               // Telegram's token
                 | ((l0 == 'b') & (((l2 == 'a') & (l5 == 'r'))                               // bearer
+                                  | ((l2 == 's') & (l4 == 'c') & (l5 == ' '))               // basic
                                   | ((l2 == 't') & (b3 - '0' < 10))))                       // bot and its ID
                 | ((l0 == 'h') & (l1 == 'o') & (l3 == 'k'))                                 // hook
                 | ((l0 == 'c') & (((l3 == 'k') & (l4 == 'i'))                               // cookie
                                   | ((l1 == 'r') & (l3 == 'd'))                             // credential, creds
-                                  | ((l1 == 'u') & (l4 == ' '))))                           // curl
+                                  | ((l1 == 'o') & (l3 == 'e') & (l4 == '='))               // code=
+                                  | ((l1 == 'u') & (l2 == 'r') & (l3 == 'l'))))             // curl
                 | ((l0 == 'i') & (l1 == 'd') & (l4 == 't') & (l5 == 'i'))                    // identified by
                 | ((l0 == 'k') & (l1 == 'e') & (l2 == 'y'))                                 // key
                 | ((l0 == 'p') & ((l1 == 'w') | ((l2 == 's') & (l3 == 's'))                 // pw, pass

@@ -125,8 +125,13 @@ public final class BackupLocationUpdater: Sendable {
         }
     }
 
+    private static func recordsToWrite(in rules: RuleState) -> Records {
+        let locations = AccessState.locations(in: rules).map { ($0.key, $0) }
+        return AccessState.records(in: rules).merging(locations) { $1 }
+    }
+
     private func update(_ place: BackupPlace, rules: RuleState) throws {
-        var records = AccessState.records(in: rules)
+        var records = Self.recordsToWrite(in: rules)
         let isDue = state.withLock {
             $0.recorded[place] != records || clock.monotonic() >= $0.nextHeartbeat[place] ?? .min
         }
@@ -144,7 +149,7 @@ public final class BackupLocationUpdater: Sendable {
         while try backups.recordAccess() {
             let latest = try read()
             try extendHistory(of: latest)
-            let current = AccessState.records(in: latest)
+            let current = Self.recordsToWrite(in: latest)
             if exchange(&records, with: current) == current {
                 return state.withLock { $0.recorded[place] = current }
             }

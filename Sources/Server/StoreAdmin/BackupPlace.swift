@@ -2,11 +2,11 @@ import Glibc
 import LogCatalog
 import LogModel
 import ServerConfig
+import StoreTools
 
 /// How to reach a backup location. The catalog lists those that commands have used, so that the
 /// server keeps them current too (docs/format/records.md).
 struct BackupPlace: Hashable, Sendable {
-    private static let idPrefix = "location/"
     private static let listedMax = 16
 
     /// An absolute path, or `s3://bucket/prefix`.
@@ -48,13 +48,12 @@ struct BackupPlace: Hashable, Sendable {
     // MARK: The catalog's list
 
     var key: CatalogRecord.Key {
-        CatalogRecord.Key(.restore, tenant: "", id: Self.idPrefix + location)
+        CatalogRecord.Key(.restore, tenant: "", id: AccessState.locationPrefix + location)
     }
 
     /// Returns the listed places, the most recently added first.
     static func listed(in rules: RuleState) throws -> [BackupPlace] {
-        let bodies = rules.bodies(of: .restore).filter { $0.key.id.hasPrefix(idPrefix) }
-        return try bodies.map { try JSONValue(parsing: $0.value) }
+        try AccessState.locations(in: rules).map { try JSONValue(parsing: Array($0.body.utf8)) }
             .sorted { $0["added"]?.integer ?? 0 > $1["added"]?.integer ?? 0 }
             .compactMap(BackupPlace.init(in:))
     }

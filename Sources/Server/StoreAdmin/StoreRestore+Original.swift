@@ -115,6 +115,7 @@ extension StoreRestore {
     /// Returns the records of the restored store.
     func restoredRules(_ inheritance: Inheritance) -> RuleState {
         var rules = inheritance.access.applied(to: restoring.restoredRules(at: clock.now()))
+        for location in inheritance.access.locations { rules.records[location.key] = location }
         let records = [backups.place.record(at: clock.now()), inheritance.original?.record]
         for case let record? in records { rules.records[record.key] = record }
         return rules

@@ -18,6 +18,11 @@ struct TextMaskTests {
         ("redis://shop:Rw4nK8djTq@db.internal:6379", "redis://shop:[REDACTED]@db.internal:6379"),
         ("amqp://shop@mq.internal/jobs", "amqp://[REDACTED]@mq.internal/jobs"),
         ("shop@db.internal:5432 is down", "[REDACTED]@db.internal:5432 is down"),
+        ("node rabbit@mq1.prod.internal is down", "node [REDACTED]@mq1.prod.internal is down"),
+        ("dial tcp external-secrets:8080: refused", "dial tcp external-secrets:8080: refused"),
+        ("connect ECONNREFUSED auth-secret:9000", "connect ECONNREFUSED auth-secret:9000"),
+        ("jdbc:oracle:thin:@db.internal:1521/shop", "jdbc:oracle:thin:@db.internal:1521/shop"),
+        ("login with password:12345", "login with password:[REDACTED]"),
         ("no mailbox ann@example.com: gone", "no mailbox [REDACTED]: gone"),
     ])
     func `hosts and ports stay`(text: String, expected: String) {
@@ -53,6 +58,33 @@ struct TextMaskTests {
         #expect(masked.labels["client"] == "app [REDACTED]" && masked.summary == "[REDACTED] fails")
         let sample = RecordedSample(Labels([key, copy]), 0, 1).masked(by: .secrets)
         #expect(sample.labels["client"] == "app [REDACTED]")
+    }
+
+    @Test(arguments: [
+        ("Command '['curl', '-s', '-u', 'bob:§', 'https://api']' failed", "Rw4nK8djTq"),
+        (#"["curl","--user","bob:§"]"#, "Rw4nK8djTq"),
+        ("with url: /api/f?code=§ (Caused by", "h7Kq2Vx9Lm4Zp8Rt1Bn6Wc3Yd5Fg0Js7Aa2Ee9Uu4Ii1Oo6Qq8w=="),
+        ("/weather?q=London&appid=§", "3f9a1c7e5b2d4086a9c3e1f7b5d20468"),
+        ("Invalid header value b'Basic §'", "c2hvcDpSdzRuSzhkalRx"),
+    ])
+    func `credentials are masked as libraries print them`(form: String, secret: String) {
+        let masked = TextMask.secrets.masked(form.replacing("§", with: secret))
+        #expect(masked == form.replacing("§", with: "[REDACTED]"))
+    }
+
+    @Test(arguments: ["status_code=500", "/items?code=DE-4711", "basic validation failed"])
+    func `ordinary words and codes stay`(text: String) {
+        #expect(TextMask.secrets.masked(text) == text)
+    }
+
+    @Test(arguments: ["to_carla_diaz_example_com", "keys_ghp_5bizK8djTqRw4nX29LmZp4Rt8Vc7Ye3Hu6ab"])
+    func `a label whose name was a secret key is dropped`(name: String) {
+        let group = Label("eks_amazonaws_com_nodegroup", "a")
+        let notice = Self.notice([Label(name, "550"), group], summary: "map[\(name):550]")
+        let masked = notice.masked(by: .secrets)
+        #expect(!masked.labels.has(name) && masked.labels[group.name] == "a")
+        #expect(masked.summary == "map[[REDACTED]:550]" && !masked.link.contains(name))
+        #expect(masked.fingerprint == notice.fingerprint)
     }
 
     @Test func `what an operator has written stays`() {

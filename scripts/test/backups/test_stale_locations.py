@@ -107,6 +107,24 @@ class SecondRecoveryTests(AccountTest):
         path = self.directory / "backups"
         self.revoke_between_two_recoveries(str(path), Directory(path))
 
+    def test_a_recovery_keeps_the_other_locations_current(self) -> None:
+        node = self.serve(settings=SHORT_HEARTBEAT)
+        self.set_up(node)
+        admin = basic(node, "root", PASSWORD)
+        revoked = add_token(admin, "revoked")
+        first, second = self.directory / "first", self.directory / "second"
+        for path in first, second:
+            self.on_host(node, "backup", str(path))
+            self.until((path / "access.json").exists)
+        self.until(lambda: "location/" + str(second) in (first / "access.json").read_text())
+        lose_machine(node, Directory(first))
+        self.on_host(node, "restore", str(first))
+        node.start()
+        remove(admin, "tokens/revoked")
+        self.until(lambda: "revoked" not in (second / "access.json").read_text())
+        self.recover(node, str(second), Directory(second))
+        self.assertEqual([status(admin), status(revoked)], [200, 401])
+
     def test_with_a_bucket_and_the_original_prefix(self) -> None:
         location = Prefix(self.fake_aws(), "logs/backups")
         self.environment["SIGYN_STORAGE_STORE"] = "s3://logs/store"

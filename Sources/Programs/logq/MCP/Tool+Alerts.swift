@@ -1,6 +1,7 @@
 import APIClient
 import LogModel
 import LogqLines
+import Rules
 
 extension Tool {
     static let alerts = Tool(
@@ -30,7 +31,7 @@ extension Table {
     var objects: [JSONValue] {
         rows.map { row in
             let cells = zip(names, row).filter { !$1.isEmpty }.map { name, cell in
-                (name: name, value: JSONValue.shortened(name == "labels" ? SecretName.masked(in: cell) : cell, to: 1000))
+                (name: name, value: JSONValue.shortened(name == "labels" ? SecretKeyName.masked(in: cell) : cell, to: 1000))
             }
             return .members(cells)
         }

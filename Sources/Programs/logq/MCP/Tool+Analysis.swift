@@ -2,6 +2,7 @@ import APIClient
 import LogModel
 import LogqLines
 import LokiAPI
+import Rules
 
 /// The tools that summarize many lines.
 extension Tool {
@@ -167,7 +168,7 @@ extension Tool {
         }
         for (name, text) in change.errorTexts { members.append((name, .shortened(text, to: filterBytesMax))) }
         let filter = change.stages.joined(separator: " ")
-        let isNameMasked = SecretName.masked(change.name) != change.name
+        let isNameMasked = SecretKeyName.masked(change.name) != change.name
         if !filter.isEmpty && !isNameMasked && filter.utf8.count <= filterBytesMax { members.append(("filter", .text(filter))) }
         if let service = change.service { members.append(("service", .shortened(service.value))) }
         if !change.otherServices.isEmpty {

@@ -71,9 +71,9 @@ extension Tool {
     /// The result is right without the explanation, so a failure only leaves that out.
     private static func explainEmpty(_ call: ToolCall, in range: TimeRange, _ result: inout ToolResult) {
         guard let diagnosis = try? call.client.diagnose(call.text("query") ?? "", in: range) else { return }
-        let reason = SecretName.masked(in: diagnosis.message)
+        let reason = SecretKeyName.masked(in: diagnosis.message)
         var members: [(name: String, value: JSONValue)] = [("reason", .shortened(reason, to: explanationBytesMax))]
-        let suggestions = diagnosis.suggestions.filter { $0.utf8.count <= explanationBytesMax && SecretName.masked(in: $0) == $0 }
+        let suggestions = diagnosis.suggestions.filter { $0.utf8.count <= explanationBytesMax && SecretKeyName.masked(in: $0) == $0 }
         let queries = suggestions.map(JSONValue.text)
         if !queries.isEmpty { members.append(("try_queries", .array(queries))) }
         if let other = diagnosis.range { members += [("try_from", call.time(other.start)), ("try_to", call.time(other.end))] }
@@ -176,7 +176,7 @@ private struct LineList {
     private static func selector(_ labels: Labels) -> JSONValue {
         // `context` needs a selector that matches, and finds the line by its ID.
         let secret = TextMask.secrets.changedNames(in: labels)
-        let matchers = labels.pairs.filter { SecretName.masked($0.name) == $0.name }.map {
+        let matchers = labels.pairs.filter { SecretKeyName.masked($0.name) == $0.name }.map {
             secret.contains($0.name) ? Matcher($0.name, .matches, ".+") : Matcher($0.name, .equal, $0.value)
         }
         return .shortened(LogQuery(matchers: matchers).description, to: selectorBytesMax)

@@ -1,5 +1,6 @@
 import LogModel
 import LogqLines
+import Rules
 
 extension Tool {
     static let stats = Tool(
@@ -43,7 +44,7 @@ extension Tool {
         result.set("rows", rows: rows, limit: rows.count, remedy: "narrow the search, or group by fewer fields")
         if response.groupCount > rows.count { result.omit("\(response.groupCount - rows.count) more groups: `| head N` shows more") }
         let explanation = response.explainEmpty(query, in: range, client: call.client)
-        result.warn(response.warnings + explanation.map(SecretName.masked(in:)))
+        result.warn(response.warnings + explanation.map(SecretKeyName.masked(in:)))
         return result
     }
 

@@ -83,7 +83,7 @@ extension JSONValue {
     }
 
     /// The name of a label or field, which may be made of a secret.
-    static func name(_ name: String, keys: [String] = []) -> JSONValue { shortened(SecretName.masked(name, keys: keys)) }
+    static func name(_ name: String, keys: [String] = []) -> JSONValue { shortened(SecretKeyName.masked(name, keys: keys)) }
 
     /// The value of a label or field, whose name may show that it is a secret.
     static func value(_ value: String, of name: String, to bytesMax: Int = ToolResult.valueBytesMax) -> JSONValue {

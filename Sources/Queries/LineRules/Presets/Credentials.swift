@@ -1,3 +1,5 @@
+import LogModel
+
 /// Tokens and keys.
 enum Credentials {
     static let base64 = ByteSet("+/", alphanumeric: true)
@@ -20,7 +22,10 @@ enum Credentials {
     private static let awsKeyIDBytes = 20
     private static let awsSecretBytes = 40
     private static let awsNameBytesMax = 24
-    private static let curlUserFlags: [StaticString] = [" -u ", " --user "]
+    private static let curlUserFlags: [StaticString] = ["-u", "--user"]
+    private static let betweenArguments = ByteSet(" ,\"'")
+    private static let padding = ByteSet("=")
+    private static let basicBytesMax = 1024
     private static let curlBytesMax = 256
 
     /// `Bearer TOKEN`, but not `bearer authentication`.
@@ -48,15 +53,28 @@ enum Credentials {
         return text.has("=", at: end) && text.has("\"", at: quote) && text.byte(quote + 1).isLetter
     }
 
-    /// `curl -u ann:PASSWORD`
+    /// `Basic YW5uOnB3`, without the header's name.
+    static func basicCredentials(in text: UnsafeRawBufferPointer, at: Int) -> Range<Int>? {
+        guard text.has(word: "basic ", at: at) else { return nil }
+        let start = at + "basic ".utf8.count
+        let digitsEnd = text.end(of: base64, from: start, limit: basicBytesMax)
+        let range = start..<text.end(of: padding, from: digitsEnd, limit: 2)
+        guard range.count >= tokenBytesMin, range.count.isMultiple(of: 4), let pair = Base64.decoded(text[range]) else { return nil }
+        return pair.contains(UInt8(ascii: ":")) && pair.allSatisfy((0x20..<0x7F).contains) ? range : nil
+    }
+
+    /// `curl -u ann:PASSWORD`, also as a list of arguments: `['curl', '-u', 'ann:PASSWORD']`
     static func curlPassword(in text: UnsafeRawBufferPointer, at: Int) -> Range<Int>? {
-        guard text.has(word: "curl ", at: at) else { return nil }
+        guard text.has(word: "curl", at: at), betweenArguments.contains(text.byte(at + "curl".utf8.count)) else { return nil }
         let command = text.part(0..<min(text.count, at + curlBytesMax))
-        guard let flag = (at..<command.count).lazy.compactMap({ command.word(of: curlUserFlags, at: $0) }).first else { return nil }
-        guard let colon = command.position(of: UInt8(ascii: ":"), from: flag.upperBound) else { return nil }
-        if text[flag.upperBound..<colon].contains(UInt8(ascii: " ")) { return nil }
-        let isQuoted = ValueSyntax.quotes.contains(text[flag.upperBound])
-        let end = isQuoted ? ValueSyntax.endOfQuoted(text, opening: flag.upperBound) : ValueSyntax.endOfUnquoted(text, from: colon + 1)
+        let flags = (at..<command.count).lazy.compactMap { command.word(of: curlUserFlags, at: $0) }
+        let flag = flags.first { betweenArguments.contains(text[$0.lowerBound - 1]) && betweenArguments.contains(text.byte($0.upperBound)) }
+        guard let flag else { return nil }
+        let start = command.end(of: betweenArguments, from: flag.upperBound)
+        guard let colon = command.position(of: UInt8(ascii: ":"), from: start) else { return nil }
+        if text[start..<colon].contains(UInt8(ascii: " ")) { return nil }
+        let isQuoted = ValueSyntax.quotes.contains(text[start - 1])
+        let end = isQuoted ? ValueSyntax.endOfQuoted(text, opening: start - 1) : ValueSyntax.endOfUnquoted(text, from: colon + 1)
         return end > colon + 1 ? colon + 1..<end : nil
     }
 

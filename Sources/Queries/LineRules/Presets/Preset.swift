@@ -107,7 +107,9 @@ struct PresetSearch: Sendable {
         case "2"..."6": add(.cardNumber, CardNumber.find(in: text, at: at))
         case "@":
             if add(.urlPassword, URLPassword.inUserInfo(text, endingAt: at)) == nil { add(.email, EmailAddress.find(in: text, at: at)) }
-        case "b": add(.bearerToken, Credentials.bearerToken(in: text, at: at))
+        case "b":
+            add(.bearerToken, Credentials.bearerToken(in: text, at: at))
+            add(.secretField, Credentials.basicCredentials(in: text, at: at))
         case "e":
             // A run that is no JWT is read only once.
             var next = 0

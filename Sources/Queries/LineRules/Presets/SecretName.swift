@@ -4,6 +4,8 @@
 struct SecretName {
     enum Kind {
         case password, secret, token, key, authorization, cookie, signature, session
+        /// An ordinary word, which names a secret only in a URL's query.
+        case parameter
     }
 
     /// Each needs a trigger in `candidates.c`. A keyword comes before those that it begins with.
@@ -15,6 +17,7 @@ struct SecretName {
         ("authorization", .authorization, .notWords), ("auth", .authorization, .notWords), ("cookie", .cookie, .notWords),
         ("signature", .signature, .generated), ("sig", .signature, .generated), ("sessionid", .session, .notWords),
         ("sessid", .session, .notWords), ("identified by", .password, .anyValue),
+        ("code", .parameter, .generated), ("appid", .parameter, .generated),
     ]
     private static let secretQualifiers: [StaticString] = [
         "api", "access", "secret", "private", "priv", "auth", "bearer", "refresh", "session", "security", "signing", "encryption", "master",
@@ -94,6 +97,9 @@ struct SecretName {
             return !hasQualifier(of: Self.harmlessQualifiers, in: text)
         case .password: return keyword.count >= Self.distinctBytesMin || !hasQualifier(of: Self.harmlessQualifiers, in: text)
         case .session: return hasQualifier(of: Self.sessionQualifiers, in: text)
+        case .parameter:
+            let before = text.byte(keyword.lowerBound - 1)
+            return (before == UInt8(ascii: "?") || before == UInt8(ascii: "&")) && text.has("=", at: keyword.upperBound)
         case .secret, .authorization, .cookie, .signature: return true
         }
     }

@@ -49,10 +49,10 @@ enum URLPassword {
 
     private static func withoutScheme(_ text: UnsafeRawBufferPointer, _ range: Range<Int>) -> Range<Int>? {
         var separator: Int?
-        if text.word(of: goNetworks, at: range.upperBound + 1) != nil || hasPortAndPath(text, host: range.upperBound + 1) {
-            separator = text[range].firstIndex(of: UInt8(ascii: ":"))
-        } else if let driver = range.first(where: { text.has("j", at: $0) && text.has(word: "jdbc:oracle:", at: $0) }) {
+        if let driver = range.first(where: { text.has("j", at: $0) && text.has(word: "jdbc:oracle:", at: $0) }) {
             separator = text[driver..<range.upperBound].firstIndex(of: UInt8(ascii: "/"))
+        } else if text.word(of: goNetworks, at: range.upperBound + 1) != nil || hasPortAndPath(text, host: range.upperBound + 1) {
+            separator = text[range].firstIndex(of: UInt8(ascii: ":"))
         }
         guard let separator, separator + 1 < range.upperBound else { return nil }
         return separator + 1..<range.upperBound

@@ -6,7 +6,7 @@ import LogModel
 public struct TextMask: Sendable {
     /// All presets.
     public static let secrets = TextMask(
-        [Redactor(presets: Preset.allCases)], keepsHosts: true)
+        [Redactor(presets: Preset.allCases)], isForThirdParties: true)
 
     public static let replacement = Mask.defaultText
 
@@ -23,7 +23,8 @@ public struct TextMask: Sendable {
     private static let labelCopyBytesMin = 8
 
     private let redactors: [Redactor]
-    private let keepsHosts: Bool
+    /// Such a mask keeps hosts and ports, and drops the labels whose names are secrets.
+    private let isForThirdParties: Bool
     /// Selects the labels whose whole values are masked, unless a rule has written them.
     private var masksWhole: (@Sendable (Label) -> Bool)?
     private var sparedLabels: [Label] = []
@@ -31,9 +32,9 @@ public struct TextMask: Sendable {
     /// The values of masked labels, which other text may repeat without their names.
     private var copies: [(value: String, masked: String)] = []
 
-    init(_ redactors: [Redactor], keepsHosts: Bool = false) {
+    init(_ redactors: [Redactor], isForThirdParties: Bool = false) {
         self.redactors = redactors
-        self.keepsHosts = keepsHosts
+        self.isForThirdParties = isForThirdParties
     }
 
     static func labels(where isMasked: @escaping @Sendable (Label) -> Bool) -> TextMask {
@@ -60,6 +61,7 @@ public struct TextMask: Sendable {
     /// Returns a mask that also finds the values of masked labels in other text.
     func following(_ labels: Labels) -> TextMask {
         var mask = self
+        mask.copies += labels.pairs.filter(hasSecretName).map { ($0.name, Self.replacement) }
         for label in labels.pairs where label.value.utf8.count >= Self.copyBytesMin {
             let masked = value(of: label)
             if masked == label.value { continue }
@@ -75,7 +77,7 @@ public struct TextMask: Sendable {
     public static func presets(in line: [UInt8], metadata: Labels) -> [String] {
         let ranges = secrets.edits(in: line).map(\.range)
         let found = Preset.allCases.filter { preset in
-            let mask = TextMask([Redactor(presets: [preset])], keepsHosts: true)
+            let mask = TextMask([Redactor(presets: [preset])], isForThirdParties: true)
             // A user's name or a password before a host is no e-mail address.
             let hasMatch = mask.edits(in: line).contains { edit in
                 guard preset == .email else { return true }
@@ -132,22 +134,7 @@ public struct TextMask: Sendable {
                 all.merge(bytes.withUnsafeBytes { redactor.edits(in: $0, found: &found) })
             }
         }
-        return keepsHosts ? all.edits.map { Self.keepingHost($0, in: bytes) } : all.edits
-    }
-
-    /// `amqp://shop@mq.internal` and `shop@db.internal:5432` look like e-mail addresses.
-    private static func keepingHost(_ edit: MaskedText.Edit, in text: [UInt8]) -> MaskedText.Edit {
-        let (start, end) = (edit.range.lowerBound, edit.range.upperBound)
-        guard let at = text[edit.range].lastIndex(of: UInt8(ascii: "@")), at > start else {
-            return edit
-        }
-        let next = Array(text[end...].prefix(2))
-        if next.first == UInt8(ascii: "@") { return edit }
-        let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
-        let hasPort = next.count == 2 && next[0] == UInt8(ascii: ":") && digits.contains(next[1])
-        let hasScheme = text[..<start].suffix(3).elementsEqual("://".utf8)
-        guard hasPort || hasScheme else { return edit }
-        return MaskedText.Edit(range: start..<at, replacement: edit.replacement)
+        return isForThirdParties ? all.edits.compactMap { $0.keepingHost(in: bytes) } : all.edits
     }
 
     // MARK: labels
@@ -172,11 +159,15 @@ public struct TextMask: Sendable {
     }
 
     public func changedNames(in labels: Labels) -> [String] {
-        labels.pairs.filter { value(of: $0) != $0.value }.map(\.name)
+        labels.pairs.filter { hasSecretName($0) || value(of: $0) != $0.value }.map(\.name)
     }
 
     public func maskingValues(of labels: Labels) -> Labels {
-        Labels(labels.pairs.map { Label($0.name, value(of: $0)) })
+        Labels(labels.pairs.filter { !hasSecretName($0) }.map { Label($0.name, value(of: $0)) })
+    }
+
+    private func hasSecretName(_ label: Label) -> Bool {
+        isForThirdParties && !sparedLabels.contains(label) && SecretKeyName.isEvident(label.name)
     }
 
     /// Masks the labels of an alert or series. Sets that differed still differ.

@@ -5,11 +5,14 @@ import ObjectStores
 /// The users, tokens and receivers of a store at one time. A backup location has the current ones
 /// in `access.json`, so that a restore revives none that were removed (docs/format/backup.md).
 public struct AccessState: Sendable {
+    public static let locationPrefix = "location/"
     static let fileName = "access.json"
     private static let version: Int64 = 1
     private static let kinds = Set([RecordKind.credential, .receiver].map(\.rawValue))
 
     public var records: [CatalogRecord.Key: CatalogRecord]
+    /// The records that list the store's backup locations, which a replacement keeps current.
+    public var locations: [CatalogRecord]
     /// The time, written as the name of a backup.
     public var asOf: String
     public var storeID: Int64?
@@ -19,6 +22,7 @@ public struct AccessState: Sendable {
 
     init(_ snapshot: CatalogSnapshot, asOf: String) {
         records = Self.records(in: snapshot.rules)
+        locations = Self.locations(in: snapshot.rules)
         self.asOf = asOf
         storeID = snapshot.state.lifecycle.storeID
         history = AccessHistory(in: snapshot.rules)
@@ -48,6 +52,14 @@ public struct AccessState: Sendable {
         rules.records.filter { kinds.contains($0.key.kind) }
     }
 
+    public static func locations(in rules: RuleState) -> [CatalogRecord] {
+        rules.bodies(of: .restore).keys.filter(isLocation).sorted().compactMap { rules.records[$0] }
+    }
+
+    private static func isLocation(_ key: CatalogRecord.Key) -> Bool {
+        key.kind == RecordKind.restore.rawValue && key.id.hasPrefix(locationPrefix)
+    }
+
     /// Returns the rules with these users, tokens and receivers in place of their own.
     public func applied(to rules: RuleState) -> RuleState {
         var rules = rules
@@ -65,6 +77,7 @@ public struct AccessState: Sendable {
         json.set("catalog", JSONValue.text(catalog))
         json.set("history", JSONValue.text(history.text))
         json.set("records", records.values.sorted { $0.key < $1.key }.map(Self.json(of:)))
+        json.set("locations", locations.map(Self.json(of:)))
         return ChecksummedJSON.encode(json.value)
     }
 
@@ -76,8 +89,12 @@ public struct AccessState: Sendable {
             throw StorageError(
                 .cannotOpen, "\(Self.fileName) has a later format: use a newer sigyn")
         }
-        guard let asOf = json["as_of"]?.string, let list = json.list("records", Self.record(in:))
+        guard let asOf = json["as_of"]?.string, let list = json.list("records", Self.record(in:)),
+            list.allSatisfy({ Self.kinds.contains($0.key.kind) }),
+            let locations = json.list("locations", Self.record(in:)),
+            locations.allSatisfy({ Self.isLocation($0.key) })
         else { throw corrupt }
+        self.locations = locations
         records = Dictionary(list.map { ($0.key, $0) }) { $1 }
         self.asOf = asOf
         storeID = json["store"]?.integer
@@ -95,7 +112,7 @@ public struct AccessState: Sendable {
     }
 
     private static func record(in json: JSONValue) -> CatalogRecord? {
-        guard let kind = json["kind"]?.string, kinds.contains(kind), let id = json["id"]?.string,
+        guard let kind = json["kind"]?.string, let id = json["id"]?.string,
             let version = json["version"]?.integer, let body = json["body"]?.string
         else { return nil }
         let key = CatalogRecord.Key(kind: kind, tenant: "", id: id)

@@ -1,31 +1,44 @@
-import Rules
-
 /// Finds secrets in the names of labels and fields. A parser has replaced their punctuation, so the
 /// JSON key `ann@example.com` is the name `ann_example_com`, which no preset matches.
-enum SecretName {
+public enum SecretKeyName {
     /// Top-level domains that are no usual word of a name.
     private static let domains: Set<Substring> = [
         "com", "edu", "gov", "au", "br", "ch", "cn", "de", "fr", "jp", "nl", "pl", "ru", "se", "uk",
     ]
     /// These count only at the end of a name.
     private static let finalDomains: Set<Substring> = ["org", "net", "eu"]
+    /// No token is shorter.
+    private static let tokenBytesMin = 20
 
     /// - Parameter keys: the JSON keys that the name was made of, if they are known.
-    static func masked(_ name: String, keys: [String] = []) -> String {
+    public static func masked(_ name: String, keys: [String] = []) -> String {
         let isSecret = keys.isEmpty ? mayHaveBeenSecret(name) : keys.contains(where: hasSecret)
         return isSecret ? TextMask.replacement : name
     }
 
     /// Masks secrets, and each word of a query or a message that may be such a name.
-    static func masked(in text: String) -> String {
+    public static func masked(in text: String) -> String {
         TextMask.secrets.masked(text).replacing(/[A-Za-z0-9_]+/) { masked(String($0.output)) }
     }
 
+    /// Whether the name has a token, or ends in an address. Receivers route by names such as
+    /// `eks_amazonaws_com_nodegroup`, so a domain within a name is not enough for them.
+    static func isEvident(_ name: String) -> Bool {
+        if let last = possibleDomains(in: name).last,
+            domains.contains(last) || finalDomains.contains(last)
+        {
+            return true
+        }
+        return name.utf8.count >= tokenBytesMin
+            && ["_", "-", "."].contains { hasSecret(name.replacing("_", with: $0)) }
+    }
+
     private static func mayHaveBeenSecret(_ name: String) -> Bool {
-        let words = name.lowercased().split(separator: "_").dropFirst(2)
-        if words.contains(where: domains.contains) { return true }
-        if let last = words.last, finalDomains.contains(last) { return true }
-        return ["_", "-", "."].contains { hasSecret(name.replacing("_", with: $0)) }
+        isEvident(name) || possibleDomains(in: name).contains(where: domains.contains)
+    }
+
+    private static func possibleDomains(in name: String) -> ArraySlice<Substring> {
+        name.lowercased().split(separator: "_").dropFirst(2)
     }
 
     private static func hasSecret(_ text: String) -> Bool { TextMask.secrets.masked(text) != text }

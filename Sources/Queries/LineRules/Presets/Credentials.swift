@@ -60,7 +60,7 @@ enum Credentials {
         let digitsEnd = text.end(of: base64, from: start, limit: basicBytesMax)
         let range = start..<text.end(of: padding, from: digitsEnd, limit: 2)
         guard range.count >= tokenBytesMin, range.count.isMultiple(of: 4), let pair = Base64.decoded(text[range]) else { return nil }
-        return pair.contains(UInt8(ascii: ":")) && pair.allSatisfy((0x20..<0x7F).contains) ? range : nil
+        return pair.contains(UInt8(ascii: ":")) && pair.allSatisfy { $0 >= 0x20 && $0 < 0x7F } ? range : nil
     }
 
     /// `curl -u ann:PASSWORD`, also as a list of arguments: `['curl', '-u', 'ann:PASSWORD']`

@@ -30,7 +30,7 @@ extension MaskedText.Edit {
     /// `dial tcp external-secrets:8080: connection refused`
     private func isPort(in text: [UInt8]) -> Bool {
         let before = text[..<range.lowerBound]
-        let port = text[range].prefix(while: Self.digits.contains)
+        let port = text[range].prefix { Self.digits.contains($0) }
         guard before.ends(with: ":"), Self.portLengths.contains(port.count) else { return false }
         if text[port.endIndex..<range.upperBound].elementsEqual(":".utf8) { return true }
         guard port.endIndex == range.upperBound,

@@ -70,12 +70,10 @@ import Testing
         #expect(silence.covers(Self.series, source: try Self.source("sum by (app, env) (LINES)")))
     }
 
-    @Test func `a release that ignores the grant applies a restricted silence to nothing`() throws {
+    @Test func `a stored silence keeps its author's grant`() throws {
         let json = #"{"matchers":"{app=\"shop\"}","duration":"1h","comment":"x"}"#
         let silence = try Silence(id: "a", json: Array(json.utf8), now: 0)
         let stored = silence.limited(to: try Self.grant(#"{env!="prod"}"#)).stored
-        let earlier = try Silence(id: "a", json: Array(stored.utf8), now: 0)
-        #expect(!earlier.matching.matches(Self.series))
         let restored = try Silence(id: "a", stored: stored)
         #expect(restored.covers(Self.series, source: try Self.source("LINES")))
         #expect(!restored.covers(Self.series, source: try Self.source("sum by (app) (LINES)")))

@@ -65,8 +65,8 @@ class ReferenceTests(ProcessTest):
         rules = "".join(path.read_text() for path in paths)
         known |= set(re.findall(r'"(sigyn_\w+)"', rules)) | {"sigyn_redaction_id"}
         sections = "|".join(re.findall(r"(?m)^## ([a-z3]+)$", reference("configuration.md")))
-        # The migration page names Loki's settings.
-        named = {name for page in PAGES if page.name != "from-loki.md"
+        # The migration page names Loki's settings, and the changelog removed ones.
+        named = {name for page in PAGES if page.name not in ("from-loki.md", "CHANGELOG.md")
                  for name in re.findall(rf"`((?:{sections})\.\w+|(?:sigyn|logship)_\w+)[`:{{]", FENCE.sub("", page.read_text()))}
         self.assertGreater(len(named), 100)
         self.assertEqual(named - known, set())

@@ -10,7 +10,7 @@ import Testing
     /// Modules that are not in the manifest's lists, and the only modules that may import them.
     private static let toolchainUsers: [String: Set<String>] = [
         "CYaml": ["YAMLInput"], "Dispatch": ["logq", "LogqLines"], "FoundationNetworking": ["SigynLogging"],
-        "Foundation": ["SigynLogging", "logq", "sigyn"], "FoundationEssentials": ["sigyn", "LokiImport"],
+        "Foundation": ["SigynLogging", "logq", "sigyn"], "FoundationEssentials": ["sigyn", "LokiImport", "JSONCoding"],
     ]
 
     /// The folders of Sources, each with its level in the diagram of ARCHITECTURE.md.

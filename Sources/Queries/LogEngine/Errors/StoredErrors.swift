@@ -34,8 +34,6 @@ public struct StoreOutline: Sendable {
     public var erasures = ""
     /// A hash of the IDs and states of the redactions; empty if there are none.
     public var redactions = ""
-    /// When the latest redaction was requested.
-    public var redactedAt: Timestamp = 0
     /// The times of the lines that redactions cover.
     public var redacted: [TimeRange] = []
     /// Rules with `after` mask lines before this time.

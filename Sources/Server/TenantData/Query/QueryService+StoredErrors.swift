@@ -46,7 +46,6 @@ extension QueryData.Tenant {
         if !redactions.isEmpty {
             outline.redactions = Self.hash(of: redactions.map { "\($0.id)/\($0.state.rawValue)" })
         }
-        outline.redactedAt = redactions.map(\.created).max() ?? 0
         outline.redacted = redactions.map { TimeRange(first: $0.start, last: $0.end) }
         outline.maskedBefore = maskedBefore
         return outline

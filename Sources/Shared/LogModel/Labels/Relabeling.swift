@@ -19,7 +19,6 @@ public struct Relabeling: Sendable {
     /// The divisor of `hashmod`, which does nothing unless this is positive.
     public var modulus = 0
 
-    private let unknownNames: RegexReplacement.UnknownNames
     /// Anchored at both ends.
     private var regex = Relabeling.anyText
     private var parsedReplacement = RegexReplacement([], groupNumbers: [:])
@@ -29,8 +28,7 @@ public struct Relabeling: Sendable {
     // The pattern is a valid constant.
     private static let anyText = try! Regex2("^(?s:(.*))$")
 
-    public init(unknownNames: RegexReplacement.UnknownNames = .empty) {
-        self.unknownNames = unknownNames
+    public init() {
         parseReferences()
     }
 
@@ -67,9 +65,8 @@ public struct Relabeling: Sendable {
 
     private mutating func parseReferences() {
         let (numbers, target) = (regex.groupNumbers, Array(targetLabel.utf8))
-        parsedReplacement = RegexReplacement(Array(replacement.utf8), groupNumbers: numbers, unknownNames: unknownNames)
-        parsedTarget =
-            target.contains(UInt8(ascii: "$")) ? RegexReplacement(target, groupNumbers: numbers, unknownNames: unknownNames) : nil
+        parsedReplacement = RegexReplacement(Array(replacement.utf8), groupNumbers: numbers)
+        parsedTarget = target.contains(UInt8(ascii: "$")) ? RegexReplacement(target, groupNumbers: numbers) : nil
     }
 
     private func sourceValue(_ labels: some Relabelable) -> [UInt8] {

@@ -1,5 +1,6 @@
 import APIClient
 import ArgumentParser
+import LogModel
 import ServerSupport
 import SigynServer
 
@@ -40,7 +41,7 @@ struct HashPasswordCommand: ParsableCommand {
         let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789")
         // 43 of 62 characters: 256 bits.
         let token = String((0..<43).map { _ in alphabet.randomElement(using: &random)! })
-        let digest = SecretHash.sha256(Array(token.utf8)).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        let digest = CryptoHash.sha256.hexDigest(Array(token.utf8))
         StandardError.print("the token, for the client: \(token)")
         print("token_sha256: \(digest)")
     }

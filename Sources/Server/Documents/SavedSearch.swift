@@ -1,7 +1,6 @@
 import LogCatalog
 import LogModel
 import LokiAPI
-import ServerSupport
 
 /// A query, or a dashboard of queries, that a tenant's users share under a name (docs/format/saved-searches.md).
 public struct SavedSearch: Document {
@@ -42,7 +41,7 @@ public struct SavedSearch: Document {
     func firstID(where isFree: (String) -> Bool) -> String {
         var text = "\(policy)/\(name)"
         while true {
-            let id = Hex.text(Array(SecretHash.sha256(Array(text.utf8)).prefix(Self.idBytes)))
+            let id = Hex.text(Array(CryptoHash.sha256.digest(Array(text.utf8)).prefix(Self.idBytes)))
             if isFree(id) { return id }
             text += "\n"
         }

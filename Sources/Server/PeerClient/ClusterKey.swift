@@ -21,7 +21,7 @@ public struct ClusterKey: Sendable {
     public let pin: String
 
     init(bytes: [UInt8]) throws(CatalogError) {
-        guard let (identity, pin) = TLSIdentity.derived(from: SecretHash.hmac(Array("tls".utf8), key: bytes)) else {
+        guard let (identity, pin) = TLSIdentity.derived(from: CryptoHash.hmacSHA256(Array("tls".utf8), key: bytes)) else {
             throw CatalogError(.incompatible, "cannot create the TLS key of the cluster: OpenSSL lacks Ed25519 or TLS 1.3")
         }
         (self.bytes, self.identity, self.pin) = (bytes, identity, Base64.encoded(pin))
@@ -66,8 +66,6 @@ public struct ClusterKey: Sendable {
 
     /// A body is not signed: requests that have one are accepted only over TLS.
     private func signature(_ method: String, _ target: String, _ second: Int64) -> String {
-        SecretHash.hmac(Array("\(method)\n\(target)\n\(second)".utf8), key: bytes).map { byte in
-            (byte < 16 ? "0" : "") + String(byte, radix: 16)
-        }.joined()
+        Hex.text(CryptoHash.hmacSHA256(Array("\(method)\n\(target)\n\(second)".utf8), key: bytes))
     }
 }

@@ -1,7 +1,7 @@
 import CShims
 import Glibc
 
-/// Hashes of passwords and tokens, by libcrypt and libcrypto.
+/// Hashes of passwords, and the comparison of secrets, by libcrypt and libcrypto.
 public enum SecretHash {
     /// bcrypt ignores what is behind the 72nd byte of a password.
     public static let passwordBytesMax = 72
@@ -40,20 +40,6 @@ public enum SecretHash {
             default: false
             }
         }
-    }
-
-    public static func sha256(_ bytes: [UInt8]) -> [UInt8] {
-        var digest = [UInt8](repeating: 0, count: 32)
-        let done = bytes.withUnsafeBytes { shim_sha256($0.baseAddress, $0.count, &digest) }
-        precondition(done, "libcrypto has no SHA-256")
-        return digest
-    }
-
-    public static func hmac(_ bytes: [UInt8], key: [UInt8]) -> [UInt8] {
-        var digest = [UInt8](repeating: 0, count: 32)
-        let done = bytes.withUnsafeBytes { shim_hmac_sha256(key, key.count, $0.baseAddress, $0.count, &digest) }
-        precondition(done, "libcrypto has no HMAC")
-        return digest
     }
 
     /// In a time that does not depend on where they differ.

@@ -3,7 +3,6 @@ public struct Membership: Sendable {
     public private(set) var node: UInt64 = 0
     /// ``CatalogState/number`` at the last read of the catalog.
     public private(set) var catalogNumber: UInt64 = 0
-    public private(set) var format = FormatLevel.current
     public private(set) var peers: [OtherServer] = []
     /// See ``CatalogState/nextNode`` and ``CatalogState/highestFlushedLog``.
     public private(set) var nextNode: UInt64 = 0
@@ -25,7 +24,7 @@ public struct Membership: Sendable {
             let (before, after) = (nodes, Set(catalog.others.map(\.node) + [node]))
             work.living = work.living.filter(after.contains) + after.subtracting(before).subtracting(work.living).sorted()
         }
-        (node, catalogNumber, format, peers) = (catalog.node, catalog.number, catalog.format, catalog.others)
+        (node, catalogNumber, peers) = (catalog.node, catalog.number, catalog.others)
         (nextNode, highestFlushedLog) = (catalog.nextNode, catalog.highestFlushedLog)
     }
 

@@ -127,11 +127,7 @@ extension ObjectReader {
 
     public func read(_ range: Range<Int>) throws(ObjectStoreError) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: range.count)
-        var failure: ObjectStoreError?
-        bytes.withUnsafeMutableBytes { buffer in
-            do throws(ObjectStoreError) { try read(at: range.lowerBound, into: buffer) } catch { failure = error }
-        }
-        if let failure { throw failure }
+        try bytes.withMutableBytes { (buffer) throws(ObjectStoreError) in try read(at: range.lowerBound, into: buffer) }
         return bytes
     }
 }

@@ -52,7 +52,6 @@ import Testing
         let first = try s3.put(bucket, "k", [1], .ifAbsent)
         let taken = #expect(throws: AWSError.self) { try s3.put(bucket, "k", [2], .ifAbsent) }
         #expect(taken?.kind == .preconditionFailed)
-        #expect(taken?.isAmbiguous == false)
         #expect(try s3.get(bucket, "k").bytes == [1])
         let second = try s3.put(bucket, "k", [3], .ifUnchanged(entityTag: first))
         #expect(second != first)
@@ -107,7 +106,6 @@ import Testing
             return true
         }
         #expect(after == ["list/z", "list/é/5"])
-        #expect(try s3.list(bucket, prefix: "list/", delimiter: "/").commonPrefixes.count == 5)
         #expect(try s3.list(bucket, prefix: "nothing/").objects == [])
     }
 

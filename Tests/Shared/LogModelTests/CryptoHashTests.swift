@@ -20,4 +20,9 @@ import Testing
     func `a digest equals the published test vector`(hash: CryptoHash, text: String, expected: String) {
         #expect(hash.hexDigest(Array(text.utf8)) == expected)
     }
+
+    @Test func `an HMAC equals the second case of RFC 4231`() {
+        let mac = CryptoHash.hmacSHA256(Array("what do ya want for nothing?".utf8), key: Array("Jefe".utf8))
+        #expect(Hex.text(mac) == "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843")
+    }
 }

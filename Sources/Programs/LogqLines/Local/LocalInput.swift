@@ -100,7 +100,8 @@ package struct LocalInput {
         }
     }
 
-    private static func names(in folder: String) -> [String]? {
+    /// Returns the names in a folder, or nil if it cannot be read.
+    package static func names(in folder: String) -> [String]? {
         guard let directory = opendir(folder) else { return nil }
         defer { closedir(directory) }
         var names: [String] = []

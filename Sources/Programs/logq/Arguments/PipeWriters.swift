@@ -1,4 +1,6 @@
 import Glibc
+import LogModel
+import LogqLines
 
 /// Finds out from /proc who can write to the pipe that is stdin.
 enum PipeWriters {
@@ -32,13 +34,10 @@ enum PipeWriters {
     }
 
     private static func parent(of process: pid_t) -> pid_t? {
-        guard let file = fopen("/proc/\(process)/stat", "r") else { return nil }
-        defer { fclose(file) }
-        var bytes = [UInt8](repeating: 0, count: 256)
-        let count = fread(&bytes, 1, bytes.count, file)
+        guard let status = Resources.contents(of: "/proc/\(process)/stat") else { return nil }
         // `PID (NAME) STATE PARENT …`
-        guard let nameEnd = bytes[..<count].lastIndex(of: UInt8(ascii: ")")) else { return nil }
-        let fields = String(decoding: bytes[nameEnd..<count], as: UTF8.self).split(separator: " ")
+        guard let nameEnd = status.utf8.lastIndex(of: UInt8(ascii: ")")) else { return nil }
+        let fields = status[nameEnd...].split(separator: " ")
         return fields.dropFirst(2).first.flatMap { pid_t($0) }
     }
 
@@ -51,15 +50,6 @@ enum PipeWriters {
 
     /// Returns the names in a folder that are numbers, or nil if it cannot be read.
     private static func numbers(in folder: String) -> [Int32]? {
-        guard let directory = opendir(folder) else { return nil }
-        defer { closedir(directory) }
-        var numbers: [Int32] = []
-        while let entry = readdir(directory) {
-            let name = withUnsafeBytes(of: &entry.pointee.d_name) {
-                String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-            }
-            if let number = Int32(name) { numbers.append(number) }
-        }
-        return numbers
+        LocalInput.names(in: folder)?.compactMap { Int32($0) }
     }
 }

@@ -19,10 +19,9 @@ struct SignOnAPI {
         return try client.json(try client.post("/sigyn/api/v1/sign-on/" + step, form))
     }
 
-    /// False for a release without password sessions, which does not report `open`.
     func hasOnlyPasswords() throws(LokiClientError) -> Bool {
         let methods = try client.json(client.get("/sigyn/api/v1/sign-on?client=cli"))
-        return methods["open"] != nil && methods["passwords"] == .boolean(true) && methods["singleSignOn"] == .boolean(false)
+        return methods["passwords"] == .boolean(true) && methods["singleSignOn"] == .boolean(false)
     }
 
     /// Redeems a code, a refresh token or a password.

@@ -1,3 +1,5 @@
+import LogModel
+
 /// The file of named servers.
 ///
 ///     # The one that is used unless another is named.
@@ -31,13 +33,13 @@ struct Profiles {
         var fallbackLine = 0
         for (index, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
             let number = index + 1
-            let line = Self.trimmed(line)
+            let line = line.trimmingSpaces()
             if line.isEmpty || line.hasPrefix("#") { continue }
             if line.hasPrefix("[") {
                 guard line.hasSuffix("]"), line.count > 2 else {
                     throw Fault(line: number, reason: "invalid profile header `\(line)`: expected a name such as [prod]")
                 }
-                let name = String(Self.trimmed(line.dropFirst().dropLast()))
+                let name = line.dropFirst().dropLast().trimmingSpaces()
                 guard profiles[name] == nil else { throw Fault(line: number, reason: "duplicate profile \(name)") }
                 profiles[name] = [:]
                 names.append(name)
@@ -47,8 +49,8 @@ struct Profiles {
             guard let equals = line.firstIndex(of: "=") else {
                 throw Fault(line: number, reason: "invalid setting `\(line)`: expected key = value, e.g. addr = http://127.0.0.1:3100")
             }
-            let key = Self.trimmed(line[..<equals]).lowercased()
-            let value = String(Self.trimmed(line[line.index(after: equals)...]))
+            let key = line[..<equals].trimmingSpaces().lowercased()
+            let value = line[line.index(after: equals)...].trimmingSpaces()
             guard let current else {
                 guard key == "default" else {
                     throw Fault(line: number, reason: "`\(key)` must be in a [profile]; only `default` may precede the first one")
@@ -72,11 +74,4 @@ struct Profiles {
 
     /// `; there are prod, local`
     static func listed(_ names: [String]) -> String { names.isEmpty ? "" : "; available profiles: " + names.joined(separator: ", ") }
-
-    private static func trimmed(_ text: some StringProtocol) -> Substring {
-        var rest = Substring(text)
-        while let first = rest.first, first.isWhitespace { rest.removeFirst() }
-        while let last = rest.last, last.isWhitespace { rest.removeLast() }
-        return rest
-    }
 }

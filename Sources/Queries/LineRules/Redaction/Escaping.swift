@@ -125,7 +125,7 @@ struct DecodedText {
 
     private func map(_ range: Range<Int>, from: (Int) -> Range<Int>, to: (Int) -> Range<Int>) -> Range<Int> {
         func position(_ at: Int, roundsUp: Bool) -> Int {
-            let before = escapes.indices.partitionPoint { from($0).lowerBound < at || !roundsUp && from($0).upperBound == at }
+            let before = escapes.indices.partition { from($0).lowerBound < at || !roundsUp && from($0).upperBound == at }
             guard before > 0 else { return at }
             let behind = at - from(before - 1).upperBound
             if behind >= 0 { return to(before - 1).upperBound + behind }
@@ -133,17 +133,5 @@ struct DecodedText {
         }
         let end = position(range.upperBound, roundsUp: true)
         return min(position(range.lowerBound, roundsUp: false), end)..<end
-    }
-}
-
-extension Range<Int> {
-    /// Returns the first index for which `isBefore` is false.
-    func partitionPoint(_ isBefore: (Int) -> Bool) -> Int {
-        var (low, high) = (lowerBound, upperBound)
-        while low < high {
-            let middle = (low + high) / 2
-            if isBefore(middle) { low = middle + 1 } else { high = middle }
-        }
-        return low
     }
 }

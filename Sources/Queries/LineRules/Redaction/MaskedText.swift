@@ -95,12 +95,8 @@ public struct MaskedText {
     }
 
     private func edits(overlapping range: Range<Int>) -> ArraySlice<Edit> {
-        var (low, high) = (0, edits.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if edits[middle].range.upperBound <= range.lowerBound { low = middle + 1 } else { high = middle }
-        }
-        return edits[low...].prefix { $0.range.lowerBound < range.upperBound }
+        let first = edits.indices.partition { edits[$0].range.upperBound <= range.lowerBound }
+        return edits[first...].prefix { $0.range.lowerBound < range.upperBound }
     }
 
     private func masked(_ range: Range<Int>, _ edits: ArraySlice<Edit>, partialMask: [UInt8]) -> [UInt8] {

@@ -56,7 +56,7 @@ struct TextPieces {
     }
 
     /// Returns the index of the first piece that ends after this position.
-    func index(after position: Int) -> Int { pieces.indices.partitionPoint { pieces[$0].range.upperBound <= position } }
+    func index(after position: Int) -> Int { pieces.indices.partition { pieces[$0].range.upperBound <= position } }
 
     /// Returns the range cut at the end of the JSON string value in which it begins, so that `\S+` does not run into the next fields.
     func confined(_ range: Range<Int>) -> Range<Int> {

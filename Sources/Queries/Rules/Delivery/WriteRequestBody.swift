@@ -23,9 +23,9 @@ public enum WriteRequestBody {
             }
             // Field 1, eight bytes.
             var point: [UInt8] = [1 << 3 | 1]
-            for shift in stride(from: 0 as UInt64, to: 64, by: 8) { point.append(UInt8(truncatingIfNeeded: sample.bits >> shift)) }
+            point.append(uint64: sample.bits)
             point.append(2 << 3)
-            append(varint: UInt64(bitPattern: sample.time / 1_000_000), to: &point)
+            point.append(varint: UInt64(bitPattern: sample.time / 1_000_000))
             append(point, field: 2, to: &series)
             append(series, field: 1, to: &out)
         }
@@ -34,16 +34,6 @@ public enum WriteRequestBody {
 
     private static func append(_ bytes: [UInt8], field: UInt8, to out: inout [UInt8]) {
         out.append(field << 3 | 2)
-        append(varint: UInt64(bytes.count), to: &out)
-        out += bytes
-    }
-
-    private static func append(varint value: UInt64, to out: inout [UInt8]) {
-        var rest = value
-        while rest >= 0x80 {
-            out.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-            rest >>= 7
-        }
-        out.append(UInt8(rest))
+        out.append(counted: bytes)
     }
 }

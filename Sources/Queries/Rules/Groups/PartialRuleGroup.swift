@@ -66,7 +66,7 @@ public struct PartialRuleGroup: Sendable {
         let rule = group.rules[index]
         guard old.condition?.isUnusual == true && rule.condition == nil,
             rule.name == old.name
-                || rule.expression.withoutOuterSpace == old.bareExpression.withoutOuterSpace
+                || rule.expression.trimmingSpaces() == old.bareExpression.trimmingSpaces()
         else { return }
         throw RuleMistake(
             "cannot remove the comment `# sigyn-search`: the rule would lose `unusual`. "

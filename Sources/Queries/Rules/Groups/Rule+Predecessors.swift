@@ -8,7 +8,7 @@ extension [Rule] {
         matching.pair { $0.listedTexts }
         matching.pair { [$0.name] + $0.labels.texts }
         matching.pair { [$0.name] }
-        matching.pair { [$0.expression.withoutOuterSpace] }
+        matching.pair { [$0.expression.trimmingSpaces()] }
         if count == old.count { matching.pairByPosition() }
         return matching.matches
     }
@@ -20,7 +20,7 @@ extension [Rule] {
         }
         var matching = RuleMatching(self, other)
         matching.pair { $0.listedTexts }
-        matching.pair { [$0.name, $0.expression.withoutOuterSpace] }
+        matching.pair { [$0.name, $0.expression.trimmingSpaces()] }
         let found = matching.matches.compactMap(\.self)
         return found.count == count ? found : nil
     }
@@ -65,7 +65,7 @@ private struct RuleMatching {
 
 extension Rule {
     fileprivate var listedTexts: [String] {
-        [name, expression.withoutOuterSpace, "\(pendingTime)"] + labels.texts + annotations.texts
+        [name, expression.trimmingSpaces(), "\(pendingTime)"] + labels.texts + annotations.texts
     }
 }
 

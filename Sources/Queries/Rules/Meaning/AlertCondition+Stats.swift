@@ -21,8 +21,8 @@ extension AlertCondition {
     /// Moves the parts of a `stats` clause from the search to their own keys, and spells out the
     /// measure.
     mutating func normalize(hasServiceNames: Bool) throws(SyntaxError) {
-        measure = measure.withoutOuterSpace
-        filter = filter.withoutOuterSpace
+        measure = measure.trimmingSpaces()
+        filter = filter.trimmingSpaces()
         if let stats = StatsSearch(search) {
             let (clause, typed) = try stats.parsed(hasServiceNames: hasServiceNames)
             take(clause, typed)

@@ -33,7 +33,7 @@ struct CompiledCondition {
             throw RuleMistake("a key of the rule exceeds the maximum of \(Self.bytesMax) bytes")
         }
         condition = written
-        condition.search = written.search.withoutOuterSpace
+        condition.search = written.search.trimmingSpaces()
         do throws(SyntaxError) {
             let isLogQL =
                 StatsSearch(condition.search) == nil && !PlainSearch.isPlain(condition.search)

@@ -1,5 +1,6 @@
 import LogModel
 import LogQL
+import Migrations
 
 /// A search rule keeps its condition in a comment before its compiled expression
 /// (docs/format/rules.md), which clients and nodes that know only Loki's keys preserve.
@@ -27,7 +28,7 @@ extension Rule {
     private var comment: JSONValue? {
         guard let (comment, query) = parts else { return nil }
         // A YAML block adds a line feed.
-        let checksums = [query, query.withoutOuterSpace].map { AlertNotice.hash([$0]) + " " }
+        let checksums = [query, query.trimmingSpaces()].map { AlertNotice.hash([$0]) + " " }
         guard let checksum = checksums.first(where: { comment.starts(with: $0.utf8) }) else {
             return nil
         }
@@ -42,13 +43,5 @@ extension Rule {
         else { return nil }
         let query = String(decoding: bytes[end...].dropFirst(), as: UTF8.self)
         return (Array(bytes[..<end].dropFirst(prefix.count)), query)
-    }
-}
-
-extension String {
-    var withoutOuterSpace: String {
-        var text = drop(while: \.isWhitespace)
-        while text.last?.isWhitespace == true { text = text.dropLast() }
-        return String(text)
     }
 }

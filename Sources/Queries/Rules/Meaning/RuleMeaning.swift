@@ -84,8 +84,8 @@ public struct RuleMeaning: Sendable {
         let whole = AlertCondition(search: expression)
         guard let value, let threshold, let sign = expression.lastIndex(where: "<>".contains)
         else { return whole }
-        let left = String(expression[..<sign]).withoutOuterSpace
-        let right = String(expression[sign...].dropFirst()).withoutOuterSpace
+        let left = String(expression[..<sign]).trimmingSpaces()
+        let right = String(expression[sign...].dropFirst()).trimmingSpaces()
         guard Double(right) == threshold.value, (try? Query(parsing: left)) == .metric(value)
         else { return whole }
         return AlertCondition(

@@ -9,16 +9,16 @@ struct SearchComment {
     let query: String
 
     init?(in expression: String) {
-        let marker = Rule.searchPrefix.withoutOuterSpace
+        let marker = Rule.searchPrefix.trimmingSpaces()
         var lines = expression.split(omittingEmptySubsequences: false) {
             $0 == "\n" || $0 == "\r\n"
         }
         let index = lines.firstIndex { $0.drop(while: \.isWhitespace).hasPrefix(marker) }
         guard let index else { return nil }
         let rest = lines.remove(at: index).drop(while: \.isWhitespace).dropFirst(marker.count)
-        hash = String(rest.prefix { $0 != "{" }).withoutOuterSpace
+        hash = String(rest.prefix { $0 != "{" }).trimmingSpaces()
         json = String(rest.drop { $0 != "{" })
-        query = lines.joined(separator: "\n").withoutOuterSpace
+        query = lines.joined(separator: "\n").trimmingSpaces()
     }
 
     /// Whether the comment was written for this LogQL.

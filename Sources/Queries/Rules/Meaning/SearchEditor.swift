@@ -16,7 +16,7 @@ public struct SearchEditor: Sendable {
     public init(stored: [Rule], allowsPlainRules: Bool) {
         self.allowsPlainRules = allowsPlainRules
         let commented = stored.filter { $0.bareExpression != $0.expression }
-        self.stored = Dictionary(commented.map { ($0.expression.withoutOuterSpace, $0) }) {
+        self.stored = Dictionary(commented.map { ($0.expression.trimmingSpaces(), $0) }) {
             first, _ in first
         }
     }
@@ -24,7 +24,7 @@ public struct SearchEditor: Sendable {
     /// - Throws: ``RuleMistake`` with the reason why an edit cannot be applied.
     func apply(to rule: inout Rule, _ reader: RuleGroupReader) throws(RuleMistake) {
         // An unedited rule keeps its LogQL, even if this release would compile it differently.
-        if let same = stored[rule.expression.withoutOuterSpace] {
+        if let same = stored[rule.expression.trimmingSpaces()] {
             rule.expression = same.expression
             return
         }

@@ -91,7 +91,7 @@ extension Rule {
     var textHash: String {
         var rule = self
         rule.isPaused = false
-        let keys = condition?.keys ?? [("expr", expression.withoutOuterSpace)]
+        let keys = condition?.keys ?? [("expr", expression.trimmingSpaces())]
         var texts = [kind.rawValue, name] + keys.flatMap { [$0.name, $0.value] }
         texts += ["\(pendingTime)", "\(keepFiringTime)"]
         return AlertNotice.hash(texts + rule.labels.texts + [""] + annotations.texts)

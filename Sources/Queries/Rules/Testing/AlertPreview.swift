@@ -95,7 +95,7 @@ public struct AlertPreview {
         }
         switch result {
         case .failed(let reason):
-            warnings.append("cannot draw the curve: \(reason.withoutOuterSpace)")
+            warnings.append("cannot draw the curve: \(reason.trimmingSpaces())")
             curve = json(of: [], start: start, step: step)
             try suggest(from: [])
         case .samples(let steps):

@@ -1,5 +1,4 @@
 import LogModel
-import ServerSupport
 import TenantData
 
 /// A user or token, of the credentials file or the catalog.
@@ -10,13 +9,14 @@ struct Credential: Sendable, Equatable {
         /// SHA-256 of a token, 32 bytes: by HTTP's Bearer, or as the password of Basic.
         case sha256([UInt8])
 
-        init(token: String) { self = .sha256(SecretHash.sha256(Array(token.utf8))) }
+        init(token: String) { self = .sha256(CryptoHash.sha256.digest(Array(token.utf8))) }
 
         /// The key of its ``SecretUse``.
         var id: String {
             switch self {
-            case .bcrypt(let hash): Hex.text(Array(SecretHash.sha256(Array(hash.utf8)).prefix(16)))
-            case .sha256(let digest): Hex.text(Array(SecretHash.sha256(digest).prefix(16)))
+            case .bcrypt(let hash):
+                Hex.text(Array(CryptoHash.sha256.digest(Array(hash.utf8)).prefix(16)))
+            case .sha256(let digest): Hex.text(Array(CryptoHash.sha256.digest(digest).prefix(16)))
             }
         }
     }

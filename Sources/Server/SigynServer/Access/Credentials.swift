@@ -1,3 +1,4 @@
+import LogModel
 import ServerSupport
 import TenantData
 
@@ -27,7 +28,7 @@ struct Credentials: Sendable, Equatable {
 
     /// Compares with every token, so that the time tells nothing of where a match is.
     func token(_ text: String) -> Credential? {
-        let digest = SecretHash.sha256(Array(text.utf8))
+        let digest = CryptoHash.sha256.digest(Array(text.utf8))
         var found: Credential?
         for credential in tokens {
             if case .sha256(let stored) = credential.secret, SecretHash.isEqual(stored, digest) { found = credential }

@@ -1,5 +1,4 @@
 import LogModel
-import ServerSupport
 
 /// The random secrets that the server issues. Their prefix tells a node that an unknown one may be
 /// in a part of the catalog that it has not read yet.
@@ -20,7 +19,7 @@ enum IssuedSecret: String, CaseIterable {
 
     static func randomText() -> String { Hex.text((0..<24).map { _ in .random(in: 0 ... .max) }) }
 
-    static func digest(_ text: String) -> String { Hex.text(SecretHash.sha256(Array(text.utf8))) }
+    static func digest(_ text: String) -> String { CryptoHash.sha256.hexDigest(Array(text.utf8)) }
 
     /// Returns the text without the random part of any secret in it.
     static func masked(_ text: String) -> String {

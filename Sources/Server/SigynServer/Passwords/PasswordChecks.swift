@@ -106,11 +106,12 @@ final class PasswordChecks: Sendable {
     {
         var hash = Self.nobody
         if case .bcrypt(let stored)? = user?.secret { hash = stored }
-        let account = SecretHash.hmac(Array((hash + attempt.name.lowercased()).utf8), key: key)
+        let account = CryptoHash.hmacSHA256(
+            Array((hash + attempt.name.lowercased()).utf8), key: key)
         let job = Job(
             attempt: attempt, user: user?.name, hash: hash,
             pair: PasswordThrottle.Pair(account: account, client: attempt.client),
-            mark: SecretHash.hmac(account + attempt.password.utf8, key: key))
+            mark: CryptoHash.hmacSHA256(account + attempt.password.utf8, key: key))
         switch state.withLock({ begin(job, &$0) }) {
         case .done(let result): return try result.get()
         case .running(let check): return try await check.value.get()

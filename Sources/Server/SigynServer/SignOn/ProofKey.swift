@@ -1,5 +1,4 @@
 import LogModel
-import ServerSupport
 
 /// The secret of one sign-in (PKCE, RFC 7636). It is made here because browsers offer no SHA-256 to pages without HTTPS.
 struct ProofKey: Sendable {
@@ -16,5 +15,5 @@ struct ProofKey: Sendable {
 
     static func randomText() -> String { Base64.urlEncoded((0..<randomBytes).map { _ in UInt8.random(in: .min ... .max) }) }
 
-    private static func digest(_ text: String) -> String { Base64.urlEncoded(SecretHash.sha256(Array(text.utf8))) }
+    private static func digest(_ text: String) -> String { Base64.urlEncoded(CryptoHash.sha256.digest(Array(text.utf8))) }
 }

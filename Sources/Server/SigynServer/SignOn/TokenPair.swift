@@ -37,7 +37,7 @@ struct Receipts: Sendable {
 
     func receipt(for accessToken: Secret, expires: Timestamp) async throws(AccessRefusal) -> Secret {
         let signed = "\(Self.prefix)\(expires / .nanosecondsPerSecond)."
-        let digest = SecretHash.hmac(Array((signed + accessToken.revealed).utf8), key: Array(try await key().revealed.utf8))
+        let digest = CryptoHash.hmacSHA256(Array((signed + accessToken.revealed).utf8), key: Array(try await key().revealed.utf8))
         return Secret(signed + Base64.urlEncoded(digest))
     }
 

@@ -2,7 +2,6 @@ import LogModel
 import LogQL
 import LokiAPI
 import Rules
-import ServerSupport
 
 /// The streams that a reader may see (label-based access control).
 ///
@@ -28,7 +27,7 @@ public struct StreamPolicy: Sendable, Equatable {
         self.clauses = clauses
         var encoded: [UInt8] = []
         Self.encode(clauses, to: &encoded)
-        fingerprint = clauses.isEmpty ? [] : SecretHash.sha256(encoded)
+        fingerprint = clauses.isEmpty ? [] : CryptoHash.sha256.digest(encoded)
     }
 
     /// Unlike a query's selector, one of a policy may match streams without its labels: `{secret!="true"}`.

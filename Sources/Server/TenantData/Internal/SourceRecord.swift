@@ -2,7 +2,6 @@ import LogModel
 import LogRetention
 import LokiAPI
 import Rules
-import ServerSupport
 
 /// The record of where entries of a series or of alert history come from (docs/format/series.md).
 ///
@@ -52,6 +51,6 @@ enum SourceRecord {
     }
 
     static func hash(_ bytes: [UInt8]) -> String {
-        Hex.text(Array(SecretHash.sha256(bytes).prefix(16)))
+        Hex.text(Array(CryptoHash.sha256.digest(bytes).prefix(16)))
     }
 }

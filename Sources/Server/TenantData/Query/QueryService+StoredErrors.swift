@@ -5,7 +5,6 @@ import LogQL
 import LogScan
 import LogSnapshots
 import LokiAPI
-import ServerSupport
 import WorkScheduling
 
 extension QueryService {
@@ -52,6 +51,6 @@ extension QueryData.Tenant {
     }
 
     private static func hash(of ids: [String]) -> String {
-        Hex.text(Array(SecretHash.sha256(Array(ids.sorted().joined().utf8)).prefix(8)))
+        Hex.text(Array(CryptoHash.sha256.digest(Array(ids.sorted().joined().utf8)).prefix(8)))
     }
 }

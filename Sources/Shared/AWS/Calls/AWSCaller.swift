@@ -88,19 +88,17 @@ final class AWSCaller: Sendable {
         var timeouts = 0
         var hasRenewed = false
         var hasSetClock = false
-        var hasBroken = false
         let isSilent: @Sendable () -> Bool = { [silence, clock = surroundings.clock, start = surroundings.clock.monotonic()] in
             call.budget != nil && silence.isSilent(forCallSince: start, at: clock.monotonic())
         }
         while true {
             let credentials = call.isSigned ? try chain.credentials() : nil
-            var failure: AWSError
+            let failure: AWSError
             switch exchange(call, credentials, sink, isStreamed: isStreamed, isSilent: isSilent) {
             case .success(let answer):
                 if answer.isSuccess { return answer }
                 let refusal = ServiceError(answer)
                 failure = refusal.error(call.what, answer: answer)
-                failure.isAmbiguous = hasBroken
                 // Neither of these counts as an attempt: the first ones could not succeed.
                 if let credentials, refusal.isExpiredToken && !hasRenewed {
                     hasRenewed = true
@@ -116,13 +114,11 @@ final class AWSCaller: Sendable {
                 }
                 // After a conflict S3 does not complete the same multipart upload: the caller has to start a new one.
                 if !refusal.isTransient || (refusal.status == 409 && call.method == .post) { throw failure }
-                if refusal.status >= 500 { hasBroken = true }
             case .failure(let broken):
                 if isSilent() { throw AWSError(.unreachable, "\(call.what): timed out, the service does not respond") }
                 failure = AWSError(broken.kind == .stopped ? .stopped : .unreachable, "\(call.what): \(broken)")
                 if broken.kind == .timedOut { timeouts += 1 }
                 if !broken.isTransient || timeouts >= options.timeoutsMax { throw failure }
-                hasBroken = true
             }
             failures += 1
             guard options.retry.allowsRetry(afterFailures: failures) else { throw failure }

@@ -29,8 +29,6 @@ public struct AWSError: Error, Equatable, Sendable, CustomStringConvertible {
     public var status: Int?
     /// Seconds the service asks to wait.
     public var retryAfterSeconds: Double?
-    /// An earlier attempt broke, so nobody knows whether it succeeded: `preconditionFailed` may then be about what this very call put.
-    public var isAmbiguous = false
     /// Where the bucket is, when the call went to another region.
     public var bucketRegion: String?
 

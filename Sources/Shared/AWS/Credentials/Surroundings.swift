@@ -54,9 +54,7 @@ public struct Surroundings: Sendable {
     /// The text of a file without blanks and line breaks at its ends.
     func text(ofFile path: String) -> String? {
         file(path).map { bytes in
-            let isBlank: (UInt8) -> Bool = { $0 == 0x20 || ($0 >= 0x09 && $0 <= 0x0D) }
-            let end = bytes.lastIndex { !isBlank($0) }.map { $0 + 1 } ?? 0
-            return String(decoding: bytes[..<end].drop(while: isBlank), as: UTF8.self)
+            bytes.withUnsafeBytes { String(decoding: Bytes.trimmedSpace($0), as: UTF8.self) }
         }
     }
 }

@@ -13,8 +13,6 @@ public struct S3ListedObject: Equatable, Sendable {
 /// A page of a listing.
 public struct S3Page: Equatable, Sendable {
     public var objects: [S3ListedObject]
-    /// What keys have in common up to the delimiter; these keys are not among the objects.
-    public var commonPrefixes: [String]
     /// Hand it in for the next page; nil at the end.
     public var continuationToken: String?
 }
@@ -22,13 +20,12 @@ public struct S3Page: Equatable, Sendable {
 extension S3Client {
     /// One page of at most `keysMax` keys in the order of their bytes.
     public func list(
-        _ bucket: String, prefix: String = "", startAfter: String? = nil, delimiter: String? = nil, continuationToken: String? = nil,
+        _ bucket: String, prefix: String = "", startAfter: String? = nil, continuationToken: String? = nil,
         keysMax: Int = 1000
     ) throws(AWSError) -> S3Page {
         // Keys may hold characters that no XML document can: they come percent-encoded.
         var query = [("list-type", "2"), ("encoding-type", "url"), ("max-keys", "\(keysMax)"), ("prefix", prefix)]
         if let startAfter { query.append(("start-after", startAfter)) }
-        if let delimiter { query.append(("delimiter", delimiter)) }
         if let continuationToken { query.append(("continuation-token", continuationToken)) }
         let pairs = query.map { (name: $0.0, value: $0.1) }
         let answer = try send { () throws(AWSError) in try call("list", .get, bucket, query: pairs) }
@@ -65,8 +62,6 @@ extension S3Client {
                 storageClass: element["StorageClass"]?.text)
         }
         let isTruncated = document["IsTruncated"]?.text == "true"
-        return S3Page(
-            objects: objects, commonPrefixes: document.all("CommonPrefixes").compactMap { $0["Prefix"]?.text }.map(decoded),
-            continuationToken: isTruncated ? document["NextContinuationToken"]?.text : nil)
+        return S3Page(objects: objects, continuationToken: isTruncated ? document["NextContinuationToken"]?.text : nil)
     }
 }

@@ -26,14 +26,14 @@ extension S3Client {
         return S3Object(head: head, bytes: answer.body)
     }
 
-    /// An object from `offset` on, in parts as they come, whatever its size. A connection that breaks is taken up again where it broke, as
+    /// An object in parts as they come, whatever its size. A connection that breaks is taken up again where it broke, as
     /// long as the object is the same one.
     ///
     /// - Parameter part: answers false to stop.
     /// - Throws: `stopped` when `part` did; `preconditionFailed` when the object was replaced meanwhile.
     @discardableResult
     public func stream(
-        _ bucket: String, _ key: String, from offset: Int64 = 0, part: (UnsafeRawBufferPointer) -> Bool
+        _ bucket: String, _ key: String, part: (UnsafeRawBufferPointer) -> Bool
     ) throws(AWSError) -> S3ObjectHead {
         var received: Int64 = 0
         var head: S3ObjectHead?
@@ -41,7 +41,7 @@ extension S3Client {
         while true {
             let before = received
             do throws(AWSError) {
-                try receive(bucket, key, from: offset + received, &head, &received, part)
+                try receive(bucket, key, &head, &received, part)
                 if let head { return head }
                 throw AWSError(.badAnswer, "get s3://\(bucket)/\(key): no response")
             } catch {
@@ -56,11 +56,11 @@ extension S3Client {
     static var breaksMax: Int { 20 }
 
     private func receive(
-        _ bucket: String, _ key: String, from start: Int64, _ head: inout S3ObjectHead?, _ received: inout Int64,
+        _ bucket: String, _ key: String, _ head: inout S3ObjectHead?, _ received: inout Int64,
         _ part: (UnsafeRawBufferPointer) -> Bool
     ) throws(AWSError) {
         let tag = head?.entityTag
-        let from = received
+        let start = received
         var found: S3ObjectHead?
         var count: Int64 = 0
         // Within one call an attempt may begin anew: what came already is skipped.
@@ -87,14 +87,14 @@ extension S3Client {
                     }, into: sink)
             } catch { failure = error }
         }
-        received = from + count
+        received = start + count
         if let found, head == nil { head = found }
         if let failure { throw failure }
     }
 
     /// Puts an object in one piece and answers its entity tag.
     ///
-    /// - Throws: `preconditionFailed` when the condition does not hold; see ``AWSError/isAmbiguous``.
+    /// - Throws: `preconditionFailed` when the condition does not hold, also if an earlier attempt of this call has put the object.
     @discardableResult
     public func put(
         _ bucket: String, _ key: String, _ bytes: [UInt8], _ condition: S3Condition = .always

@@ -1,3 +1,5 @@
+import LogModel
+
 /// The media type of a `Content-Type` header, read as strictly as Go's `mime` package does, with its sentences.
 enum MediaType {
     struct Malformed: Error, Equatable {
@@ -7,7 +9,7 @@ enum MediaType {
     /// `application/JSON; charset=utf-8` → `application/json`.
     static func parse(_ header: String) -> Result<String, Malformed> {
         let parts = header.split(separator: ";", maxSplits: 1, omittingEmptySubsequences: false)
-        let media = trimmed(parts[0])
+        let media = Array(parts[0].utf8).withUnsafeBytes { Array(Bytes.trimmedSpace($0)) }
         var rest = media[...]
         let first = rest.prefix { isToken($0) }
         rest = rest.dropFirst(first.count)
@@ -55,14 +57,6 @@ enum MediaType {
             if !rest.isEmpty && rest.first != UInt8(ascii: ";") { return false }
         }
     }
-
-    private static func trimmed(_ text: Substring) -> [UInt8] {
-        let bytes = Array(text.utf8)
-        guard let first = bytes.firstIndex(where: { !isSpace($0) }), let last = bytes.lastIndex(where: { !isSpace($0) }) else { return [] }
-        return Array(bytes[first...last])
-    }
-
-    private static func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || (byte >= 0x09 && byte <= 0x0D) }
 
     private static func isToken(_ byte: UInt8) -> Bool {
         byte > 0x20 && byte < 0x7F && !"()<>@,;:\\\"/[]?=".utf8.contains(byte)

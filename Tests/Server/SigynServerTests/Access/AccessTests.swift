@@ -11,7 +11,7 @@ import Testing
     private let folder = TemporaryFolder()
 
     private static func digest(_ token: String) -> String {
-        SecretHash.sha256(Array(token.utf8)).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        CryptoHash.sha256.hexDigest(Array(token.utf8))
     }
 
     /// Tokens are named like their credentials.
@@ -216,7 +216,7 @@ import Testing
         _ = folder.write("credentials.yaml", "credentials: [nonsense]")
         access.reload(isForced: false)
         #expect(await status(harness, .get, "/loki/api/v1/labels", "t") == 200)
-        let digest = SecretHash.sha256(Array("u".utf8)).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        let digest = CryptoHash.sha256.hexDigest(Array("u".utf8))
         _ = folder.write("credentials.yaml", "credentials: [{token: u, token_sha256: \(digest), rights: [read], tenants: ['*']}]")
         access.reload(isForced: false)
         #expect(await status(harness, .get, "/loki/api/v1/labels", "t", tenant: "a") == 401)

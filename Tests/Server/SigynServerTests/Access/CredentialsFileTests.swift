@@ -23,7 +23,7 @@ import Testing
                     secret: .bcrypt(Self.hash),
                     identity: Identity(name: "shipper", permissions: .push, tenants: .only(["a", "b"]), method: "password")),
                 Credential(
-                    secret: .sha256(SecretHash.sha256(Array("abc".utf8))),
+                    secret: .sha256(CryptoHash.sha256.digest(Array("abc".utf8))),
                     identity: Identity(
                         name: "grafana", permissions: [.read, .metrics], tenants: .every,
                         streams: try StreamPolicy(selectors: [#"{a!="b"}"#]), lookback: 3600 * .nanosecondsPerSecond, method: "token")),

@@ -34,16 +34,6 @@ import Testing
     ])
     func `what is no hash`(text: String) { #expect(!SecretHash.isBcrypt(text)) }
 
-    /// FIPS 180-2, and RFC 4231's second case.
-    @Test func `digests`() {
-        func hex(_ bytes: [UInt8]) -> String { bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined() }
-        #expect(hex(SecretHash.sha256(Array("abc".utf8))) == "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad")
-        #expect(hex(SecretHash.sha256([])) == "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855")
-        #expect(
-            hex(SecretHash.hmac(Array("what do ya want for nothing?".utf8), key: Array("Jefe".utf8)))
-                == "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843")
-    }
-
     @Test func `equal or not`() {
         #expect(SecretHash.isEqual([1, 2, 3], [1, 2, 3]))
         #expect(!SecretHash.isEqual([1, 2, 3], [1, 2, 4]) && !SecretHash.isEqual([1, 2], [1, 2, 3]) && !SecretHash.isEqual([], []))

@@ -106,7 +106,7 @@ import Testing
     }
 
     private static func sha256(_ text: String) -> String {
-        SecretHash.sha256(Array(text.utf8)).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        CryptoHash.sha256.hexDigest(Array(text.utf8))
     }
 
     @Test(arguments: [#"{"streams":[]}"#, #"{"resourceSpans":[{}]}"#, #"{"resourceLogs":[{"instrumentationLibraryLogs":[{}]}]}"#])

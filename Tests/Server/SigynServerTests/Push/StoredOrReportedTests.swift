@@ -202,7 +202,7 @@ import Testing
         async throws
     {
         let folder = TemporaryFolder()
-        let digest = Hex.text(SecretHash.sha256(Array("secret".utf8)))
+        let digest = CryptoHash.sha256.hexDigest(Array("secret".utf8))
         let credentials = folder.write(
             "credentials.yaml",
             """

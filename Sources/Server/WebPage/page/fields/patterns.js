@@ -6,7 +6,7 @@ import {appendPattern} from "./placeholders.js";
 import {levelClass, number, percent, plural} from "../common/text.js";
 
 /** @typedef {{pattern: string, level: string, total: number, bars: number[], exclusions: string[], ambiguous: boolean,
- *     stages?: string[]}} Row */
+ *     stages: string[]}} Row */
 
 const barCount = 40, pageRows = 100;
 
@@ -43,9 +43,7 @@ export async function showPatterns({query, from, to}, narrow, signal) {
 
     /** @param {Row} row */
     function tableRow({pattern, level, total, bars, exclusions, ambiguous, stages}) {
-        // During an upgrade, an older server mines whole lines.
-        const filters = stages ?? [`|> ${quote(pattern)}`, ...exclusions.map((other) => `!> ${quote(other)}`)];
-        const hide = () => narrow([{stages: `${stages ? "| headline not" : "!>"} ${quote(pattern)}`}]);
+        const hide = () => narrow([{stages: `| headline not ${quote(pattern)}`}]);
         // A filter cannot spare the more specific patterns that this one matches.
         const isBroad = ambiguous || exclusions.length > 0;
         const exclude = {type: "button", class: "small quiet", title: isBroad ? "Also hides the more specific patterns that this one matches" : null};
@@ -54,7 +52,7 @@ export async function showPatterns({query, from, to}, narrow, signal) {
         return el("tr", {class: level},
             el("td", {class: "count"}, number(total)), el("td", {class: "share"}, percent(total / lines)), el("td", {class: "trend"}, sparkline(bars)),
             el("td", {class: "level"}, level === "unknown" ? "–" : level),
-            el("th", {scope: "row"}, el("button", {type: "button", title: ambiguous ? "Show these and similar lines" : "Show these lines", onclick: () => narrow([{stages: filters.join(" ")}], {tab: "lines"})}, text)),
+            el("th", {scope: "row"}, el("button", {type: "button", title: ambiguous ? "Show these and similar lines" : "Show these lines", onclick: () => narrow([{stages: stages.join(" ")}], {tab: "lines"})}, text)),
             el("td", {}, el("button", {...exclude, onclick: hide}, isBroad ? "Exclude similar" : "Exclude")));
     }
 

@@ -80,13 +80,13 @@ let folders: KeyValuePairs<String, [Target]> = [
             "logq", .cold,
             uses: [
                 "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "LineReading", "LogAnalysis", "LogModel", "LogQL",
-                "LogqLines", "LokiAPI", "PlainSearch", "Rules",
+                "LogqLines", "LokiAPI", "PlainSearch", "Rules", "SigynAPI",
             ]),
         module(
             "LogqLines", .warm,
             uses: [
                 "APIClient", "ErrorResponses", "LogAnalysis", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogScan", "LogShipping",
-                "LokiAPI", "PlainSearch",
+                "LokiAPI", "PlainSearch", "SigynAPI",
             ]),
         program("logship", .cold, uses: ["ArgumentParser", "BuildInfo", "Delivery", "LogModel", "LogParsing", "LogShipping", "ShipSetup"]),
         module("LokiImport", .warm, uses: ["APIClient", "Delivery", "LogModel", "LokiAPI", "Rules", "ServerSupport"]),
@@ -111,28 +111,28 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "APIParameters", "BuildInfo", "CJOSE", "CShims", "Delivery", "Documents", "ErrorResponses", "HTTPServer",
                 "HTTPTransport", "HTTPTypes",
                 "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel", "LogParsing", "LogQL", "LogRetention",
-                "LogScan", "LogStorage", "Logging", "LokiAPI", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient",
-                "PlainSearch", "Ruler", "Rules", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreAdmin", "StoreTools", "TenantData",
-                "WebPage", "WorkScheduling",
+                "LogScan", "LogStorage", "Logging", "LokiAPI", "Migrations", "NIOCore", "NIOWebSocket", "ObjectStores", "PeerClient",
+                "PlainSearch", "Ruler", "Rules", "ServerConfig", "ServerSupport", "SharedCatalog", "SigynAPI", "StoreAdmin", "StoreTools",
+                "TenantData", "WebPage", "WorkScheduling",
             ]),
         module(
             "TenantData", .warm,
             uses: [
-                "APIParameters", "BuildInfo", "Documents", "IngestRules", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel",
+                "APIParameters", "BuildInfo", "Documents", "IngestRules", "JSONCoding", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel",
                 "LogQL", "LogRetention", "LogScan", "LogSnapshots", "LogStorage", "Logging", "LokiAPI", "Rules", "ServerConfig",
-                "ServerSupport", "WorkScheduling",
+                "ServerSupport", "SigynAPI", "WorkScheduling",
             ]),
         module(
             "Ruler", .cold,
             uses: [
-                "AWS", "BuildInfo", "Delivery", "Documents", "HTTPTransport", "LogCatalog", "LogEngine", "LogModel", "LogQL", "Logging",
+                "AWS", "BuildInfo", "Delivery", "Documents", "HTTPTransport", "JSONCoding", "LogCatalog", "LogEngine", "LogModel", "LogQL", "Logging",
                 "LokiAPI", "ObjectStores", "Rules", "ServerConfig", "ServerSupport", "WorkScheduling",
             ]),
-        module("Documents", .cold, uses: ["LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI", "ServerSupport"]),
+        module("Documents", .cold, uses: ["JSONCoding", "LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI", "ServerSupport"]),
         module(
             "StoreAdmin", .cold,
             uses: [
-                "AWS", "BuildInfo", "LogCatalog", "LogModel", "LogRetention", "LogSegments", "LogStorage", "LogWAL", "Logging",
+                "AWS", "BuildInfo", "JSONCoding", "LogCatalog", "LogModel", "LogRetention", "LogSegments", "LogStorage", "LogWAL", "Logging",
                 "ObjectStores", "PeerClient", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreTools",
             ]),
         module(
@@ -163,13 +163,15 @@ let folders: KeyValuePairs<String, [Target]> = [
         .target(name: "CNghttp2", linkerSettings: [.linkedLibrary("nghttp2")]),
     ],
     "Sources/Queries": [
-        module("ErrorResponses", .warm, uses: ["LineReading", "LogAnalysis", "LogEngine", "LogModel", "LogQL", "LokiAPI", "PlainSearch"]),
+        module(
+            "ErrorResponses", .warm,
+            uses: ["LineReading", "LogAnalysis", "LogEngine", "LogModel", "LogQL", "LokiAPI", "PlainSearch", "SigynAPI"]),
         module("IngestRules", .warm, uses: ["LineReading", "LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI"]),
         module(
             "Rules", .warm,
             uses: [
                 "GoTemplate", "LineReading", "LineRules", "LineStages", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI",
-                "PlainSearch", "YAMLInput", "Yams",
+                "Migrations", "PlainSearch", "YAMLInput", "Yams",
             ]),
         module(
             "LogAnalysis", .hot,
@@ -191,8 +193,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         module(
             "StoreTools", .cold,
             uses: [
-                "LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "LogWAL",
-                "ObjectStores",
+                "JSONCoding", "LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "LogWAL",
+                "Migrations", "ObjectStores",
             ]),
         module(
             "LogSnapshots", .hot,
@@ -206,18 +208,19 @@ let folders: KeyValuePairs<String, [Target]> = [
                 "ObjectStores",
             ]),
         module("LogHead", .hot, uses: ["LogModel", "LogScan", "LogSegments", "LogWAL"]),
-        module("LogRetention", .warm, uses: ["LogCatalog", "LogModel"]),
+        module("LogRetention", .warm, uses: ["JSONCoding", "LogCatalog", "LogModel"]),
         module("LogWAL", .hot, uses: ["CShims", "LogCatalog", "LogModel", "ObjectStores"]),
         module("LogSegments", .hot, uses: ["LogCatalog", "LogColumns", "LogModel", "LogScan", "ObjectStores"]),
         module("LogColumns", .hot, uses: ["CShims", "LogModel", "LogScan"], exclude: ["README.md"]),
         module("LogScan", .hot, uses: ["CShims", "LogModel"]),
-        module("SharedCatalog", .warm, uses: ["AWS", "CShims", "LogCatalog", "LogModel", "Migrations", "ObjectStores"]),
-        module("LogCatalog", .warm, uses: ["CSQLite", "CShims", "LogModel", "Migrations"]),
+        module("SharedCatalog", .warm, uses: ["AWS", "CShims", "JSONCoding", "LogCatalog", "LogModel", "Migrations", "ObjectStores"]),
+        module("LogCatalog", .warm, uses: ["CSQLite", "CShims", "JSONCoding", "LogModel", "Migrations"]),
         module("ObjectStores", .warm, uses: ["AWS", "CShims", "Delivery", "HTTPTransport", "LogModel"]),
         .target(name: "CSQLite", linkerSettings: [.linkedLibrary("sqlite3")]),
     ],
     "Sources/Shared": [
-        module("APIClient", .warm, uses: ["APIParameters", "CShims", "Delivery", "HTTPTransport", "LogModel", "LokiAPI"]),
+        module("APIClient", .warm, uses: ["APIParameters", "CShims", "Delivery", "HTTPTransport", "LogModel", "LokiAPI", "SigynAPI"]),
+        module("SigynAPI", .cold, uses: ["JSONCoding", "LogModel", "LokiAPI"]),
         module("APIParameters", .warm, uses: ["LogModel", "LokiAPI"]),
         module("LokiAPI", .hot, uses: ["CShims", "LineReading", "LogModel"]),
         module("LogParsing", .warm, uses: ["CShims", "LineReading", "LogModel"]),
@@ -286,7 +289,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             ],
             exclude: ["Scripts"]),
         tests("LogQLTests", uses: ["LogModel", "LogQL", "TestSupport"]),
-        tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "Rules", "TestSupport"]),
+        tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "Migrations", "Rules", "TestSupport"]),
     ],
     "Tests/Storage": [
         tests("LogCatalogTests", uses: ["LogCatalog", "LogModel", "Migrations", "ObjectStores", "TestSupport"], exclude: ["Fixtures"]),
@@ -306,7 +309,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         tests("LogModelTests", uses: ["CShims", "LogModel", "TestSupport"]),
         tests(
             "LokiAPITests",
-            uses: ["APIClient", "APIParameters", "CShims", "Delivery", "LineReading", "LogModel", "LokiAPI", "TestSupport"],
+            uses: ["APIClient", "APIParameters", "CShims", "Delivery", "LineReading", "LogModel", "LokiAPI", "SigynAPI", "TestSupport"],
             exclude: ["Fixtures"]),
         tests("LogParsingTests", uses: ["FuzzTargets", "LineReading", "LogModel", "LogParsing", "TestSupport"]),
         tests("SettingsTests", uses: ["LogModel", "Settings", "TestSupport", "YAMLInput"]),

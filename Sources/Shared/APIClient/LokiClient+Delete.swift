@@ -1,6 +1,7 @@
 import HTTPTransport
 import LogModel
 import LokiAPI
+import SigynAPI
 
 /// A request to delete lines, as the server lists it.
 public struct DeleteRequest: Equatable, Sendable {
@@ -54,14 +55,13 @@ extension LokiClient {
     ///
     /// - Returns: nil if the server lacks the route: it is Loki, or an earlier release.
     public func countDelete(_ query: String, in range: TimeRange) throws(LokiClientError) -> DeleteCount? {
-        var total = DeleteCount(end: .min)
-        total.next = range.start
-        while let start = total.next {
+        var total = DeleteCount(end: .min, next: range.start)
+        while let start = total.next?.nanoseconds {
             guard let response = try exact("/sigyn/api/v1/delete/count", query, TimeRange(start: start, end: range.end)) else { return nil }
-            do throws(FormatError) {
-                total.add(try DeleteCount(json: response.body))
-                if let next = total.next, next <= start { throw FormatError(.invalid("the count does not advance"), at: 0) }
-            } catch { throw badAnswer(error) }
+            total.add(try decode(response.body))
+            if let next = total.next?.nanoseconds, next <= start {
+                throw badAnswer(FormatError(.invalid("the count does not advance"), at: 0))
+            }
         }
         return total
     }

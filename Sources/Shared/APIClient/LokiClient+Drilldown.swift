@@ -1,5 +1,6 @@
 import LogModel
 import LokiAPI
+import SigynAPI
 
 extension LokiClient {
     /// Bytes of streams by label set or by label name: a vector, or with a step a matrix.
@@ -25,7 +26,7 @@ extension LokiClient {
     /// Patterns of the headlines that match, as the server orders them. Loki accepts only a selector, and mines whole lines.
     public func patterns(
         _ selector: String, start: Timestamp, end: Timestamp, step: Int64? = nil, ofHeadlines: Bool = true
-    ) throws(LokiClientError) -> (patterns: [DrilldownResponses.Pattern], sampledLines: Int64?) {
+    ) throws(LokiClientError) -> (patterns: [DrilldownResponses.Pattern], sampledLines: Int?) {
         var form = Self.form(selector, start, end)
         if let step { form.append("step", "\(step / 1_000_000)ms") }
         let isSelector = selector.last { !$0.isWhitespace } == "}"
@@ -36,9 +37,12 @@ extension LokiClient {
             guard isSelector, [401, 403, 404].contains(where: { error.kind == .refused(status: $0) }) else { throw error }
             body = try listing("/loki/api/v1/patterns", form)
         }
-        do { return (try DrilldownReader.patterns(body), try JSONValue(parsing: body)["sampledLines"]?.integer) } catch {
-            throw badAnswer(error)
+        let found: DrilldownListing = try decode(body)
+        let patterns = (found.data ?? []).compactMap { DrilldownResponses.Pattern($0) }
+        guard patterns.count == (found.data ?? []).count else {
+            throw badAnswer(FormatError(.invalid("a sample needs a time and a count"), at: 0))
         }
+        return (patterns, found.sampledLines)
     }
 
     /// What fields the newest lines of a query have.
@@ -50,7 +54,8 @@ extension LokiClient {
         _ query: String, start: Timestamp, end: Timestamp, lineLimit: Int, limit: Int
     ) throws(LokiClientError) -> [DrilldownResponses.Field] {
         let body = try listing("/loki/api/v1/detected_fields", Self.form(query, start, end, lineLimit, limit))
-        do { return try DrilldownReader.fields(body) } catch { throw badAnswer(error) }
+        let found: DrilldownListing = try decode(body)
+        return (found.fields ?? []).map { DrilldownResponses.Field($0) }
     }
 
     /// Values of one of them.
@@ -59,7 +64,8 @@ extension LokiClient {
     ) throws(LokiClientError) -> [String] {
         let body = try listing(
             "/loki/api/v1/detected_field/\(URLEscape.escaped(name))/values", Self.form(query, start, end, lineLimit, limit))
-        do { return try DrilldownReader.values(body) } catch { throw badAnswer(error) }
+        let found: DrilldownListing = try decode(body)
+        return found.values ?? []
     }
 
     /// What more of a query's lines have than of others.
@@ -70,13 +76,13 @@ extension LokiClient {
     public func compare(
         _ query: String, start: Timestamp, end: Timestamp, base: String? = nil, baseStart: Timestamp? = nil, baseEnd: Timestamp? = nil,
         limit: Int
-    ) throws(LokiClientError) -> LineChanges {
+    ) throws(LokiClientError) -> ChangeReport.Comparison {
         var form = Self.form(query, start, end, nil, limit)
         if let base { form.append("base_query", base) }
         if let baseStart { form.append("base_start", "\(baseStart)") }
         if let baseEnd { form.append("base_end", "\(baseEnd)") }
-        let body = try listing("/loki/api/v1/compare", form)
-        do { return try DrilldownReader.comparison(body) } catch { throw badAnswer(error) }
+        let report: ChangeReport = try decode(listing("/loki/api/v1/compare", form))
+        return report.data
     }
 
     private static func form(

@@ -2,6 +2,7 @@ import Delivery
 import HTTPTransport
 import LogModel
 import LokiAPI
+import SigynAPI
 
 /// Talks to a server of Loki's protocol: one connection, one blocking call at a time.
 ///
@@ -148,7 +149,7 @@ public final class LokiClient {
     }
 
     /// A GET whose warnings are added to ``listingWarnings``.
-    func listing(_ path: String, _ form: FormValues) throws(LokiClientError) -> [UInt8] {
+    public func listing(_ path: String, _ form: FormValues) throws(LokiClientError) -> [UInt8] {
         let body = try get(path, form)
         do throws(FormatError) {
             var reader = JSONReader(body)
@@ -183,7 +184,12 @@ public final class LokiClient {
         return names
     }
 
-    func badAnswer(_ error: FormatError) -> LokiClientError {
+    /// Decodes the body of a response.
+    public func decode<Response: APIResponse>(_ body: [UInt8]) throws(LokiClientError) -> Response {
+        do { return try Response(json: body) } catch { throw badAnswer(error) }
+    }
+
+    func badAnswer(_ error: some Error) -> LokiClientError {
         LokiClientError(.badAnswer, "\(address) did not return a Loki API response (\(error)): check the URL")
     }
 

@@ -1,6 +1,7 @@
 import ArgumentParser
 import LogModel
 import LogqLines
+import SigynAPI
 
 /// `logq usage age-rules`
 struct AgeRulesCommand: ParsableCommand {
@@ -12,43 +13,33 @@ struct AgeRulesCommand: ParsableCommand {
     @OptionGroup var server: ServerOptions
 
     func run() throws {
-        let ages = try server.json("/sigyn/api/v1/ingest_rules/by_age")["ages"]?.array ?? []
-        if ages.isEmpty { server.warn(["no ingest rule has `after`"]) }
-        for age in ages {
-            let names = (age["rules"]?.array ?? []).compactMap(\.string).joined(separator: ", ")
-            let title =
-                "\(names) (after \(age["after"]?.string ?? ""), \(age["status"]?.string ?? ""))"
-            OutputBuffer.print("\(title): \(EffectText.lines(age).joined(separator: "\n"))\n")
+        let list: AgeRuleList = try server.get("/sigyn/api/v1/ingest_rules/by_age")
+        if list.ages.isEmpty { server.warn(["no ingest rule has `after`"]) }
+        for age in list.ages {
+            let names = (age.rules ?? []).joined(separator: ", ")
+            let title = "\(names) (after \(age.after ?? ""), \(age.status ?? ""))"
+            OutputBuffer.print("\(title): \(age.summary.joined(separator: "\n"))\n")
         }
     }
 }
 
-/// Describes what rules or a redaction will do to stored lines.
-enum EffectText {
-    /// Returns the totals, followed by examples.
-    static func lines(_ effect: JSONValue) -> [String] {
-        func count(_ name: String) -> Int { Int(effect[name]?.integer ?? 0) }
+extension EffectReport {
+    /// One line with the totals, followed by the examples.
+    var summary: [String] {
         var totals: [String] = []
-        if count("removedLines") > 0 {
-            totals.append("\(plural(count("removedLines"), "line")) to remove")
-        }
-        if count("maskedLines") > 0 {
-            totals.append("\(plural(count("maskedLines"), "line")) to mask")
-        }
-        if count("savedBytes") > 0 {
-            totals.append("\(count("savedBytes")) bytes saved before compression")
-        }
+        if removedLines > 0 { totals.append("\(plural(removedLines, "line")) to remove") }
+        if maskedLines > 0 { totals.append("\(plural(maskedLines, "line")) to mask") }
+        if savedBytes > 0 { totals.append("\(savedBytes) bytes saved before compression") }
         if totals.isEmpty { totals = ["no lines to change"] }
-        if effect["hidden"] != nil {
+        if hidden {
             totals.append("not counting the text that a pending redaction masks")
-        } else if effect["complete"]?.text != "true" {
+        } else if !complete {
             totals.append("counting only the newest lines")
         }
-        let examples = (effect["examples"]?.array ?? []).map { example in
-            let time = RFC3339.text(Int64(example["timestamp"]?.string ?? "") ?? 0)
-            let line = GoQuote.quoted(example["line"]?.string ?? "")
-            return "  \(example["change"]?.string ?? "") \(time) \(line)"
+        let shown = examples.map { example in
+            let time = RFC3339.text(example.timestamp.nanoseconds)
+            return "  \(example.change) \(time) \(GoQuote.quoted(example.line))"
         }
-        return [totals.joined(separator: ", ")] + examples
+        return [totals.joined(separator: ", ")] + shown
     }
 }

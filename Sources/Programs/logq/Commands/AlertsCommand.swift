@@ -39,6 +39,6 @@ struct AlertsCommand: ParsableCommand {
             listing = rules ? AlertListing.rules(overview) : AlertListing.alerts(overview, zone: figures.zone)
             server.warn(AlertListing.warnings(overview))
         }
-        try table.print(listing.names, listing.rows.map { $0.map { figures.text(.text($0)) } })
+        try table.print(listing.names, listing.rows.map { $0.map { figures.text($0) } })
     }
 }

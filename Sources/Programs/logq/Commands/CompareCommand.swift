@@ -4,6 +4,7 @@ import LogModel
 import LogqLines
 import LokiAPI
 import PlainSearch
+import SigynAPI
 
 /// `logq compare '{app="shop"}' --from 14:20 --to 14:30`
 struct CompareCommand: ParsableCommand {
@@ -44,11 +45,10 @@ struct CompareCommand: ParsableCommand {
         let baseStart = try baseFrom.map { try TimeArguments.time($0, flag: "--base-from", zone: zone) }
         let baseEnd = try baseTo.map { try TimeArguments.time($0, flag: "--base-to", zone: zone) } ?? baseStart.map { _ in range.start }
         let client = try server.client()
-        let covered = QueryText.rangeWithBaseline(range, start: baseStart, end: baseEnd)
         server.warn(PlainSearch.warnings(for: query) + PlainSearch.warnings(for: others ?? ""))
         server.warn(QueryText.serviceNotes(query, in: range, server: server))
-        let query = try QueryText.logQL(query, in: covered, client: client)
-        let others = try others.map { try QueryText.logQL($0, in: covered, client: client) }
+        let query = try QueryText.logQL(query, client: client)
+        let others = try others.map { try QueryText.logQL($0, client: client) }
         let found = try answered { () throws(LokiClientError) in
             try client.compare(
                 query, start: range.start, end: range.end, base: others, baseStart: baseStart, baseEnd: baseEnd, limit: limit)
@@ -68,8 +68,8 @@ struct CompareCommand: ParsableCommand {
                 object.int("expected", change.expected)
                 for (name, text) in change.errorTexts { object.string(name, text) }
                 if !change.stages.isEmpty { object.string("filter", change.stages.joined(separator: " ")) }
-                if let service = change.service { object.string("service", service.value) }
-                if let start = change.start { object.string("start", RFC3339.text(start)) }
+                if let service = change.service { object.string("service", service) }
+                if let start = change.start { object.string("start", RFC3339.text(start.nanoseconds)) }
                 if change.earlierCount > 0 { object.int("earlier_count", change.earlierCount) }
                 out.write(line: object)
             }
@@ -83,7 +83,7 @@ struct CompareCommand: ParsableCommand {
         out.flush()
         server.warn(client.listingWarnings)
         server.warn(ofLimit: limit, rows: found.changes.count)
-        if found.isSampled { server.warn(["shares are estimated from a uniform sample"]) }
+        if found.sampled { server.warn(["shares are estimated from a uniform sample"]) }
         server.warn(found.spikes.map(Self.hint))
         if found.baseLines == 0 && found.lines > 0 {
             throw CommandFailure(sentence: "the baseline has no lines: choose another with --with or --base-from")
@@ -91,7 +91,7 @@ struct CompareCommand: ParsableCommand {
         if found.changes.isEmpty { throw NothingFound() }
     }
 
-    private func write(_ changes: [LineChange], zone: TimeOutput, _ out: inout OutputBuffer) {
+    private func write(_ changes: [ChangeReport.Change], zone: TimeOutput, _ out: inout OutputBuffer) {
         if changes.isEmpty { return }
         out.write(" SHARE  BEFORE  CHANGE    WHAT\n")
         for change in changes {
@@ -101,24 +101,24 @@ struct CompareCommand: ParsableCommand {
         }
     }
 
-    private static func hint(_ spike: LineSpike) -> String {
-        let range = "--from \(RFC3339.text(spike.time.start)) --to \(RFC3339.text(spike.time.end))"
-        let shape = spike.count < spike.expected ? "drop to" : spike.isLasting ? "lasting step to" : "spike of"
+    private static func hint(_ spike: ChangeReport.Spike) -> String {
+        let range = "--from \(RFC3339.text(spike.start.nanoseconds)) --to \(RFC3339.text(spike.end.nanoseconds))"
+        let shape = spike.count < spike.expected ? "drop to" : spike.lasting ? "lasting step to" : "spike of"
         return "\(shape) \(spike.count) \(spike.kind.rawValue), \(spike.expected) expected; compare it with \(range)"
     }
 
-    private static func history(_ change: LineChange, _ zone: TimeOutput) -> String {
-        let start = change.start.map { "  since \(zone.seconds(Int($0 / .nanosecondsPerSecond)))" } ?? ""
+    private static func history(_ change: ChangeReport.Change, _ zone: TimeOutput) -> String {
+        let start = change.start.map { "  since \(zone.seconds(Int($0.nanoseconds / .nanosecondsPerSecond)))" } ?? ""
         return start + (change.earlierCount > 0 ? "  (happened before: \(plural(change.earlierCount, "line")))" : "")
-            + (change.errorTerm.map { "  \($0)" } ?? "")
+            + (change.term.map { "  \($0)" } ?? "")
     }
 
-    private static func services(_ change: LineChange) -> String {
+    private static func services(_ change: ChangeReport.Change) -> String {
         guard let service = change.service else { return "" }
-        return "  [\(([service.value] + change.otherServices).joined(separator: ", "))]"
+        return "  [\(([service] + change.otherServices).joined(separator: ", "))]"
     }
 
-    private static func text(_ change: LineChange) -> String {
+    private static func text(_ change: ChangeReport.Change) -> String {
         let counts = "\(change.count) lines, \(change.expected) expected"
         let what =
             switch change.kind {
@@ -127,7 +127,7 @@ struct CompareCommand: ParsableCommand {
             case .number: (change.headline.map { $0 + ": " } ?? "") + "\(change.name) \(change.value)"
             case .label, .metadata, .field: "\(change.name) = \(change.value)"
             }
-        let shifts = zip(["p50", "p99"], zip(change.baseQuantiles, change.quantiles)).map { "\($0) \(Float($1.0)) to \(Float($1.1))" }
+        let shifts = change.shifts.map { "\($0.name) \(Float($0.before)) to \(Float($0.now))" }
         if !shifts.isEmpty { return what + " (\(shifts.joined(separator: ", ")))" }
         return change.kind != .volume && (change.change == .silent || change.share < 0.001) ? what + " (\(counts))" : what
     }
@@ -139,9 +139,9 @@ struct CompareCommand: ParsableCommand {
     }
 }
 
-extension LineChange {
+extension ChangeReport.Change {
     /// The members that name a group of errors in JSON.
     var errorTexts: [(name: String, text: String)] {
-        [("headline", headline), ("place", place), ("term", errorTerm)].compactMap { name, text in text.map { (name, $0) } }
+        [("headline", headline), ("place", place), ("term", term)].compactMap { name, text in text.map { (name, $0) } }
     }
 }

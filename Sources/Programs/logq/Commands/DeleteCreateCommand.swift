@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// `logq delete create '{app="shop"} |= "secret"' --all-time --dry-run`
 struct DeleteCreateCommand: ParsableCommand {
@@ -37,7 +38,7 @@ struct DeleteCreateCommand: ParsableCommand {
         let client = try server.client()
         let (count, problems) = try countLines(in: range, client)
         // A request that reached further into the future would also erase what is pushed later.
-        range.end = min(range.end, count?.end ?? WallClock.system.now())
+        range.end = min(range.end, count?.end.nanoseconds ?? WallClock.system.now())
         guard !range.isEmpty else { throw CommandFailure(sentence: "cannot delete in the future: no line matches in this range") }
         let summary = try summary(range, count) + problems
         if dryRun {
@@ -64,7 +65,7 @@ struct DeleteCreateCommand: ParsableCommand {
     /// For Loki, within its query limits.
     private func countByDownload(in range: TimeRange, _ client: LokiClient) throws(LokiClientError) -> DeleteCount {
         var count = DeleteCount(end: min(range.end, WallClock.system.now()))
-        let past = TimeRange(start: max(0, range.start), end: count.end)
+        let past = TimeRange(start: max(0, range.start), end: count.end.nanoseconds)
         if past.isEmpty { return count }
         var download = LogDownload(client, query: query, range: past, limit: nil, batch: Self.downloadBatch, direction: .backward)
         while let rows = try download.next() { count.lines += rows.count }

@@ -4,6 +4,7 @@ import LogModel
 import LogqLines
 import LokiAPI
 import PlainSearch
+import SigynAPI
 
 /// `logq errors service=shop --since 1d`
 struct ErrorsCommand: ParsableCommand {
@@ -114,7 +115,7 @@ struct ErrorsCommand: ParsableCommand {
         }
         let layout = figures.isExact ? ListedError.records : ListedError.overview
         let listed = layout(groups, figures.zone)
-        try table.print(listed.names, listed.rows.map { $0.map { figures.text(.text($0)) } })
+        try table.print(listed.names, listed.rows.map { $0.map { figures.text($0) } })
     }
 
     /// Prints each term's error, and returns the terms of which the server has no report.

@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// `logq login --addr https://logs.example.org`
 struct LoginCommand: ParsableCommand {
@@ -47,9 +48,11 @@ struct LoginCommand: ParsableCommand {
         let login = try signIn(api, settings, link: link?.secret)
         api.client.authorization = { ServerHeaders.renamed(Authorization.bearer(login.token.revealed), settings) }
         // A user without a role is told now, and no login is stored.
-        let session = try answered { () throws(LokiClientError) in try api.client.json(api.client.get("/sigyn/api/v1/session")) }
+        let session = try answered { () throws(LokiClientError) -> SessionReport in
+            try api.client.decode(api.client.get("/sigyn/api/v1/session"))
+        }
         try file.store(login)
-        StandardError.print("Signed in to \(api.client.address) as \(session["name"]?.string ?? "an unnamed user").")
+        StandardError.print("Signed in to \(api.client.address) as \(session.name ?? "an unnamed user").")
         var later = server
         later.username = nil
         let others = try later.settings()

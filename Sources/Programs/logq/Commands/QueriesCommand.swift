@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// `logq queries`, and `logq queries cancel 3f9a0c17d2e4b6a8`
 struct QueriesCommand: ParsableCommand {
@@ -22,23 +23,23 @@ struct QueriesCommand: ParsableCommand {
 
         func run() throws {
             let figures = try Figures(table, zone)
-            let rows = (try server.json(path)["queries"]?.array ?? []).map { query in
-                let claimed = ["claimedUser", "claimedDashboard", "claimedPanel"].map { figures.text(query[$0]) }.filter { !$0.isEmpty }
-                return [
-                    figures.text(query["id"]), figures.text(query["state"]), figures.seconds(query["seconds"]),
-                    figures.bytes(query["memoryBytes"]), figures.bytes(query["estimatedBytes"]), figures.text(query["node"]),
-                    figures.text(query["tenant"]), figures.text(query["identity"]), claimed.joined(separator: "/"),
-                    Self.range(query, figures), figures.text(query["route"]).replacing("/loki/api/v1/", with: ""),
-                    figures.text(query["query"]),
+            let list: QueryList = try server.get(path)
+            let rows = list.queries.map { query -> [String] in
+                let claimed = [query.claimedUser, query.claimedDashboard, query.claimedPanel].filter { !$0.isEmpty }
+                let cells: [String] = [
+                    query.id, query.state, figures.seconds(query.seconds), figures.bytes(query.memoryBytes),
+                    figures.bytes(query.estimatedBytes), query.node, query.tenant, query.identity, claimed.joined(separator: "/"),
+                    Self.range(query, figures), query.route.replacing("/loki/api/v1/", with: ""), query.query,
                 ]
+                return cells.map { figures.text($0) }
             }
             try table.print(
                 ["id", "state", "age", "memory", "estimate", "node", "tenant", "user", "claimed", "range", "route", "query"], rows)
         }
 
-        private static func range(_ query: JSONValue, _ figures: Figures) -> String {
-            guard let start = query["start"]?.integer, let end = query["end"]?.integer else { return "" }
-            if figures.isExact { return figures.time(query["start"]) + "/" + figures.time(query["end"]) }
+        private static func range(_ query: QueryList.Row, _ figures: Figures) -> String {
+            guard let start = query.start?.nanoseconds, let end = query.end?.nanoseconds else { return "" }
+            if figures.isExact { return figures.time(start) + "/" + figures.time(end) }
             let seconds = end / .nanosecondsPerSecond - start / .nanosecondsPerSecond
             return DurationText.prometheus(min(max(seconds, 0), .max / .nanosecondsPerSecond) * .nanosecondsPerSecond)
         }

@@ -1,6 +1,7 @@
 import LogModel
 import LogqLines
 import PlainSearch
+import SigynAPI
 
 extension QueryCommand {
     var hasStats: Bool { StatsSearch(query) != nil }
@@ -34,7 +35,9 @@ extension QueryCommand {
             return OutputBuffer.print(response.measures.map { $0.logQL + "\n" }.joined())
         }
         try print(response, with: printer)
-        if stats { StandardError.print(response.cost.text) }
+        if stats, let cost = response.cost {
+            StandardError.print(String(decoding: try cost.json(), as: UTF8.self))
+        }
         if !server.quiet { server.warn(response.explainEmpty(query, in: range, client: try server.client())) }
         if response.isEmpty { throw NothingFound() }
     }

@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// `logq redact '{app="shop"}' --text - --all-time --dry-run`
 struct RedactCommand: ParsableCommand {
@@ -52,12 +53,11 @@ struct RedactCommand: ParsableCommand {
     func run() throws {
         let form = try form()
         let client = try server.client()
-        func post(_ path: String) throws -> JSONValue {
-            try answered { () throws(LokiClientError) in try client.json(client.post(path, form)) }
+        let preview = try answered { () throws(LokiClientError) -> EffectReport in
+            try client.decode(client.post(Self.path + "/preview", form))
         }
-        let preview = try post(Self.path + "/preview")
-        let summary = EffectText.lines(preview)
-        let notes = (preview["notes"]?.array ?? []).compactMap(\.string)
+        let summary = preview.summary
+        let notes = preview.notes ?? []
         if !allTime && times.from == nil && times.since == nil {
             server.warn([TimeOptions.defaultRangeNote])
         }
@@ -65,11 +65,11 @@ struct RedactCommand: ParsableCommand {
             OutputBuffer.print(summary.joined(separator: "\n") + "\n")
             return server.warn(notes + ["dry run: nothing is changed"])
         }
-        guard let id = try post(Self.path)["request_id"]?.string else {
-            throw CommandFailure(sentence: "the response has no request ID: see `logq delete list`")
+        let receipt = try answered { () throws(LokiClientError) -> RedactionReceipt in
+            try client.decode(client.post(Self.path, form))
         }
         server.warn(notes + [summary[0]])
-        OutputBuffer.print(id + "\n")
+        OutputBuffer.print(receipt.id + "\n")
     }
 
     private func form() throws(CommandFailure) -> FormValues {

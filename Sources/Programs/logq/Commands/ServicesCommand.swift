@@ -19,13 +19,13 @@ struct ServicesCommand: ParsableCommand {
         server.warn(list.warnings + times.defaultRangeNotes)
         let absent = figures.isExact ? "" : "-"
         func text(_ name: String) -> (JSONValue) -> String {
-            { figures.text($0[name]).isEmpty ? absent : figures.text($0[name]) }
+            { ($0[name]?.string ?? "").isEmpty ? absent : figures.text($0[name]?.string) }
         }
         func number(_ name: String, _ format: @escaping (Double) -> String) -> (JSONValue) -> String
         {
             { row in row[name].flatMap { Double($0.text) }.map(format) ?? absent }
         }
-        let bytes = { (row: JSONValue) in figures.bytes(row["bytes"]) }
+        let bytes = { (row: JSONValue) in figures.bytes(Int(row["bytes"]?.integer ?? 0)) }
         // Released scripts expect the name of the service and its bytes in the first columns.
         let first: [(String, (JSONValue) -> String)] =
             figures.isExact
@@ -33,15 +33,15 @@ struct ServicesCommand: ParsableCommand {
             : [("service", text("name"))]
         let figuresOfHealth: [(String, (JSONValue) -> String)] = [
             ("environment", text("environment")), ("state", text("state")),
-            ("requests", { figures.count($0["outcomes"]) }),
+            ("requests", { "\($0["outcomes"]?.integer ?? 0)" }),
             ("failure_rate", number("failureRate") { figures.share($0) }),
             ("p95", number("p95", figures.duration)), ("version", text("version")),
-            ("new_errors", { figures.count($0["newErrors"]) }),
-            ("last_line", { figures.time($0["lastLine"]) }),
+            ("new_errors", { "\($0["newErrors"]?.integer ?? 0)" }),
+            ("last_line", { figures.time($0["lastLine"]?.integer) }),
         ]
         var columns = first + figuresOfHealth
         if !figures.isExact { columns.append(("bytes", bytes)) }
-        columns.append(("reason", { figures.text($0["reason"]) }))
+        columns.append(("reason", { figures.text($0["reason"]?.string) }))
         try table.print(columns.map(\.0), list.rows.map { row in columns.map { $0.1(row) } })
     }
 
@@ -52,7 +52,9 @@ struct ServicesCommand: ParsableCommand {
         if found.services.count == ServiceVolumes.limitMax {
             server.warn(["only the largest are shown: `logq labels \(found.label)` lists all"])
         }
-        let rows = found.services.map { [$0.name, figures.bytes(.sample($0.bytes))] }
+        let rows = found.services.map {
+            [$0.name, figures.bytes(Int(exactly: $0.bytes.rounded()) ?? 0)]
+        }
         try table.print(["service", "bytes"], rows)
     }
 }

@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// `logq silences add '{alertname="OrderErrors"}' --for 2h --comment 'deploying a fix'`
 struct SilencesCommand: ParsableCommand {
@@ -37,7 +38,7 @@ struct SilencesCommand: ParsableCommand {
             _ = try TimeArguments.duration(duration, flag: "--for")
             let client = try server.client()
             // The server fills in the name that it has authenticated.
-            let isAuthenticated = try author == nil && ServerStatus.optional("/sigyn/api/v1/session", client)?["name"]?.string != nil
+            let isAuthenticated = try author == nil && ServerStatus.session(client)?.name != nil
             var members = [
                 ("matchers", selector), ("duration", duration), ("comment", comment),
                 ("createdBy", author ?? (isAuthenticated ? nil : Environment.value("USER")) ?? ""),

@@ -2,6 +2,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// `logq usage --by team --since 7d`
 struct UsageCommand: ParsableCommand {
@@ -37,37 +38,32 @@ struct UsageCommand: ParsableCommand {
 
         func run() throws {
             let figures = try Figures(table, times.zone)
-            let usage = try server.json(path, times.parameters(standard: "30d") + [("by", by), ("limit", "\(limit)")])
-            let rows = usage["rows"]?.array ?? []
+            let usage: UsageReport = try server.get(path, times.parameters(standard: "30d") + [("by", by), ("limit", "\(limit)")])
             let keyNames = ["tenant"] + (by.map { [valueColumn($0)] } ?? [])
-            func key(_ row: JSONValue) -> [String] { [figures.text(row["tenant"])] + (by == nil ? [] : [value(row, figures)]) }
-            if let others = usage["other"]?["rows"]?.integer, daily || figures.isExact {
-                server.warn(["\(plural(Int(others), "smaller row")) left out: raise --limit"])
+            func key(_ row: UsageReport.Row) -> [String] { [figures.text(row.tenant)] + (by == nil ? [] : [value(row.value, figures)]) }
+            if let others = usage.other?.rows, daily || figures.isExact {
+                server.warn(["\(plural(others, "smaller row")) left out: raise --limit"])
             }
             if daily { return try table.print(["day"] + keyNames + ["lines", "raw"], Self.days(usage, key, figures)) }
-            let total = figures.number(usage["total"]?["storedBytes"])
-            func amounts(_ row: JSONValue) -> [String] {
-                let stored = row["storedBytes"]
-                return [
-                    figures.count(row["lines"]), figures.bytes(row["bytes"]), figures.bytes(stored),
-                    figures.share(figures.number(stored), of: total),
-                ]
+            func amounts(_ row: some UsageAmounts) -> [String] {
+                sizes(row, figures) + [figures.share(Double(row.storedBytes), of: Double(usage.total.storedBytes))]
             }
-            var cells = rows.map { key($0) + amounts($0) + [figures.time($0["lastQueried"])] }
+            var cells = usage.rows.map { key($0) + amounts($0) + [figures.time($0.lastQueried?.nanoseconds)] }
             // Programs add up the rows themselves.
-            for name in ["other", "total"] where !figures.isExact && (rows.count > 1 || usage["other"]?.object != nil) {
-                guard let sum = usage[name], sum.object != nil else { continue }
-                cells.append(["(\(name))"] + (by == nil ? [] : [""]) + amounts(sum) + [""])
+            if !figures.isExact && (usage.rows.count > 1 || usage.other != nil) {
+                let gap = by == nil ? [] : [""]
+                if let other = usage.other { cells.append(["(other)"] + gap + amounts(other) + [""]) }
+                cells.append(["(total)"] + gap + amounts(usage.total) + [""])
             }
             try table.print(keyNames + ["lines", "raw", "stored", "share", "last_queried"], cells)
         }
 
-        private static func days(_ usage: JSONValue, _ key: (JSONValue) -> [String], _ figures: Figures) -> [[String]] {
+        private static func days(_ usage: UsageReport, _ key: (UsageReport.Row) -> [String], _ figures: Figures) -> [[String]] {
             var cells: [[String]] = []
-            for (index, day) in (usage["days"]?.array ?? []).enumerated() {
-                for row in usage["rows"]?.array ?? [] where figures.number(row["linesPerDay"]?[index]) > 0 {
-                    let amounts = [figures.count(row["linesPerDay"]?[index]), figures.bytes(row["bytesPerDay"]?[index])]
-                    cells.append([figures.text(day)] + key(row) + amounts)
+            for (index, day) in usage.days.enumerated() {
+                for row in usage.rows where index < min(row.linesPerDay.count, row.bytesPerDay.count) && row.linesPerDay[index] > 0 {
+                    let amounts = ["\(row.linesPerDay[index])", figures.bytes(row.bytesPerDay[index])]
+                    cells.append([day] + key(row) + amounts)
                 }
             }
             return cells
@@ -84,12 +80,13 @@ struct UsageCommand: ParsableCommand {
 
         func run() throws {
             let figures = try Figures(table, zone)
-            func cells(_ used: JSONValue?, _ limit: JSONValue?) -> [String] {
-                [figures.bytes(used), figures.limit(limit), figures.share(figures.number(used), of: figures.number(limit))]
+            func cells(_ used: Int, _ limit: Int) -> [String] {
+                [figures.bytes(used), figures.limit(limit), figures.share(Double(used), of: Double(limit))]
             }
-            let rows = (try server.json(path)["tenants"]?.array ?? []).map { tenant in
-                [figures.text(tenant["tenant"])] + cells(tenant["ingestedTodayBytes"], tenant["dailyQuotaBytes"])
-                    + cells(tenant["storedBytes"], tenant["sizeMaxBytes"])
+            let usage: UsageReport = try server.get(path)
+            let rows = usage.tenants.map { tenant in
+                [figures.text(tenant.tenant)] + cells(tenant.ingestedTodayBytes, tenant.dailyQuotaBytes)
+                    + cells(tenant.storedBytes, tenant.sizeMaxBytes)
             }
             try table.print(["tenant", "today", "daily_quota", "quota_used", "stored", "size_limit", "size_used"], rows)
         }
@@ -119,12 +116,13 @@ struct UsageCommand: ParsableCommand {
         func run() throws {
             let figures = try Figures(table, times.zone)
             let parameters: [(String, String?)] = [("by", by), ("value", service), ("services", "\(services)"), ("limit", "\(limit)")]
+            let usage: UsagePatterns = try server.get(path + "/patterns", times.parameters(standard: "24h") + parameters)
             var rows: [[String]] = []
-            for service in try server.json(path + "/patterns", times.parameters(standard: "24h") + parameters)["services"]?.array ?? [] {
-                for pattern in service["patterns"]?.array ?? [] {
+            for service in usage.services {
+                for pattern in service.patterns {
                     rows.append([
-                        figures.text(service["tenant"]), value(service, figures), figures.share(figures.number(pattern["share"])),
-                        figures.bytes(pattern["storedBytes"]), figures.count(pattern["lines"]), figures.text(pattern["pattern"]),
+                        figures.text(service.tenant), value(service.value, figures), figures.share(pattern.share),
+                        figures.bytes(pattern.storedBytes), "\(pattern.lines)", figures.text(pattern.pattern),
                     ])
                 }
             }
@@ -150,16 +148,14 @@ struct UsageCommand: ParsableCommand {
 
         func run() throws {
             let figures = try Figures(table, zone)
-            let response = try server.json(path + "/unqueried", [("by", by), ("days", "\(days)"), ("limit", "\(limit)")])
-            if let since = response["trackedSince"]?.integer, UTCDay.number(WallClock.system.now()) - UTCDay.number(since) < days {
-                server.warn(["queries have been tracked only since \(figures.time(response["trackedSince"]))"])
+            let found: UnqueriedServices = try server.get(path + "/unqueried", [("by", by), ("days", "\(days)"), ("limit", "\(limit)")])
+            let since = found.trackedSince.nanoseconds
+            if UTCDay.number(WallClock.system.now()) - UTCDay.number(since) < days {
+                server.warn(["queries have been tracked only since \(figures.time(since))"])
             }
-            let rows = (response["services"]?.array ?? []).map { service in
-                [
-                    figures.text(service["tenant"]), value(service, figures), figures.count(service["lines"]),
-                    figures.bytes(service["bytes"]),
-                    figures.bytes(service["storedBytes"]), figures.time(service["lastQueried"]),
-                ]
+            let rows = found.services.map { service -> [String] in
+                let key = [figures.text(service.tenant), value(service.value, figures)]
+                return key + sizes(service, figures) + [figures.time(service.lastQueried?.nanoseconds)]
             }
             try table.print(["tenant", valueColumn(by), "lines", "raw", "stored", "last_queried"], rows)
         }
@@ -174,11 +170,12 @@ struct UsageCommand: ParsableCommand {
 
         func run() throws {
             let figures = try Figures(table, zone)
-            let rows = (try server.json(path)["tenants"]?.array ?? []).flatMap { tenant in
-                (tenant["ingestRules"]?.array ?? []).map { rule -> [String] in
-                    var names = [tenant["tenant"], rule["name"], rule["action"]].map(figures.text)
-                    if let age = rule["after"]?.string { names[2] += " after \(age)" }
-                    return names + [rule["rate"]?.text ?? "", figures.text(rule["selector"])]
+            let usage: UsageReport = try server.get(path)
+            let rows = usage.tenants.flatMap { tenant in
+                tenant.ingestRules.map { rule -> [String] in
+                    let action = rule.action + (rule.after.map { " after \($0)" } ?? "")
+                    let cells: [String?] = [tenant.tenant, rule.name, action, rule.rate.map(SampleText.number), rule.selector]
+                    return cells.map { figures.text($0) }
                 }
             }
             try table.print(["tenant", "name", "action", "rate", "selector"], rows)
@@ -190,8 +187,12 @@ struct UsageCommand: ParsableCommand {
         ["tenant", "day", "lines", "raw", "stored", "share", "pattern", "last_queried"].contains(label) ? "label_" + label : label
     }
 
-    private static func value(_ row: JSONValue, _ figures: Figures) -> String {
-        let text = figures.text(row["value"])
+    private static func sizes(_ row: some UsageAmounts, _ figures: Figures) -> [String] {
+        ["\(row.lines)", figures.bytes(row.bytes), figures.bytes(row.storedBytes)]
+    }
+
+    private static func value(_ value: String?, _ figures: Figures) -> String {
+        let text = figures.text(value)
         return text.isEmpty && !figures.isExact ? "(none)" : text
     }
 }

@@ -1,8 +1,11 @@
 import APIClient
 import LogModel
+import LogQL
 import LogqLines
 import LokiAPI
+import PlainSearch
 import Rules
+import SigynAPI
 
 /// The tools that summarize many lines.
 extension Tool {
@@ -50,7 +53,7 @@ extension Tool {
         guard QueryText.log(query) == nil else { throw CommandFailure(sentence: "expected a metric query: for lines, use `search`") }
         guard let stepText = call.text("step") else {
             let length = range.end.saturatingSubtract(range.start)
-            let filled = MetricSteps.replacingVariables(in: query, step: length, range: length)
+            let filled = Query.fillingVariables(in: query, step: length, range: length)
             let answer = try answered { () throws(LokiClientError) in try call.client.query(filled, time: range.end) }
             var result = ToolResult()
             result.set("time", call.time(range.end))
@@ -104,7 +107,7 @@ extension Tool {
 
     private static func runPatterns(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
         let range = try call.range()
-        let query = try call.logQL(in: range)
+        let query = try call.logQL()
         let (found, sampledLines) = try answered { () throws(LokiClientError) in
             try call.client.patterns(query, start: range.start, end: range.end)
         }
@@ -131,34 +134,36 @@ extension Tool {
         let baseStart = try call.time("baseline_from")
         let baseEnd = try call.time("baseline_to") ?? baseStart.map { _ in range.start }
         if baseStart == nil && baseEnd != nil { throw CommandFailure(sentence: "`baseline_to` needs `baseline_from` too") }
-        let covered = QueryText.rangeWithBaseline(range, start: baseStart, end: baseEnd)
-        let query = try call.logQL(in: covered)
-        let base = call.text("baseline_query") == nil ? nil : try call.logQL("baseline_query", in: covered)
+        let query = try call.logQL()
+        let base = call.text("baseline_query") == nil ? nil : try call.logQL("baseline_query")
         let found = try answered { () throws(LokiClientError) in
             try call.client.compare(
                 query, start: range.start, end: range.end, base: base, baseStart: baseStart, baseEnd: baseEnd, limit: limit + 1)
         }
         var result = call.result(for: range, logQL: query)
         result.set("lines", .count(found.lines))
-        let baseTime = found.baseTime.map { [("from", call.time($0.start)), ("to", call.time($0.end))] } ?? []
+        var baseTime: [(name: String, value: JSONValue)] = []
+        if let start = found.baseStart, let end = found.baseEnd {
+            baseTime = [("from", call.time(start.nanoseconds)), ("to", call.time(end.nanoseconds))]
+        }
         result.set("baseline", .members(baseTime + [("lines", .count(found.baseLines))]))
         let changes = found.changes.map { json($0, call) }
         result.set("changes", rows: changes, limit: limit, isComplete: false, remedy: "they tell less; raise `limit`")
         let spikes = found.spikes.map { spike in
             JSONValue.members([
-                ("of", .text(spike.kind.rawValue)), ("from", call.time(spike.time.start)), ("to", call.time(spike.time.end)),
-                ("lines", .count(spike.count)), ("expected", .count(spike.expected)), ("lasting", .boolean(spike.isLasting)),
+                ("of", .text(spike.kind.rawValue)), ("from", call.time(spike.start.nanoseconds)), ("to", call.time(spike.end.nanoseconds)),
+                ("lines", .count(spike.count)), ("expected", .count(spike.expected)), ("lasting", .boolean(spike.lasting)),
             ])
         }
         result.set("spikes", rows: spikes, limit: limit, remedy: "shorten the range")
-        if found.isSampled { result.omit("exact counts: these are estimated from a uniform sample") }
+        if found.sampled { result.omit("exact counts: these are estimated from a uniform sample") }
         if found.baseLines == 0 {
             result.warn(["the baseline has no lines, so nothing was compared: compare a spike, shorten the range or choose a baseline"])
         }
         return result
     }
 
-    private static func json(_ change: LineChange, _ call: ToolCall) -> JSONValue {
+    private static func json(_ change: ChangeReport.Change, _ call: ToolCall) -> JSONValue {
         var members: [(name: String, value: JSONValue)] = [
             ("change", .text(change.change.rawValue)), ("kind", .text(change.kind.rawValue)),
         ]
@@ -170,14 +175,14 @@ extension Tool {
         let filter = change.stages.joined(separator: " ")
         let isNameMasked = SecretKeyName.masked(change.name) != change.name
         if !filter.isEmpty && !isNameMasked && filter.utf8.count <= filterBytesMax { members.append(("filter", .text(filter))) }
-        if let service = change.service { members.append(("service", .shortened(service.value))) }
+        if let service = change.service { members.append(("service", .shortened(service))) }
         if !change.otherServices.isEmpty {
             members.append(("other_services", .shortened(change.otherServices.joined(separator: ", "))))
         }
         members += [("lines", .count(change.count)), ("expected", .count(change.expected))]
-        if let start = change.start { members.append(("since", call.time(start))) }
+        if let start = change.start { members.append(("since", call.time(start.nanoseconds))) }
         if change.earlierCount > 0 { members.append(("lines_in_earlier_incidents", .count(change.earlierCount))) }
-        for (name, (before, now)) in zip(["p50", "p99"], zip(change.baseQuantiles, change.quantiles)) {
+        for (name, before, now) in change.shifts {
             members.append((name, .members([("baseline", .sample(before)), ("now", .sample(now))])))
         }
         return .members(members)

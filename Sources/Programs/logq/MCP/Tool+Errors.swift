@@ -1,6 +1,7 @@
 import LogModel
 import LogqLines
 import Rules
+import SigynAPI
 
 extension Tool {
     static let errors = Tool(

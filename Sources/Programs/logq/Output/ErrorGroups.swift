@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// One page of the groups of errors, for `logq errors` and the tool of that name.
 struct ErrorGroups {
@@ -37,25 +38,25 @@ struct ErrorGroups {
         if let order = request.order { form.append("sort", order.rawValue) }
         form.append("offset", "\(offset)")
         form.append("limit", "\(limit)")
-        let json: JSONValue
+        let list: ErrorList
         do throws(LokiClientError) {
-            json = try client.json(client.post("/sigyn/api/v1/errors", form))
+            list = try client.decode(client.post("/sigyn/api/v1/errors", form))
         } catch {
             let isMissing = error.kind == .refused(status: 404)
             throw CommandFailure(
                 sentence: isMissing ? "cannot list errors: it needs a Sigyn server" : error.message)
         }
-        self.init(json, for: request)
+        self.init(list, for: request)
     }
 
-    init(_ json: JSONValue, for request: Request) {
-        groups = (json["groups"]?.array ?? []).map(ListedError.init)
-        total = Int(json["total"]?.integer ?? 0)
+    init(_ list: ErrorList, for request: Request) {
+        groups = list.groups
+        total = list.total
         let counts = [State.resolved, .muted].compactMap { state -> String? in
-            let count = json["counts"]?[state.rawValue]?.integer ?? 0
+            let count = list.counts[state.rawValue] ?? 0
             return count > 0 && request.state == .open ? "\(count) \(state.rawValue)" : nil
         }
         closed = counts.isEmpty ? nil : counts.joined(separator: " and ")
-        warnings = json["warnings"]?.array?.compactMap(\.string) ?? []
+        warnings = list.warnings
     }
 }

@@ -2,6 +2,7 @@ import APIClient
 import LogModel
 import LogqLines
 import PlainSearch
+import SigynAPI
 
 /// Where `logq errors` finds its groups.
 enum ErrorSource {
@@ -19,10 +20,10 @@ enum ErrorSource {
         case .server(let client):
             return try ErrorGroups(request, offset: offset, limit: limit, client: client)
         case .files(let data, let input):
-            let json = try data.errors(
+            let list = try data.errors(
                 of: Self.local(request.query, input), state: request.state.rawValue,
                 order: request.order?.rawValue, page: offset..<offset + limit)
-            return ErrorGroups(json, for: request)
+            return ErrorGroups(list, for: request)
         }
     }
 

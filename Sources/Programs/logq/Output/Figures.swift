@@ -1,7 +1,7 @@
 import LogModel
 import LogqLines
 
-/// Turns members of a JSON response into cells: rounded for a table, exact for CSV and JSON lines.
+/// Turns members of a response into cells: rounded for a table, exact for CSV and JSON lines.
 struct Figures {
     private static let units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"]
 
@@ -14,32 +14,30 @@ struct Figures {
     }
 
     /// In a table, line breaks and tabs become spaces.
-    func text(_ value: JSONValue?) -> String {
-        let text = value?.string ?? ""
+    func text(_ value: String?) -> String {
+        let text = value ?? ""
         return isExact ? text : String(text.map { $0.isWhitespace ? " " : $0 })
     }
 
-    func count(_ value: JSONValue?) -> String { "\(value?.integer ?? 0)" }
-
-    func bytes(_ value: JSONValue?) -> String {
-        if isExact { return count(value) }
-        var (size, unit) = (number(value), 0)
+    func bytes(_ count: Int) -> String {
+        if isExact { return "\(count)" }
+        var (size, unit) = (Double(count), 0)
         while size >= 1000 && unit < Self.units.count - 1 {
             size /= 1024
             unit += 1
         }
-        return unit == 0 ? count(value) + " B" : Self.tenths(size) + " " + Self.units[unit]
+        return unit == 0 ? "\(count) B" : Self.tenths(size) + " " + Self.units[unit]
     }
 
     /// The size of a limit, where 0 means that there is none.
-    func limit(_ value: JSONValue?) -> String { isExact || number(value) > 0 ? bytes(value) : "none" }
+    func limit(_ count: Int) -> String { isExact || count > 0 ? bytes(count) : "none" }
 
     func share(_ part: Double, of whole: Double = 1) -> String {
         guard whole > 0 else { return isExact ? "" : "-" }
         return isExact ? "\(part / whole)" : Self.tenths(100 * part / whole) + "%"
     }
 
-    func seconds(_ value: JSONValue?) -> String { isExact ? "\(number(value))" : Self.tenths(number(value)) + "s" }
+    func seconds(_ value: Double) -> String { isExact ? "\(value)" : Self.tenths(value) + "s" }
 
     /// In a table, `85ms` or `1.5s`.
     func duration(_ seconds: Double) -> String {
@@ -48,12 +46,10 @@ struct Figures {
     }
 
     /// A time in Unix nanoseconds, or `absent` in a table.
-    func time(_ value: JSONValue?, absent: String = "-") -> String {
-        guard let time = value?.integer else { return isExact ? "" : absent }
+    func time(_ time: Timestamp?, absent: String = "-") -> String {
+        guard let time else { return isExact ? "" : absent }
         return zone.seconds(Int(time / .nanosecondsPerSecond))
     }
-
-    func number(_ value: JSONValue?) -> Double { value.flatMap { Double($0.text) } ?? 0 }
 
     private static func tenths(_ value: Double) -> String { "\((value * 10).rounded() / 10)" }
 }

@@ -1,22 +1,15 @@
 import LogModel
 import LogqLines
+import SigynAPI
 
-/// A group of errors as the server describes it.
-struct ListedError {
-    let json: JSONValue
-
+extension ListedError {
     /// The headline's width in a table, without the place.
     private static let headlineWidthMax = 100
 
-    var count: String { "\(json["count"]?.integer ?? 0)" }
-    var isMuted: Bool { json["muted"] == .boolean(true) }
-    var state: String { isMuted ? "muted" : text("state") }
-    var headline: String { text("headline") }
+    var shownState: String { muted ? "muted" : state }
 
-    func text(_ name: String) -> String { json[name]?.string ?? "" }
-
-    func time(_ name: String, _ zone: TimeOutput) -> String {
-        Int64(text(name)).map { zone.seconds(Int($0 / .nanosecondsPerSecond)) } ?? ""
+    static func text(_ time: WireTime, _ zone: TimeOutput) -> String {
+        zone.seconds(Int(time.nanoseconds / .nanosecondsPerSecond))
     }
 
     /// The table for programs. Its first eight columns are released.
@@ -26,9 +19,9 @@ struct ListedError {
             "headline", "place", "muted",
         ]
         let rows = groups.map { group -> [String] in
-            let texts = ["term", "title", "example"].map(group.text)
-            let added = [group.headline, group.text("place"), group.isMuted ? "true" : ""]
-            return [group.text("state"), group.count] + group.history(zone) + texts + added
+            let texts = [group.term, group.title, group.example]
+            let added = [group.headline, group.place, group.muted ? "true" : ""]
+            return [group.state, "\(group.count)"] + group.history(zone) + texts + added
         }
         return Table(names: names, rows: rows)
     }
@@ -43,13 +36,13 @@ struct ListedError {
                 let start = String(error.prefix(headlineWidthMax * 2 / 5))
                 error = start + "…" + String(error.suffix(headlineWidthMax * 3 / 5))
             }
-            if !group.text("place").isEmpty { error += " (\(group.text("place")))" }
-            return [group.state, group.count, error] + group.history(zone) + [group.text("term")]
+            if !group.place.isEmpty { error += " (\(group.place))" }
+            return [group.shownState, "\(group.count)", error] + group.history(zone) + [group.term]
         }
         return Table(names: names, rows: rows)
     }
 
     private func history(_ zone: TimeOutput) -> [String] {
-        [time("firstSeen", zone), text("firstVersion"), time("lastSeen", zone)]
+        [Self.text(firstSeen, zone), firstVersion, Self.text(lastSeen, zone)]
     }
 }

@@ -2,6 +2,7 @@ import APIClient
 import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// Which server responds, to whom, and whether it has logs.
 struct ServerStatus {
@@ -18,14 +19,12 @@ struct ServerStatus {
         facts = [("server", "\(client.address)")]
         let build = try Self.optional("/loki/api/v1/status/buildinfo", client)
         add("revision", build?["revision"]?.string)
-        let session = try Self.optional("/sigyn/api/v1/session", client)
-        if session?["passive"] == .boolean(true) {
+        let session = try Self.session(client)
+        if session?.passive == true {
             add("role", "passive copy: evaluates no rules, and sends and deletes nothing")
         }
-        add("user", session?["name"]?.string)
-        add(
-            "permissions",
-            session?["permissions"]?.array?.compactMap(\.string).joined(separator: ", "))
+        add("user", session?.name)
+        add("permissions", session?.permissions.joined(separator: ", "))
         add("since", zone.milliseconds(range.start))
         let isCut = found.services.count == ServiceVolumes.limitMax
         add("services", "\(found.services.count)" + (isCut ? " or more" : ""))
@@ -45,11 +44,23 @@ struct ServerStatus {
         if let value, !value.isEmpty { facts.append((name, value)) }
     }
 
-    /// Nil if the server lacks the route, or the user the permission.
+    static func session(_ client: LokiClient) throws(CommandFailure) -> SessionReport? {
+        try ifAvailable { () throws(LokiClientError) -> SessionReport in
+            try client.decode(client.get("/sigyn/api/v1/session"))
+        }
+    }
+
     static func optional(_ path: String, _ client: LokiClient) throws(CommandFailure)
         -> JSONValue?
     {
-        do throws(LokiClientError) { return try client.json(client.get(path)) } catch {
+        try ifAvailable { () throws(LokiClientError) in try client.json(client.get(path)) }
+    }
+
+    /// Returns nil if the server lacks the route, or the user the permission.
+    private static func ifAvailable<Response>(
+        _ get: () throws(LokiClientError) -> Response
+    ) throws(CommandFailure) -> Response? {
+        do { return try get() } catch {
             if error.kind == .refused(status: 404) || error.kind == .refused(status: 403) {
                 return nil
             }

@@ -5,6 +5,7 @@ import LogQL
 import LogqLines
 import LokiAPI
 import PlainSearch
+import SigynAPI
 
 /// The response to a search that ends in `| stats`.
 struct StatsResponse {
@@ -37,7 +38,8 @@ struct StatsResponse {
     let groupCount: Int
     let lineCount: Int
     let warnings: [String]
-    let cost: JSONValue
+    /// Nil for files.
+    let cost: StatsReport.Cost?
     /// Set if some of the files could not be read.
     private(set) var failure: CommandFailure?
 
@@ -50,32 +52,27 @@ struct StatsResponse {
         form.append("end", RFC3339.shortestText(range.end))
         if let step { form.append("step", DurationText.go(step)) }
         if let name = zone?.zoneName, !name.isEmpty { form.append("timezone", name) }
-        let json: JSONValue
-        do throws(LokiClientError) { json = try client.json(client.post("/sigyn/api/v1/stats", form)) } catch {
+        let report: StatsReport
+        do throws(LokiClientError) { report = try client.decode(client.post("/sigyn/api/v1/stats", form)) } catch {
             let isMissing = error.kind == .refused(status: 404)
             throw CommandFailure(sentence: isMissing ? "cannot run `stats`: it needs a Sigyn server" : error.message)
         }
-        guard let rows = json["rows"]?.array, let by = json["by"]?.array, let measures = json["measures"]?.array else {
-            throw CommandFailure(sentence: "invalid response of the server: expected the rows of `stats`")
+        let width = report.measures.count
+        guard report.rows.allSatisfy({ $0.values.count == width && $0.points.allSatisfy { $0.count == width + 1 } }),
+            report.rows.allSatisfy({ $0.by.count == report.by.count })
+        else { throw CommandFailure(sentence: "invalid response of the server: a row of `stats` lacks a column") }
+        logQL = report.logql
+        groupNames = report.by.map(\.name)
+        measures = report.measures.map { Measure(name: $0.name, unit: $0.unit, logQL: $0.logql ?? "") }
+        totals = report.rows.map { Row(group: $0.by, values: $0.values) }
+        points = report.rows.map { row in
+            row.points.map { Row(time: Self.nanoseconds($0[0]), group: row.by, values: Array($0.dropFirst())) }
         }
-        logQL = json["logql"]?.string ?? ""
-        groupNames = by.map { $0["name"]?.string ?? "" }
-        self.measures = measures.map {
-            Measure(name: $0["name"]?.string ?? "", unit: $0["unit"]?.string ?? "", logQL: $0["logql"]?.string ?? "")
-        }
-        func row(_ row: JSONValue, time: Timestamp?, values: JSONValue?, first: Int) -> Row {
-            let group = by.indices.map { row["by"]?[$0]?.string ?? "" }
-            return Row(time: time, group: group, values: measures.indices.map { Self.number(values?[first + $0]) })
-        }
-        totals = rows.map { row($0, time: nil, values: $0["values"], first: 0) }
-        points = rows.map { total in
-            (total["points"]?.array ?? []).map { row(total, time: Self.nanoseconds($0[0]), values: $0, first: 1) }
-        }
-        self.step = Self.nanoseconds(json["step"])
-        groupCount = Int(json["groups"]?.integer ?? 0)
-        lineCount = Int(json["lines"]?.integer ?? 0)
-        warnings = json["warnings"]?.array?.compactMap(\.string) ?? []
-        cost = json["cost"] ?? .null
+        self.step = Self.nanoseconds(report.step)
+        groupCount = report.groups
+        lineCount = report.lines
+        warnings = report.warnings
+        cost = report.cost
     }
 
     /// Runs the search over files or a pipe.
@@ -114,7 +111,7 @@ struct StatsResponse {
         self.step = result.step
         groupCount = result.groupCount
         lineCount = result.lineCount
-        cost = .null
+        cost = nil
     }
 
     /// Says why no line matches; empty if one does.
@@ -123,9 +120,7 @@ struct StatsResponse {
         return QueryText.explainEmpty(search.lines, in: range, client: client)
     }
 
-    private static func number(_ json: JSONValue?) -> Double? { json.flatMap { Double($0.text) } }
-
-    private static func nanoseconds(_ seconds: JSONValue?) -> Int64? {
-        number(seconds).flatMap { Int64(exactly: ($0 * 1e3).rounded()) }?.saturatingMultiply(by: 1_000_000)
+    private static func nanoseconds(_ seconds: Double?) -> Int64? {
+        seconds.flatMap { Int64(exactly: ($0 * 1e3).rounded()) }?.saturatingMultiply(by: 1_000_000)
     }
 }

@@ -4,6 +4,7 @@ import HTTPTypes
 import LogModel
 import LokiAPI
 import ServerConfig
+import SigynAPI
 import TenantData
 import WorkScheduling
 
@@ -56,7 +57,7 @@ enum DeleteRoutes {
             if call.scope.identity.permissions.contains(.admin) { data.removeMasks() }
             return QueryService.Input(data)
         }
-        return .json(try await call.queries().count(parameters, over: source, in: call.work).json)
+        return .json(try await call.queries().count(parameters, over: source, in: call.work).json())
     }
 
     private static func answer(_ call: Call) async throws -> Reply {

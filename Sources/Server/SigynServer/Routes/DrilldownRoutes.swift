@@ -9,6 +9,7 @@ import LogQL
 import LogScan
 import LokiAPI
 import ServerConfig
+import SigynAPI
 import TenantData
 import WorkScheduling
 
@@ -90,7 +91,7 @@ enum DrilldownRoutes {
         let (range, base) = (parameters.range, parameters.baseRange)
         let source = call.source(in: TimeRange(start: min(range.start, base.start), end: max(range.end, base.end)), isLabelled: false)
         let found = try await call.queries().changes(parameters, plain: call.isPlain, over: source, in: call.work)
-        return .json(DrilldownResponses.comparison(found))
+        return .json(try ChangeReport(found).json())
     }
 
     private static func limits(_ call: Call) -> Reply {

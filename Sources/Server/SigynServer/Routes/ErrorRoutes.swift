@@ -12,13 +12,12 @@ import PlainSearch
 import Ruler
 import Rules
 import ServerConfig
+import SigynAPI
 import TenantData
 import WorkScheduling
 
 /// Lists and describes the groups of errors, and resolves and mutes them.
 enum ErrorRoutes {
-    private typealias Writer = @Sendable (inout JSONObject) -> Void
-
     static let all =
         reading + [resolution, seen].auditingChanges(as: .resolution)
         + [mute].auditingChanges(as: .silence)
@@ -82,13 +81,15 @@ enum ErrorRoutes {
         let query = try QueryService.logQuery(logQL)
         let lines = try call.queries().checkScan(
             query, text: logQL, in: range, plain: call.isPlain, origin: .request)
-        return try await respond(to: call, among: lines, isIndexed: query.stages.isEmpty) {
-            (triage) async throws(QueryError) in
-            let listing = try await ErrorListing(
+        let (listing, warnings) = try await find(
+            call, among: lines, isIndexed: query.stages.isEmpty
+        ) {
+            (triage) async throws(QueryError) -> ErrorListing? in
+            try await ErrorListing(
                 of: lines.request, filter: filter, order: order, page: offset..<offset + limit,
                 includesEarlier: includesEarlier, triage)
-            return { listing.write(filter: filter, to: &$0) }
         }
+        return .json(try ErrorList(listing, filter: filter, warnings: warnings).json())
     }
 
     private static func details(_ call: Call) async throws -> Reply {
@@ -97,9 +98,11 @@ enum ErrorRoutes {
         let (key, lines) = try group(in: form, of: call, origin: hasRange ? .request : .openEnded)
         let range = hasRange ? lines.request.time : nil
         let limit = call.scope.limits.maxQueryLength
-        return try await respond(to: call, among: lines) { (triage) async throws(QueryError) in
-            try await ErrorDetails.read(key, in: range, lengthLimit: limit, triage)?.write
+        let (details, warnings) = try await find(call, among: lines) {
+            (triage) async throws(QueryError) in
+            try await ErrorDetails.read(key, in: range, lengthLimit: limit, triage)
         }
+        return .json(try ErrorGroupReport(details, warnings: warnings).json())
     }
 
     private static func occurrence(_ call: Call) async throws -> Reply {
@@ -108,17 +111,17 @@ enum ErrorRoutes {
         guard let cursor = ErrorOccurrence.Cursor(parsing: form["at"] ?? "newest") else {
             throw APIError(400, "invalid at: expected newest, oldest, a cursor or nanoseconds\n")
         }
-        return try await respond(to: call, among: lines) { (triage) async throws(QueryError) in
-            guard let found = try await ErrorOccurrence.read(key, at: cursor, triage) else {
-                return nil
-            }
-            let entry = found.line.entry
-            let presets = TextMask.presets(in: entry.line, metadata: entry.structuredMetadata)
-            return { object in
-                found.write(to: &object)
-                object.strings("secrets", presets)
-            }
+        let (found, warnings) = try await find(call, among: lines) {
+            (triage) async throws(QueryError) in
+            try await ErrorOccurrence.read(key, at: cursor, triage)
         }
+        let entry = found.line.entry
+        var object = JSONObject()
+        found.write(to: &object)
+        object.strings(
+            "secrets", TextMask.presets(in: entry.line, metadata: entry.structuredMetadata))
+        object.strings("warnings", warnings)
+        return .json(object.closed)
     }
 
     private static func group(
@@ -132,25 +135,22 @@ enum ErrorRoutes {
         return (key, lines)
     }
 
-    /// - Parameter read: returns what writes the response, or nil if there is no such error.
-    private static func respond(
-        to call: Call, among lines: CheckedQuery<LogQueryRequest>, isIndexed: Bool = true,
-        _ read: @escaping @Sendable (ErrorTriage) async throws(QueryError) -> Writer?
-    ) async throws -> Reply {
+    /// - Parameter read: returns nil if there is no such error.
+    private static func find<Found: Sendable>(
+        _ call: Call, among lines: CheckedQuery<LogQueryRequest>, isIndexed: Bool = true,
+        _ read: @escaping @Sendable (ErrorTriage) async throws(QueryError) -> Found?
+    ) async throws -> (Found, warnings: [String]) {
         let isCurrent = try await call.ready().documents.follow()
-        let (write, statistics) = try await call.errors(among: lines, isIndexed: isIndexed, read)
-        var warnings = Set(statistics.warnings).sorted()
-        guard let write else {
+        let (found, statistics) = try await call.errors(among: lines, isIndexed: isIndexed, read)
+        var warnings = Set(statistics.warnings + call.warnings.take()).sorted()
+        guard let found else {
             let reasons = ["no stored line has this error"] + warnings
             throw APIError(404, reasons.joined(separator: "; ") + "\n")
         }
         if !isCurrent {
             warnings.append("the catalog is unavailable, so resolutions may be missing")
         }
-        var object = JSONObject()
-        write(&object)
-        object.strings("warnings", warnings)
-        return .json(object.closed)
+        return (found, warnings)
     }
 
     private static func number(

@@ -8,6 +8,7 @@ import LogQL
 import LokiAPI
 import ServerConfig
 import ServerSupport
+import SigynAPI
 import TenantData
 import WorkScheduling
 
@@ -16,7 +17,7 @@ enum ExploreRoutes {
     static let all = [
         Route("/sigyn/api/v1/export", [.get, .post], .query) { try await export($0) },
         Route("/sigyn/api/v1/patterns", [.get, .post], .query) { try await DrilldownRoutes.patterns($0, acceptsStages: true) },
-        Route("/sigyn/api/v1/session", [.get], .status, .open, needs: .credential) { session($0) },
+        Route("/sigyn/api/v1/session", [.get], .status, .open, needs: .credential) { try session($0) },
     ]
 
     private static func export(_ call: Call) async throws -> Reply {
@@ -79,30 +80,24 @@ enum ExploreRoutes {
     }
 
     /// Tells a client about its own credential only: the names of other tenants are not its business.
-    private static func session(_ call: Call) -> Reply {
+    private static func session(_ call: Call) throws -> Reply {
         let identity = call.scope.identity
         let isMultiTenant = call.server.loaded.config.authEnabled
         let tenant = isMultiTenant ? identity.tenantHeader(call.request.header("X-Scope-OrgID")) ?? "" : TenantHeader.withoutAuthentication
-        var object = JSONObject()
-        object.bool("multiTenant", isMultiTenant)
-        if case .only(let names) = identity.tenants { object.strings("tenants", names) } else { object.null("tenants") }
-        object.optional("name", call.server.access.isOn ? identity.name : nil)
-        object.strings("permissions", Rights.words.filter { identity.permissions.isSuperset(of: $0.rights) }.map(\.word))
-        object.strings("selectors", call.scope.streams(of: tenant).selectors)
-        if identity.lookback > 0 {
-            object.int("maxQueryLookbackSeconds", Int(identity.lookback / .nanosecondsPerSecond))
-        } else {
-            object.null("maxQueryLookbackSeconds")
-        }
-        object.time("expires", identity.expires)
-        object.bool("manages", call.server.access.isOn && call.scope.mayReadAuditLog)
-        object.bool("changesPassword", call.server.access.isManagedUser(identity))
-        object.bool("audit", call.server.audit.isOn && call.scope.mayReadAuditLog)
+        var session = SessionReport()
+        session.multiTenant = isMultiTenant
+        if case .only(let names) = identity.tenants { session.tenants = names }
+        if call.server.access.isOn { session.name = identity.name }
+        session.permissions = Rights.words.filter { identity.permissions.isSuperset(of: $0.rights) }.map(\.word)
+        session.selectors = call.scope.streams(of: tenant).selectors
+        if identity.lookback > 0 { session.maxQueryLookbackSeconds = Int(identity.lookback / .nanosecondsPerSecond) }
+        session.expires = identity.expires.map { WireTime($0) }
+        session.manages = call.server.access.isOn && call.scope.mayReadAuditLog
+        session.changesPassword = call.server.access.isManagedUser(identity)
+        session.audit = call.server.audit.isOn && call.scope.mayReadAuditLog
         let config = call.server.loaded.config
-        if let url = config.server.pushURL.isEmpty ? HostAccess(config).publicURL : config.server.pushURL {
-            object.string("pushURL", url)
-        }
-        if call.services?.isPassive == true { object.bool("passive", true) }
-        return .json(object.closed)
+        session.pushURL = config.server.pushURL.isEmpty ? HostAccess(config).publicURL : config.server.pushURL
+        session.passive = call.services?.isPassive == true
+        return .json(try session.json())
     }
 }

@@ -9,6 +9,7 @@ import LokiAPI
 import Rules
 import ServerConfig
 import ServerSupport
+import SigynAPI
 import TenantData
 import WorkScheduling
 
@@ -30,22 +31,18 @@ enum RewriteRoutes {
         let notes = try redaction.notes()
         let id = try await services.deletes.create(redaction, tenant: tenant, within: policy)
         call.trace.update { $0.object = id }
-        var object = JSONObject()
-        object.string("request_id", id)
-        object.strings("notes", notes)
-        return .json(object.closed)
+        return .json(try RedactionReceipt(id: id, notes: notes).json())
     }
 
     private static func preview(_ call: Call) async throws -> Reply {
         let redaction = try await redaction(call)
         let demand = RowDemand(redaction.matchers, in: redaction.rewrite.time, .lines)
-        var object = JSONObject()
         let hasHidden = try call.ready().deletes.hidesUnmaskedEntries(
             of: call.tenant(), in: redaction.rewrite.time)
-        object.describe(
+        var report = EffectReport(
             try await effect(of: redaction.rewrite, demand, call, shares: 1), hasHidden: hasHidden)
-        object.strings("notes", try redaction.notes())
-        return .json(object.closed)
+        report.notes = try redaction.notes()
+        return .json(try report.json())
     }
 
     /// The search is named `selector`, because the audit log records a `query` as it was sent.
@@ -76,22 +73,18 @@ enum RewriteRoutes {
         let tenant = try call.tenant()
         let all = try call.ready().ageRules.status(of: tenant)
         let deletes = try call.ready().deletes
-        var rows: [(rewrite: Rewrite, isInForce: Bool, effect: RewriteEffect)] = []
+        var list = AgeRuleList()
         for (rewrite, isInForce) in all {
             let demand = RowDemand([], in: rewrite.time, .lines)
-            rows.append(
-                (rewrite, isInForce, try await effect(of: rewrite, demand, call, shares: all.count))
-            )
+            var row = EffectReport(
+                try await effect(of: rewrite, demand, call, shares: all.count),
+                hasHidden: deletes.hidesUnmaskedEntries(of: tenant, in: rewrite.time))
+            row.after = DurationText.prometheus(rewrite.age)
+            row.rules = rewrite.rules.map(\.name)
+            row.status = isInForce ? "active" : "waiting"
+            list.ages.append(row)
         }
-        var object = JSONObject()
-        object.objects("ages", rows) { row, object in
-            object.string("after", DurationText.prometheus(row.rewrite.age))
-            object.strings("rules", row.rewrite.rules.map(\.name))
-            object.string("status", row.isInForce ? "active" : "waiting")
-            let hasHidden = deletes.hidesUnmaskedEntries(of: tenant, in: row.rewrite.time)
-            object.describe(row.effect, hasHidden: hasHidden)
-        }
-        return .json(object.closed)
+        return .json(try list.json())
     }
 
     /// - Parameter shares: the number of counts that share the request's time.
@@ -112,17 +105,20 @@ enum RewriteRoutes {
     }
 }
 
-extension JSONObject {
-    fileprivate mutating func describe(_ effect: RewriteEffect, hasHidden: Bool) {
-        int("removedLines", effect.removedLines)
-        int("maskedLines", effect.maskedLines)
-        int("savedBytes", effect.savedBytes)
-        bool("complete", effect.isComplete && !hasHidden)
-        if hasHidden { bool("hidden", true) }
-        objects("examples", effect.examples) { example, object in
-            object.time("timestamp", example.time)
-            object.string("change", example.isRemoved ? "removed" : "masked")
-            object.string("line", example.line)
+extension EffectReport {
+    fileprivate init(_ effect: RewriteEffect, hasHidden: Bool) {
+        self.init()
+        removedLines = effect.removedLines
+        maskedLines = effect.maskedLines
+        savedBytes = effect.savedBytes
+        complete = effect.isComplete && !hasHidden
+        hidden = hasHidden
+        examples = effect.examples.map { found in
+            var example = Example()
+            example.timestamp = WireTime(found.time)
+            example.change = found.isRemoved ? "removed" : "masked"
+            example.line = found.line
+            return example
         }
     }
 }

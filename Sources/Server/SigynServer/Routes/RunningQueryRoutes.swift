@@ -5,6 +5,7 @@ import LogStorage
 import LokiAPI
 import Rules
 import ServerSupport
+import SigynAPI
 import TenantData
 import WorkScheduling
 
@@ -17,27 +18,29 @@ enum RunningQueryRoutes {
 
     private static func list(_ call: Call) async throws -> Reply {
         let found = try await visibleQueries(call)
-        var object = JSONObject()
-        object.objects("queries", found.queries.sorted { $0.elapsed > $1.elapsed }) { query, object in
-            object.string("id", query.id)
-            object.string("node", "\(query.node)")
-            object.string("tenant", query.tenants.joined(separator: "|"))
-            object.string("identity", query.identity)
-            object.string("claimedUser", query.claims.user)
-            object.string("claimedDashboard", query.claims.dashboard)
-            object.string("claimedPanel", query.claims.panel)
-            object.string("route", query.route)
-            object.string("query", query.query)
-            object.time("start", query.range?.start)
-            object.time("end", query.range.flatMap { $0.end == .max ? nil : $0.end })
-            object.time("started", query.started)
-            object.double("seconds", Double(query.elapsed / 1_000_000) / 1000)
-            object.string("state", query.isQueued ? "queued" : "running")
-            object.int("memoryBytes", query.memoryBytes)
-            object.int("estimatedBytes", query.estimatedBytes)
+        var list = QueryList()
+        list.queries = found.queries.sorted { $0.elapsed > $1.elapsed }.map { query in
+            var row = QueryList.Row()
+            row.id = query.id
+            row.node = "\(query.node)"
+            row.tenant = query.tenants.joined(separator: "|")
+            row.identity = query.identity
+            row.claimedUser = query.claims.user
+            row.claimedDashboard = query.claims.dashboard
+            row.claimedPanel = query.claims.panel
+            row.route = query.route
+            row.query = query.query
+            row.start = query.range.map { WireTime($0.start) }
+            if let end = query.range?.end, end != .max { row.end = WireTime(end) }
+            row.started = WireTime(query.started)
+            row.seconds = Double(query.elapsed / 1_000_000) / 1000
+            row.state = query.isQueued ? "queued" : "running"
+            row.memoryBytes = query.memoryBytes
+            row.estimatedBytes = query.estimatedBytes
+            return row
         }
-        object.strings("warnings", found.problems)
-        return .json(object.closed)
+        list.warnings = found.problems
+        return .json(try list.json())
     }
 
     private static func cancel(_ call: Call) async throws -> Reply {

@@ -9,6 +9,7 @@ import LogScan
 import LokiAPI
 import PlainSearch
 import ServerConfig
+import SigynAPI
 import TenantData
 import WorkScheduling
 
@@ -17,6 +18,11 @@ enum StatsRoutes {
     static let all = [
         Route("/sigyn/api/v1/stats", [.get, .post], .query) { try await stats($0, $0.form()) }
     ]
+
+    /// The response to `parse=true`.
+    private struct ParsedSearch: APIResponse {
+        let clause: StatsReport.Clause
+    }
 
     static func stats(_ call: Call, _ form: FormValues) async throws -> Reply {
         if form["parse"] == "true" { return try parse(form["query"] ?? "", call) }
@@ -41,31 +47,28 @@ enum StatsRoutes {
             clause, of: logQL, in: parameters.range,
             step: form["step"] == nil ? nil : parameters.step, plain: call.isPlain,
             over: call.source(), in: call.work)
-        statistics.warnings += warnings
+        statistics.warnings += warnings + call.warnings.take()
         let writer = StatsLogQL(clause, of: try QueryService.logQuery(logQL), arrays: result.arrays)
-        let measures = clause.measures.enumerated().map { index, measure in
-            var members: [(name: String, value: JSONValue)] = [
-                ("name", .text(measure.name)), ("unit", .text(result.units[index].rawValue)),
-                ("additive", .boolean(measure.expression.isAdditive)),
-                ("logql", text(writer?.column(index, limit: result.limit))),
-            ]
+        var report = StatsReport(result, statistics, of: clause)
+        report.logql = logQL
+        report.clause = StatsReport.Clause(typed, of: clause)
+        for (index, measure) in clause.measures.enumerated() {
+            let unit = result.units[index]
             let named = ValueUnit(
                 of: measure.expression, alias: clause.measures[measure.present ?? index].alias)
-            members.append(
-                (
-                    "displayUnit",
-                    .text(
-                        (result.units[index] == .number ? named : ValueUnit(result.units[index]))
-                            .rawValue)
-                ))
-            if let present = measure.present { members.append(("earlier", count(present))) }
+            var shown = StatsReport.Measure()
+            shown.name = measure.name
+            shown.unit = unit.rawValue
+            shown.displayUnit = (unit == .number ? named : ValueUnit(unit)).rawValue
+            shown.additive = measure.expression.isAdditive
+            shown.logql = writer?.column(index, limit: result.limit)
+            shown.earlier = measure.present
             if form["alert"] == "true" {
                 let denominator = measure.expression.denominator.flatMap { writer?.text(of: $0) }
-                members += [
-                    ("series", text(writer?.series(index))), ("denominator", text(denominator)),
-                ]
+                shown.series = Nullable(wrappedValue: writer?.series(index))
+                shown.denominator = Nullable(wrappedValue: denominator)
             }
-            return JSONValue.members(members)
+            report.measures.append(shown)
         }
         let groups = result.rows.map(\.group)
         let search =
@@ -73,110 +76,84 @@ enum StatsRoutes {
             ? RowSearch(
                 typed, logQL: logQL, clause: clause.readingElements(of: result.arrays),
                 rows: groups) : nil
-        return .json(
-            Array(
-                json(
-                    result, statistics, of: clause, typed, search, logQL: logQL, measures: measures
-                ).text.utf8))
+        report.rows = result.rows.map { StatsReport.Row($0, of: clause, search) }
+        return .json(try report.json())
     }
 
-    private static func parse(_ query: String, _ call: Call) throws(APIError) -> Reply {
-        do throws(SyntaxError) {
+    private static func parse(_ query: String, _ call: Call) throws -> Reply {
+        do {
             let (clause, typed) = try (StatsSearch(query) ?? StatsSearch(lines: query)).parsed(
                 hasServiceNames: call.hasServiceNames)
-            return .json(Array(JSONValue.members([("clause", json(typed, of: clause))]).text.utf8))
-        } catch { throw APIError(400, "parse error: \(error.message)") }
+            return .json(try ParsedSearch(clause: StatsReport.Clause(typed, of: clause)).json())
+        } catch let error as SyntaxError { throw APIError(400, "parse error: \(error.message)") }
     }
+}
 
-    private static func json(_ typed: TypedClause, of clause: StatsClause) -> JSONValue {
-        func list(_ texts: [String]) -> JSONValue { .array(texts.map { .text($0) }) }
-        func uses(_ all: [TypedExpression]) -> JSONValue {
-            .array(all.map { .array($0.namedMeasures.map(count)) })
+extension StatsReport {
+    /// Sets the members that do not depend on the text of the search.
+    fileprivate init(_ result: StatsResult, _ statistics: QueryStatistics, of clause: StatsClause) {
+        self.init()
+        by = clause.groups.map { typed in
+            var group = Group()
+            group.name = typed.name
+            group.field = typed.field
+            group.bucket = typed.field == clause.buckets?.field
+            return group
         }
-        let names = clause.measures.filter { $0.present == nil }.map(\.name)
+        switch clause.sortColumn {
+        case .group(let index): sort.name = clause.groups[index].name
+        case .measure(let index): sort.name = clause.measures[index].name
+        }
+        sort.descending = clause.isDescending
+        limit = result.limit
+        step = result.step.map { Double($0) / 1e9 }
+        groups = result.groupCount
+        lines = result.lineCount
+        warnings = Set(statistics.warnings).sorted()
+        cost.seconds = statistics.seconds
+        cost.lines = statistics.linesProcessed
+        cost.bytes = statistics.bytesProcessed
+        cost.blocks = statistics.blocksRead
+        cost.evaluations = statistics.evaluations
+    }
+}
+
+extension StatsReport.Clause {
+    fileprivate init(_ typed: TypedClause, of clause: StatsClause) {
+        self.init()
         let isImplied = typed.measures.isEmpty
-        return .members([
-            ("lines", .text(typed.lines)),
-            ("measures", list(isImplied ? names : typed.measures.map(\.text))),
-            ("names", list(names)),
-            ("groups", list(typed.groups)), ("time", .text(typed.time)),
-            ("filters", list(typed.filters.map(\.text))),
-            ("compares", list(typed.compares)), ("sort", .text(typed.sort)),
-            ("limit", .text(typed.limit)),
-            ("measureUses", isImplied ? .array([.array([])]) : uses(typed.measures)),
-            ("filterUses", uses(typed.filters)),
-            ("withErrorRate", text(typed.withErrorRate?.text)),
-        ])
+        lines = typed.lines
+        names = clause.measures.filter { $0.present == nil }.map(\.name)
+        measures = isImplied ? names : typed.measures.map(\.text)
+        groups = typed.groups
+        time = typed.time
+        filters = typed.filters.map(\.text)
+        compares = typed.compares
+        sort = typed.sort
+        limit = typed.limit
+        measureUses = isImplied ? [[]] : typed.measures.map(\.namedMeasures)
+        filterUses = typed.filters.map(\.namedMeasures)
+        withErrorRate = typed.withErrorRate?.text
     }
+}
 
-    private static func json(
-        _ result: StatsResult, _ statistics: QueryStatistics, of clause: StatsClause,
-        _ typed: TypedClause, _ search: RowSearch?,
-        logQL: String, measures: [JSONValue]
-    ) -> JSONValue {
-        let sorted =
-            switch clause.sortColumn {
-            case .group(let index): clause.groups[index].name
-            case .measure(let index): clause.measures[index].name
-            }
-        let cost = JSONValue.members([
-            ("seconds", number(statistics.seconds)), ("lines", count(statistics.linesProcessed)),
-            ("bytes", count(statistics.bytesProcessed)), ("blocks", count(statistics.blocksRead)),
-            ("evaluations", count(statistics.evaluations)),
-        ])
-        let by = clause.groups.map { group in
-            var members: [(name: String, value: JSONValue)] = [
-                ("name", .text(group.name)), ("field", .text(group.field)),
-            ]
-            if group.field == clause.buckets?.field { members.append(("bucket", .boolean(true))) }
-            return JSONValue.members(members)
-        }
-        let step: JSONValue = result.step.map { number(Double($0) / 1e9) } ?? .null
-        return .members([
-            ("logql", .text(logQL)), ("by", .array(by)), ("measures", .array(measures)),
-            ("clause", json(typed, of: clause)),
-            (
-                "sort",
-                .members([("name", .text(sorted)), ("descending", .boolean(clause.isDescending))])
-            ),
-            ("limit", count(result.limit)), ("step", step),
-            ("rows", .array(result.rows.map { json($0, of: clause, search) })),
-            ("groups", count(result.groupCount)), ("lines", count(result.lineCount)),
-            ("warnings", .array(Set(statistics.warnings).sorted().map { .text($0) })),
-            ("cost", cost),
-        ])
-    }
-
-    private static func json(_ row: StatsResult.Row, of clause: StatsClause, _ search: RowSearch?)
-        -> JSONValue
-    {
-        var members: [(name: String, value: JSONValue)] = [
-            ("by", .array(row.group.map { .text($0) })), ("values", .array(row.values.map(number))),
-        ]
-        if let search {
-            members.append(("search", .text(search.text(of: row.group, bucket: row.bucket))))
-        }
+extension StatsReport.Row {
+    fileprivate init(_ row: StatsResult.Row, of clause: StatsClause, _ search: RowSearch?) {
+        self.init()
+        by = row.group
+        values = Self.finite(row.values)
+        self.search = search?.text(of: row.group, bucket: row.bucket)
         if let (from, to) = row.bucket, let field = clause.buckets?.field {
-            let terms = "\(field)>=\(from) \(field)<\(to)"
-            members.append(
-                (
-                    "bucket",
-                    .members([("from", .text(from)), ("to", .text(to)), ("terms", .text(terms))])
-                ))
+            bucket = ["from": from, "to": to, "terms": "\(field)>=\(from) \(field)<\(to)"]
         }
-        let points = row.points.map {
-            JSONValue.array([number(Double($0.start / 1_000_000) / 1e3)] + $0.values.map(number))
+        points = row.points.map { point -> [Double?] in
+            let seconds: Double? = Double(point.start / 1_000_000) / 1e3
+            return [seconds] + Self.finite(point.values)
         }
-        if !points.isEmpty { members.append(("points", .array(points))) }
-        return .members(members)
     }
 
-    private static func text(_ text: String?) -> JSONValue { text.map { .text($0) } ?? .null }
-
-    private static func count(_ count: Int) -> JSONValue { .number("\(count)") }
-
-    private static func number(_ value: Double?) -> JSONValue {
-        guard let value else { return .null }
-        return Int(exactly: value).map(count) ?? .number("\(value)")
+    /// JSON has no infinity.
+    private static func finite(_ values: [Double?]) -> [Double?] {
+        values.map { $0?.isFinite == true ? $0 : nil }
     }
 }

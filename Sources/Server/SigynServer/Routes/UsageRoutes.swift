@@ -7,6 +7,7 @@ import LogQL
 import LokiAPI
 import Rules
 import ServerConfig
+import SigynAPI
 import TenantData
 import WorkScheduling
 
@@ -30,43 +31,40 @@ enum UsageRoutes {
         let limit = try number(form, "limit", default: 100, max: rowsMax)
         let request = try await UsageRequest(call, form: form, days: 30)
         let groups = try await request.groups(by: label, includesAuditLog: true)
-        var object = JSONObject()
-        object.strings("days", request.days)
-        object.optional("by", label)
-        object.object("total") { $0.sums(of: groups) }
-        object.objects("rows", Array(groups.prefix(limit))) { group, row in
-            row.string("tenant", group.tenant)
-            row.optional("value", group.value)
-            row.sums(of: [group])
-            row.raw("linesPerDay", list(group.linesPerDay))
-            row.raw("bytesPerDay", list(group.bytesPerDay))
-            row.time("lastQueried", group.lastQueried)
+        var report = UsageReport()
+        report.days = request.days
+        report.by = label
+        report.total.add(groups)
+        report.rows = groups.prefix(limit).map { group in
+            var row = UsageReport.Row(group)
+            row.linesPerDay = group.linesPerDay
+            row.bytesPerDay = group.bytesPerDay
+            return row
         }
         if groups.count > limit {
-            object.object("other") { other in
-                other.int("rows", groups.count - limit)
-                other.sums(of: groups.dropFirst(limit))
-            }
-        } else {
-            object.null("other")
+            report.other = UsageReport.Sum(rows: groups.count - limit)
+            report.other?.add(groups.dropFirst(limit))
         }
         let usage = try call.ready().usage
         let stored = usage.storedBytes
         let datedToday = request.bytesDatedToday(in: groups)
-        object.objects("tenants", request.scopes.filter { $0.seesAll(of: $0.tenants[0]) }) { scope, tenant in
-            tenant.string("tenant", scope.tenants[0])
-            tenant.int("dailyQuotaBytes", scope.limits.dailyIngestionQuota)
+        for scope in request.scopes where scope.seesAll(of: scope.tenants[0]) {
+            let name = scope.tenants[0]
+            var tenant = UsageReport.Tenant()
+            tenant.tenant = name
+            tenant.dailyQuotaBytes = scope.limits.dailyIngestionQuota
             // Nodes exchange and store their counts only for tenants with a quota.
-            let atLeast = scope.limits.dailyIngestionQuota > 0 ? 0 : datedToday[scope.tenants[0], default: 0]
-            tenant.int("ingestedTodayBytes", max(atLeast, usage.ledger.usedBytes(of: scope.tenants[0])))
-            tenant.int("sizeMaxBytes", scope.limits.maxStoredBytes)
-            tenant.int("storedBytes", max(0, stored[scope.tenants[0], default: 0] - usage.exemptBytes(of: scope.tenants[0])))
-            let limits = call.server.tenants.limits(of: scope.tenants[0])
+            let atLeast = scope.limits.dailyIngestionQuota > 0 ? 0 : datedToday[name, default: 0]
+            tenant.ingestedTodayBytes = max(atLeast, usage.ledger.usedBytes(of: name))
+            tenant.sizeMaxBytes = scope.limits.maxStoredBytes
+            tenant.storedBytes = max(0, stored[name, default: 0] - usage.exemptBytes(of: name))
+            let limits = call.server.tenants.limits(of: name)
             let rules = limits.ingestRules.rules + limits.ageRules.flatMap(\.rules)
-            tenant.objects("ingestRules", rules) { rule, object in object.describe(rule) }
+            tenant.ingestRules = rules.map { UsageReport.Rule($0) }
+            report.tenants.append(tenant)
         }
-        object.time("trackedSince", request.trackedSince)
-        return .json(object.closed)
+        report.trackedSince = WireTime(request.trackedSince)
+        return .json(try report.json())
     }
 
     private static func patterns(_ call: Call) async throws -> Reply {
@@ -77,7 +75,7 @@ enum UsageRoutes {
         let request = try await UsageRequest(call, form: form, days: 2)
         let wanted = form.all("value").first
         let groups = try await request.groups(by: label, includesAuditLog: false).filter { wanted == nil || $0.value == wanted }
-        var services: [(group: UsageGroup, patterns: [PatternShare])] = []
+        var report = UsagePatterns(by: label)
         for group in groups.prefix(count) {
             guard let scope = request.scopes.first(where: { $0.tenants == [group.tenant] }), !scope.limits.areQueriesDisabled else {
                 continue
@@ -85,25 +83,27 @@ enum UsageRoutes {
             let source = call.source(in: scope, countsAsQueried: false)
             let queries = try call.queries().within(scope.limits)
             let shares = try await queries.patternShares(of: selector(label, group), in: request.time, over: source, in: call.work)
-            services.append((group, Array(shares.prefix(limit))))
-        }
-        var object = JSONObject()
-        object.string("by", label)
-        object.objects("services", services) { service, object in
-            object.service(service.group, selector: selector(label, service.group))
-            object.objects("patterns", service.patterns) { pattern, object in
-                object.string("pattern", pattern.pattern)
-                var query = pattern.query(in: selector(label, service.group))
-                object.optional("selector", query?.description)
+            var service = UsagePatterns.Service()
+            service.tenant = group.tenant
+            service.value = group.value
+            service.selector = LogQuery(matchers: selector(label, group)).description
+            service.add([group])
+            service.patterns = shares.prefix(limit).map { found in
+                var pattern = UsagePatterns.Pattern()
+                pattern.pattern = found.pattern
+                var query = found.query(in: selector(label, group))
+                pattern.selector = query?.description
                 query?.stages += [.labelFilter(.string(belowWarning)), .notErrors]
-                object.optional("ruleSelector", query?.description)
-                object.int("lines", pattern.lines)
-                object.int("bytes", pattern.bytes)
-                object.int("storedBytes", Int(pattern.share * Double(service.group.storedBytes)))
-                object.double("share", pattern.share)
+                pattern.ruleSelector = query?.description
+                pattern.lines = found.lines
+                pattern.bytes = found.bytes
+                pattern.storedBytes = Int(found.share * Double(group.storedBytes))
+                pattern.share = found.share
+                return pattern
             }
+            report.services.append(service)
         }
-        return .json(object.closed)
+        return .json(try report.json())
     }
 
     private static func unqueried(_ call: Call) async throws -> Reply {
@@ -114,20 +114,19 @@ enum UsageRoutes {
         let request = try await UsageRequest(call, form: form, days: days + 1)
         let oldest = request.now - Int64(days) * UTCDay.nanoseconds
         let groups = try await request.groups(by: label, includesAuditLog: false).filter { $0.lastQueried ?? .min < oldest }
-        var object = JSONObject()
-        object.string("by", label)
-        object.int("days", days)
-        object.time("trackedSince", request.trackedSince)
-        object.objects("services", Array(groups.prefix(limit))) { group, object in
-            object.service(group, selector: selector(label, group))
-            object.time("lastQueried", group.lastQueried)
+        var report = UnqueriedServices()
+        report.by = label
+        report.days = days
+        report.trackedSince = WireTime(request.trackedSince)
+        report.services = groups.prefix(limit).map { group in
+            var row = UsageReport.Row(group)
+            row.selector = LogQuery(matchers: selector(label, group)).description
+            return row
         }
-        return .json(object.closed)
+        return .json(try report.json())
     }
 
     private static func selector(_ label: String, _ group: UsageGroup) -> [Matcher] { [Matcher(label, .equal, group.value ?? "")] }
-
-    private static func list(_ numbers: [Int]) -> [UInt8] { Array("[\(numbers.map(String.init).joined(separator: ","))]".utf8) }
 
     /// The name becomes part of selectors, so it must be one that LogQL reads back.
     private static func label(_ form: FormValues) throws(APIError) -> String? {
@@ -150,26 +149,36 @@ enum UsageRoutes {
 extension JSONObject {
     /// As a string, because JavaScript's numbers cannot hold nanoseconds.
     mutating func time(_ name: String, _ time: Timestamp?) { optional(name, time.map(String.init)) }
+}
 
+extension UsageAmounts {
+    fileprivate mutating func add(_ groups: some Collection<UsageGroup>) {
+        for group in groups {
+            lines += group.lines
+            bytes += group.bytes
+            storedBytes += group.storedBytes
+        }
+    }
+}
+
+extension UsageReport.Row {
+    fileprivate init(_ group: UsageGroup) {
+        self.init()
+        tenant = group.tenant
+        value = group.value
+        lastQueried = group.lastQueried.map { WireTime($0) }
+        add([group])
+    }
+}
+
+extension UsageReport.Rule {
     /// The selector of a redaction may contain the text that it hides, so it is left out.
-    fileprivate mutating func describe(_ rule: IngestRule) {
-        string("name", rule.name)
-        string("action", rule.action.kind.rawValue)
-        optional("selector", rule.action.kind == .redact ? nil : rule.selector?.query.description)
-        if case .sample(let sampler) = rule.action { double("rate", sampler.rate) }
-        if let age = rule.age { string("after", DurationText.prometheus(age)) }
-    }
-
-    fileprivate mutating func sums(of groups: some Collection<UsageGroup>) {
-        int("lines", groups.reduce(0) { $0 + $1.lines })
-        int("bytes", groups.reduce(0) { $0 + $1.bytes })
-        int("storedBytes", groups.reduce(0) { $0 + $1.storedBytes })
-    }
-
-    fileprivate mutating func service(_ group: UsageGroup, selector: [Matcher]) {
-        string("tenant", group.tenant)
-        optional("value", group.value)
-        string("selector", LogQuery(matchers: selector).description)
-        sums(of: [group])
+    fileprivate init(_ rule: IngestRule) {
+        self.init()
+        name = rule.name
+        action = rule.action.kind.rawValue
+        if rule.action.kind != .redact { selector = rule.selector?.query.description }
+        if case .sample(let sampler) = rule.action { rate = sampler.rate }
+        after = rule.age.map { DurationText.prometheus($0) }
     }
 }

@@ -7,6 +7,7 @@ import LogScan
 import LokiAPI
 import ServerConfig
 import ServerSupport
+import SigynAPI
 import WorkScheduling
 
 /// Runs queries inside of admitted ``Work``: limits before the engine, metrics after it.
@@ -239,8 +240,8 @@ public struct QueryService: Sendable {
             (engine, input) async throws(QueryError) in try await engine.count(tombstone, over: input.snapshot)
         }
         let now = clock.now()
-        var count = DeleteCount(end: min(tombstone.time.end, max(now, counted.newest?.saturatingAdd(1) ?? now)))
-        (count.lines, count.failedLines, count.next) = (counted.lines, counted.failedLines, counted.next)
+        var count = DeleteCount(end: min(tombstone.time.end, max(now, counted.newest?.saturatingAdd(1) ?? now)), next: counted.next)
+        (count.lines, count.failedLines) = (counted.lines, counted.failedLines)
         count.warnings = statistics.warnings
         if let oldest = checks.oldest(now: now), counted.oldest ?? oldest < oldest {
             count.warnings.append("some of the lines are older than max_query_lookback, so queries do not show them")

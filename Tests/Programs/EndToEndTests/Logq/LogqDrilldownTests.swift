@@ -59,11 +59,12 @@ extension EndToEnd {
         }
 
         @Test func `compare prints what changed`() throws {
+            let counts = #""change":"increase","count":90,"expected":3"#
             let answer = """
-                {"status":"success","data":{"lines":3200,"baseLines":3100,"changes":[
-                {"kind":"metadata","name":"version","value":"2.5.0","share":0.7612,"baseShare":0},
-                {"kind":"field","name":"path","value":"/pay","parser":"json","share":0.3,"baseShare":0.021},
-                {"kind":"pattern","name":"error","value":"<_> refused","share":1,"baseShare":0.009}]}}
+                {"status":"success","data":{"lines":3200,"baseLines":3100,"sampled":false,"spikes":[],"changes":[
+                {"kind":"metadata","name":"version","value":"2.5.0","share":0.7612,"baseShare":0,\(counts)},
+                {"kind":"field","name":"path","value":"/pay","parser":"json","share":0.3,"baseShare":0.021,\(counts)},
+                {"kind":"pattern","name":"error","value":"<_> refused","share":1,"baseShare":0.009,\(counts)}]}}
                 """
             let call = try LogqCall(["compare", "{a=\"b\"}", "--from", "1000", "--to", "1100", "--base-from", "10"], answers: [answer])
             #expect(call.exit == .status(0), "\(call.error)")
@@ -79,7 +80,7 @@ extension EndToEnd {
                 call.requests.first?.contains(
                     "/loki/api/v1/compare?query=%7Ba%3D%22b%22%7D&start=1000000000000&end=1100000000000&limit=20&base_start=10000000000&base_end=1000000000000 "
                 ) == true, "\(call.requests)")
-            let nothing = #"{"status":"success","data":{"lines":5,"baseLines":5,"changes":[]}}"#
+            let nothing = #"{"status":"success","data":{"lines":5,"baseLines":5,"sampled":false,"spikes":[],"changes":[]}}"#
             #expect(try LogqCall(["compare", "{}"], answers: [nothing]).exit == .status(1))
         }
 

@@ -45,7 +45,7 @@ extension EndToEnd {
             let response = """
                 {"days":[],"by":"tenant","warnings":["a node is missing"],"total":{"lines":30,"bytes":3145728,"storedBytes":2048},
                 "rows":[{"tenant":"a","value":"=1+1","lines":20,"bytes":2097152,"storedBytes":1536,"lastQueried":"86400000000000"}],
-                "other":{"rows":2,"lines":10,"bytes":1048576,"storedBytes":512}}
+                "other":{"rows":2,"lines":10,"bytes":1048576,"storedBytes":512},"tenants":[],"trackedSince":"0"}
                 """
             let table = try LogqCall(["usage", "--by", "tenant"], answers: [response])
             let rows = table.output.split(separator: "\n").map { $0.split(separator: " ").joined(separator: " ") }

@@ -56,7 +56,7 @@ import Testing
         Row(
             route: "/loki/api/v1/compare",
             target: "/loki/api/v1/compare?query=%7Bapp%3D%22plain%22%7D&base_query=%7Bapp%3D~%22.%2B%22%7D",
-            shows: "\"lines\":3,\"baseLines\":3"),
+            shows: "\"baseLines\":3,"),
         Row(
             route: "/sigyn/api/v1/counts",
             target: "/sigyn/api/v1/counts?kind=top&field=app&query=%7Bapp%3D~%22.%2B%22%7D", shows: "secret-app"),

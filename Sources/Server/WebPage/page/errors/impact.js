@@ -103,7 +103,7 @@ export function affectedSections({ group, affected }) {
         (kind) => affected[`${kind}s`].distinct > Number(/environment|message/.test(kind)),
     );
     const missing = kinds.slice(0, 3).filter((kind) => !known.includes(kind));
-    const sample = Object.values(affected).find(({ isSample }) => isSample);
+    const sample = kinds.map((kind) => affected[`${kind}s`]).find(({ isSample }) => isSample);
     const notes = [
         sample && `From a sample of ${plural(sample.lines, "line")}.`,
         missing.length &&

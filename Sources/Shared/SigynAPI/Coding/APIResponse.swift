@@ -1,0 +1,18 @@
+import JSONCoding
+
+/// The body of one of Sigyn's own routes (docs/reference/http-api.md). Each property is a member of
+/// the same name.
+///
+/// Decoding ignores default values, so a new member must be optional or ``OmitEmpty``: logq also
+/// reads the previous release.
+public protocol APIResponse: Codable, Sendable {}
+
+extension APIResponse {
+    /// Replaces invalid UTF-8, which the decoder rejects.
+    public init(json: [UInt8]) throws {
+        let text = String(decoding: json, as: UTF8.self)
+        self = try JSONCoder.decode(Self.self, from: Array(text.utf8), keys: .verbatim)
+    }
+
+    public func json() throws -> [UInt8] { try JSONCoder.encode(self, keys: .verbatim) }
+}

@@ -118,22 +118,22 @@ let folders: KeyValuePairs<String, [Target]> = [
         module(
             "TenantData", .warm,
             uses: [
-                "APIParameters", "BuildInfo", "Documents", "IngestRules", "JSONCoding", "LineRules", "LogAnalysis", "LogCatalog", "LogEngine", "LogModel",
-                "LogQL", "LogRetention", "LogScan", "LogSnapshots", "LogStorage", "Logging", "LokiAPI", "Rules", "ServerConfig",
-                "ServerSupport", "SigynAPI", "WorkScheduling",
+                "APIParameters", "BuildInfo", "Documents", "IngestRules", "JSONCoding", "LineRules", "LogAnalysis", "LogCatalog",
+                "LogEngine", "LogModel", "LogQL", "LogRetention", "LogScan", "LogSnapshots", "LogStorage", "Logging", "LokiAPI", "Rules",
+                "ServerConfig", "ServerSupport", "SigynAPI", "WorkScheduling",
             ]),
         module(
             "Ruler", .cold,
             uses: [
-                "AWS", "BuildInfo", "Delivery", "Documents", "HTTPTransport", "JSONCoding", "LogCatalog", "LogEngine", "LogModel", "LogQL", "Logging",
-                "LokiAPI", "ObjectStores", "Rules", "ServerConfig", "ServerSupport", "WorkScheduling",
+                "AWS", "BuildInfo", "Delivery", "Documents", "HTTPTransport", "JSONCoding", "LogCatalog", "LogEngine", "LogModel", "LogQL",
+                "Logging", "LokiAPI", "ObjectStores", "Rules", "ServerConfig", "ServerSupport", "WorkScheduling",
             ]),
         module("Documents", .cold, uses: ["JSONCoding", "LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI", "ServerSupport"]),
         module(
             "StoreAdmin", .cold,
             uses: [
-                "AWS", "BuildInfo", "JSONCoding", "LogCatalog", "LogModel", "LogRetention", "LogSegments", "LogStorage", "LogWAL", "Logging",
-                "ObjectStores", "PeerClient", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreTools",
+                "AWS", "BuildInfo", "JSONCoding", "LogCatalog", "LogModel", "LogRetention", "LogSegments", "LogStorage", "LogWAL",
+                "Logging", "ObjectStores", "PeerClient", "ServerConfig", "ServerSupport", "SharedCatalog", "StoreTools",
             ]),
         module(
             "PeerClient", .warm,
@@ -193,8 +193,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         module(
             "StoreTools", .cold,
             uses: [
-                "JSONCoding", "LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogSnapshots", "LogStorage", "LogWAL",
-                "Migrations", "ObjectStores",
+                "JSONCoding", "LogCatalog", "LogColumns", "LogModel", "LogRetention", "LogScan", "LogSegments", "LogSnapshots",
+                "LogStorage", "LogWAL", "Migrations", "ObjectStores",
             ]),
         module(
             "LogSnapshots", .hot,

@@ -9,20 +9,15 @@ import WorkScheduling
 extension ImportRange: Document {
     /// - Parameter id: `NODE/SELECTOR`.
     public init(id: String, stored text: String) throws {
-        let json = try JSONValue(parsing: text)
-        guard json["v"]?.integer == 1, let first = json["first"]?.integer,
-            let last = json["last"]?.integer,
-            let until = json["until"]?.integer
-        else { throw FormatError(.invalid("expected version 1 with first, last and until"), at: 0) }
-        self.init(
-            selector: String(id.drop { $0 != "/" }.dropFirst()), first: first, last: last,
-            until: until)
-        for pair in json["restored"]?.array ?? [] {
-            guard let start = pair[0]?.integer, let end = pair[1]?.integer else {
-                throw FormatError(.invalid("expected pairs of times in restored"), at: 0)
-            }
-            restored.append(TimeRange(start: start, end: end))
+        let record = try VersionedJSON.decode(
+            ImportRecord.self, version: ImportRecord.version, from: Array(text.utf8))
+        guard record.restored.allSatisfy({ $0.count >= 2 }) else {
+            throw FormatError(.invalid("expected pairs of times in restored"), at: 0)
         }
+        self.init(
+            selector: String(id.drop { $0 != "/" }.dropFirst()), first: record.first,
+            last: record.last, until: record.until)
+        restored = record.restored.map { TimeRange(start: $0[0], end: $0[1]) }
     }
 
     public var stored: String { ImportRecord.body(first: first, last: last, until: until) }

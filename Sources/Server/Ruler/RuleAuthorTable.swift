@@ -1,4 +1,5 @@
 import Documents
+import JSONCoding
 import LogCatalog
 import LogModel
 import Logging
@@ -8,19 +9,13 @@ import Rules
 struct GroupAuthors: Document, Equatable {
     var rules: [String: RuleAuthors] = [:]
 
-    var stored: String {
-        let members = rules.sorted { $0.key < $1.key }.map { name, authors in
-            (name, JSONValue.array([.text(authors.createdBy), .text(authors.changedBy)]))
-        }
-        return JSONValue.members(members).text
-    }
+    var stored: String { JSONCoder.text(of: rules.mapValues { [$0.createdBy, $0.changedBy] }) }
 }
 
 extension GroupAuthors {
     init(id: String, stored text: String) throws {
-        for (name, pair) in try JSONValue(parsing: text).object ?? [] {
-            rules[name] = RuleAuthors(
-                createdBy: pair[0]?.string ?? "", changedBy: pair[1]?.string ?? "")
+        rules = try JSONCoder.decode([String: [String]].self, from: text).mapValues {
+            RuleAuthors(createdBy: $0.first ?? "", changedBy: $0.dropFirst().first ?? "")
         }
     }
 }

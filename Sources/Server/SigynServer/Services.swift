@@ -67,7 +67,7 @@ final class Services: Sendable {
         do throws(CatalogError) { records = try documents.read() } catch { throw StorageError(.cannotOpen, error.message) }
         let isPassive = try CopyWatch.startsPassive(records, config, clock: clock, log: log)
         self.isPassive = isPassive
-        do { try documents.commit(InitTokenMigration.change(for: records)) } catch {
+        do { try documents.commit(records.initTokenChange) } catch {
             log.warning("cannot give logq's token an owner, the next start tries again", metadata: ["error": "\(error)"])
         }
         accounts = Accounts(config, documents: documents, clock: clock, log: log)

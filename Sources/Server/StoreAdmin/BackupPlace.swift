@@ -1,4 +1,5 @@
 import Glibc
+import JSONCoding
 import LogCatalog
 import LogModel
 import ServerConfig
@@ -6,7 +7,7 @@ import StoreTools
 
 /// How to reach a backup location. The catalog lists those that commands have used, so that the
 /// server keeps them current too (docs/format/records.md).
-struct BackupPlace: Hashable, Sendable {
+struct BackupPlace: Hashable, Codable, Sendable {
     private static let listedMax = 16
 
     /// An absolute path, or `s3://bucket/prefix`.
@@ -22,17 +23,8 @@ struct BackupPlace: Hashable, Sendable {
         self.endpoint = endpoint
     }
 
-    /// Reads the members that ``add(to:)`` has written.
-    init?(in json: JSONValue) {
-        guard let location = json["location"]?.string else { return nil }
-        self.init(location, region: json["region"]?.string, endpoint: json["endpoint"]?.string)
-    }
-
-    func add(to json: inout JSONMembers) {
-        json.set("location", JSONValue.text(location))
-        if let region { json.set("region", JSONValue.text(region)) }
-        if let endpoint { json.set("endpoint", JSONValue.text(endpoint)) }
-    }
+    /// The same place, also if its path has become a symbolic link since it was stored.
+    var resolved: BackupPlace { BackupPlace(location, region: region, endpoint: endpoint) }
 
     func open(_ config: Config, clock: WallClock) throws -> StoreBackups {
         try StoreBackups(
@@ -47,22 +39,24 @@ struct BackupPlace: Hashable, Sendable {
 
     // MARK: The catalog's list
 
+    private struct Listing: Codable {
+        let place: BackupPlace
+        let added: Timestamp
+    }
+
     var key: CatalogRecord.Key {
         CatalogRecord.Key(.restore, tenant: "", id: AccessState.locationPrefix + location)
     }
 
     /// Returns the listed places, the most recently added first.
     static func listed(in rules: RuleState) throws -> [BackupPlace] {
-        try AccessState.locations(in: rules).map { try JSONValue(parsing: Array($0.body.utf8)) }
-            .sorted { $0["added"]?.integer ?? 0 > $1["added"]?.integer ?? 0 }
-            .compactMap(BackupPlace.init(in:))
+        try AccessState.locations(in: rules)
+            .map { try JSONCoder.decode(Listing.self, from: $0.body) }
+            .sorted { $0.added > $1.added }.map(\.place.resolved)
     }
 
     func record(at now: Timestamp) -> CatalogRecord {
-        var json = JSONMembers()
-        add(to: &json)
-        json.set("added", now)
-        return CatalogRecord(key: key, body: json.value.text)
+        CatalogRecord(key: key, body: JSONCoder.text(of: Listing(place: self, added: now)))
     }
 
     /// Returns the change that adds this place to the list; it is empty if the list has it.

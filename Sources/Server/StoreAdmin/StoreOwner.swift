@@ -6,7 +6,7 @@ import StoreTools
 
 /// `owner.json`, in a data directory and at a prefix: the store that it belongs to, and the catalog that decides about its objects
 /// (docs/format/owner.md).
-public struct StoreOwner: Equatable, Sendable {
+public struct StoreOwner: Equatable, Codable, Sendable {
     static let fileName = "owner.json"
     /// The value of ``catalog`` for a single node.
     static let localCatalog = "sqlite"
@@ -14,7 +14,7 @@ public struct StoreOwner: Equatable, Sendable {
     static let restoring = "restoring "
     /// The value of ``catalog`` at a prefix until `sigyn move` has verified its copies there.
     static let moving = "moving"
-    private static let version: Int64 = 1
+    private static let version = 1
 
     var store: Int64
     /// `sqlite`, or the value of `catalog.store`.
@@ -30,25 +30,14 @@ public struct StoreOwner: Equatable, Sendable {
         (self.store, self.catalog, self.segments, self.run) = (store, catalog, segments, run)
     }
 
-    private var bytes: [UInt8] {
-        var json = JSONMembers()
-        json.set("v", Self.version)
-        json.set("store", store)
-        json.set("catalog", .text(catalog))
-        if let segments { json.set("segments", .text(segments)) }
-        if let run { json.set("run", run) }
-        return ChecksummedJSON.encode(json.value) + [0x0A]
-    }
+    private var bytes: [UInt8] { ChecksummedJSON.encode(self, version: Self.version) + [0x0A] }
 
     /// A corrupt file proves nothing, so it counts as absent: ownership is then decided from the objects.
     private init?(parsing bytes: [UInt8]) throws(CatalogError) {
-        let json: JSONValue
-        do { json = try JSONValue(parsing: bytes) } catch { return nil }
         guard ChecksummedJSON.isIntact(bytes.dropLast()) else { return nil }
-        guard json["v"]?.integer == Self.version, let store = json["store"]?.integer, let catalog = json["catalog"]?.string else {
+        do { self = try VersionedJSON.decode(Self.self, version: Self.version, from: bytes) } catch {
             throw CatalogError(.incompatible, "\(Self.fileName) has a later format: use a newer sigyn")
         }
-        self.init(store: store, catalog: catalog, segments: json["segments"]?.string, run: json["run"]?.integer)
     }
 
     static func read(directory: String) throws(CatalogError) -> StoreOwner? {

@@ -20,13 +20,13 @@ extension StoreRestore {
     }
 
     func restoreNode() throws {
-        if isPassive, try !restoring.hasSegments && backup.segmentCount > 0 {
+        if isPassive, !restoring.hasSegments && backup.segmentCount > 0 {
             throw StorageError(
                 .cannotOpen,
                 "backup \(backup.name) leaves its segments in the original's bucket, so it cannot "
                     + "make a passive copy: choose a backup with segments (docs/how-to/backup.md)")
         }
-        if mode == .undo, try !restoring.hasSegments && backup.segmentCount > 0 {
+        if mode == .undo, !restoring.hasSegments && backup.segmentCount > 0 {
             throw StorageError(
                 .cannotOpen,
                 "backup \(backup.name) was made without --segments, so it cannot undo a mistake")
@@ -57,7 +57,7 @@ extension StoreRestore {
     /// Returns whether `storage.store` may be the prefix of the original.
     private func takesPrefix() throws -> Bool {
         if isPassive || config.storage.store.isEmpty { return false }
-        guard try restoring.hasSegments else { return true }
+        guard restoring.hasSegments else { return true }
         let owner = try StoreOwner.read(prefix: config.prefixBytes())
         return owner != nil && owner?.store == backup.snapshot.state.lifecycle.storeID
     }
@@ -94,7 +94,7 @@ extension StoreRestore {
         var destination = Destination(plan: restoring.plan, storeID: id)
         if config.storage.store.isEmpty { return destination }
         if isPassive { try verifyUnusedPrefix() }
-        if try restoring.hasSegments {
+        if restoring.hasSegments {
             try examineBucket(&destination)
             return destination
         }

@@ -104,7 +104,7 @@ public struct StoreRestore {
             ?? SQLiteCatalog.readRules(path: directory + "/catalog.sqlite")
         let summary = RestoreSummary(
             plan: plan, backup: backup.name, mode: mode, target: target,
-            hasSegments: try restoring.hasSegments, isPassive: isPassive || rules.isPassive)
+            hasSegments: restoring.hasSegments, isPassive: isPassive || rules.isPassive)
         summary.lines(pending: pending).forEach(report)
         if mode == .undo {
             summary.lateRequestLines(try restoring.requestsThatOlderBackupsUndo()).forEach(report)

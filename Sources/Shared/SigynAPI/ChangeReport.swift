@@ -1,3 +1,4 @@
+import JSONCoding
 import LogModel
 
 extension LineChange.Kind: Codable {}

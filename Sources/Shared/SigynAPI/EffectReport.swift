@@ -1,3 +1,5 @@
+import JSONCoding
+
 /// The response of `/sigyn/api/v1/redact/preview`, and a row of ``AgeRuleList``: what a rewrite
 /// will do to stored lines.
 public struct EffectReport: APIResponse {

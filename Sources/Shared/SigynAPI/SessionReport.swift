@@ -1,3 +1,5 @@
+import JSONCoding
+
 /// The response of `/sigyn/api/v1/session`: the caller's own credential.
 public struct SessionReport: APIResponse {
     public var multiTenant = false

@@ -1,3 +1,5 @@
+import JSONCoding
+
 /// The response of `/sigyn/api/v1/stats`. docs/reference/stats.md describes the members.
 public struct StatsReport: APIResponse {
     public struct Group: Codable, Sendable {

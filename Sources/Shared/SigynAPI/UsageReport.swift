@@ -1,3 +1,5 @@
+import JSONCoding
+
 /// The size of some lines.
 public protocol UsageAmounts: Codable, Sendable {
     var lines: Int { get set }

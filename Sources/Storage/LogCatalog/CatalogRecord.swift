@@ -1,6 +1,6 @@
 /// A typed and versioned piece of state, possibly of a newer release (docs/format/records.md).
-public struct CatalogRecord: Equatable, Sendable {
-    public struct Key: Hashable, Comparable, Sendable {
+public struct CatalogRecord: Equatable, Codable, Sendable {
+    public struct Key: Hashable, Comparable, Codable, Sendable {
         public var kind: String
         /// Empty for a record of the whole store.
         public var tenant: String
@@ -21,14 +21,16 @@ public struct CatalogRecord: Equatable, Sendable {
         }
     }
 
-    public var key: Key
+    private let kind: String
+    private let tenant: String
+    private let id: String
     public var version: Int
     /// Whether a release that does not know the kind or version must reject the catalog.
     public var mustUnderstand: Bool
     public var body: String
 
     public init(key: Key, version: Int, mustUnderstand: Bool, body: String) {
-        self.key = key
+        (kind, tenant, id) = (key.kind, key.tenant, key.id)
         self.version = version
         self.mustUnderstand = mustUnderstand
         self.body = body
@@ -39,6 +41,8 @@ public struct CatalogRecord: Equatable, Sendable {
         let mustUnderstand = RecordKind(rawValue: key.kind)?.mustUnderstand ?? false
         self.init(key: key, version: version, mustUnderstand: mustUnderstand, body: body)
     }
+
+    public var key: Key { Key(kind: kind, tenant: tenant, id: id) }
 
     /// Nil if this release does not know the kind, or this version of it.
     public var understoodKind: RecordKind? {

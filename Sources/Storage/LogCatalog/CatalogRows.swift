@@ -1,3 +1,4 @@
+import JSONCoding
 import LogModel
 
 /// The parts of a catalog, or of a change, whose stored form differs from that in memory.
@@ -53,34 +54,35 @@ public struct CatalogRows: Equatable, Sendable {
     }
 }
 
+/// The body of a `redaction` record (docs/format/rewrites.md).
+private struct RedactionBody: Codable {
+    let start: Timestamp
+    let end: Timestamp
+    let created: Timestamp
+    let state: DeleteRecord.State
+    let parent: String?
+    let settings: String
+}
+
 extension CatalogRecord {
     fileprivate init(redaction: DeleteRecord) {
-        var json = JSONMembers()
-        json.set("start", redaction.start)
-        json.set("end", redaction.end)
-        json.set("created", redaction.created)
-        json.set("state", redaction.state.rawValue)
-        if let parent = redaction.parent { json.set("parent", .text(parent)) }
-        json.set("settings", .text(redaction.query))
+        let body = RedactionBody(
+            start: redaction.start, end: redaction.end, created: redaction.created,
+            state: redaction.state, parent: redaction.parent, settings: redaction.query)
         let key = Key(.redaction, tenant: redaction.tenant, id: redaction.id)
-        self.init(key: key, body: json.value.text)
+        self.init(key: key, body: JSONCoder.text(of: body))
     }
 }
 
 extension DeleteRecord {
     fileprivate init(redaction record: CatalogRecord) throws(CatalogError) {
-        let invalid = CatalogError.needsRebuild(
-            "the record of redaction \(record.key.id) is invalid")
-        let json: JSONValue
-        do { json = try JSONValue(parsing: record.body) } catch { throw invalid }
-        guard let start = json["start"]?.integer,
-            let end = json["end"]?.integer,
-            let created = json["created"]?.integer,
-            let state = json["state"]?.integer.flatMap({ State(rawValue: Int($0)) }),
-            let settings = json["settings"]?.string
-        else { throw invalid }
+        let body: RedactionBody
+        do { body = try JSONCoder.decode(RedactionBody.self, from: record.body) } catch {
+            throw CatalogError.needsRebuild("the record of redaction \(record.key.id) is invalid")
+        }
         self.init(
-            id: record.key.id, tenant: record.key.tenant, query: settings, start: start, end: end,
-            created: created, state: state, kind: .redaction, parent: json["parent"]?.string)
+            id: record.key.id, tenant: record.key.tenant, query: body.settings, start: body.start,
+            end: body.end, created: body.created, state: body.state, kind: .redaction,
+            parent: body.parent)
     }
 }

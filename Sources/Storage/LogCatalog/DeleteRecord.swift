@@ -1,13 +1,16 @@
 import LogModel
 
 /// One request to delete or mask entries, for as long as lists of requests show it.
-public struct DeleteRecord: Hashable, Sendable {
+public struct DeleteRecord: Hashable, Codable, Sendable {
+    /// A redaction is stored as a ``CatalogRecord`` instead.
+    private enum CodingKeys: CodingKey { case id, tenant, query, start, end, created, state }
+
     public enum Kind: Sendable {
         case delete
         case redaction
     }
 
-    public enum State: Int, Sendable {
+    public enum State: Int, Codable, Sendable {
         /// Its entries are hidden from answers, and may still be in segments.
         case received = 0
         /// Its entries are gone.
@@ -16,7 +19,7 @@ public struct DeleteRecord: Hashable, Sendable {
 
     public var id: String
     public var tenant: String
-    public var kind: Kind
+    public var kind = Kind.delete
     /// The ID of the redaction that this one extends to the alert history.
     public var parent: String?
     /// A delete request's log query, or a redaction's settings as a JSON object. Those contain the secret: never show them.

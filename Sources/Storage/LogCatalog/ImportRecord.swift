@@ -1,25 +1,34 @@
+import JSONCoding
 import LogModel
 
 /// The record that marks lines as imported or restored (docs/format/rules.md).
-public enum ImportRecord {
+public struct ImportRecord: Codable {
+    public static let version = 1
+
+    public let first: Timestamp
+    public let last: Timestamp
+    public let until: Timestamp
+    /// Pairs of a start and an end.
+    @OmitEmpty public var restored: [[Timestamp]] = []
+
     /// - Parameter selector: empty for all streams.
     public static func key(tenant: String, author: String, selector: String) -> CatalogRecord.Key {
         CatalogRecord.Key(.importedRange, tenant: tenant, id: author + "/" + selector)
     }
 
     public static func body(first: Timestamp, last: Timestamp, until: Timestamp) -> String {
-        #"{"v":1,"first":\#(first),"last":\#(last),"until":\#(until)}"#
+        ImportRecord(first: first, last: last, until: until).body
     }
+
+    private var body: String { VersionedJSON.encode(self, version: Self.version).text }
 
     /// Returns the record of the lines that a restore or an undo has brought back.
     ///
     /// - Parameter times: ascending, and not empty.
     public static func restoring(_ times: [TimeRange], tenant: String, author: String, at now: Timestamp) -> CatalogRecord {
         let (first, last) = (times[0].start, times[times.count - 1].end.saturatingSubtract(1))
-        let restored = times.map { "[\($0.start),\($0.end)]" }.joined(separator: ",")
-        return CatalogRecord(
-            key: key(tenant: tenant, author: author, selector: ""),
-            body: #"{"v":1,"first":\#(first),"last":\#(last),"until":\#(now),"restored":[\#(restored)]}"#)
+        let record = ImportRecord(first: first, last: last, until: now, restored: times.map { [$0.start, $0.end] })
+        return CatalogRecord(key: key(tenant: tenant, author: author, selector: ""), body: record.body)
     }
 }
 

@@ -1,9 +1,11 @@
+import JSONCoding
+
 /// The formats that a cluster node reads, as it announces them when it joins.
-public struct NodeAbilities: Equatable, Sendable {
+public struct NodeAbilities: Equatable, Codable, Sendable {
     /// The newest format level, which may be above this release's.
     public var format: Int
     /// The newest version of each record kind that must be understood.
-    public var records: [String: Int]
+    @OmitEmpty public var records: [String: Int]
 
     public init(format: Int = FormatLevel.initial.rawValue, records: [String: Int] = [:]) {
         self.format = format

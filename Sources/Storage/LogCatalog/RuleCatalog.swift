@@ -1,9 +1,9 @@
 import LogModel
 
 /// A rule group as a client has set it.
-public struct RuleGroupRecord: Hashable, Sendable {
+public struct RuleGroupRecord: Hashable, Codable, Sendable {
     /// What there is one group of.
-    public struct Key: Hashable, Sendable {
+    public struct Key: Hashable, Codable, Sendable {
         public var tenant: String
         public var namespace: String
         public var name: String
@@ -15,17 +15,21 @@ public struct RuleGroupRecord: Hashable, Sendable {
         }
     }
 
-    public var key: Key
+    private let tenant: String
+    private let namespace: String
+    private let name: String
     /// The group as YAML. Nobody below the ruler reads it.
     public var body: String
     /// When it was set.
     public var changed: Timestamp
 
     public init(_ key: Key, body: String, changed: Timestamp) {
-        self.key = key
+        (tenant, namespace, name) = (key.tenant, key.namespace, key.name)
         self.body = body
         self.changed = changed
     }
+
+    public var key: Key { Key(tenant: tenant, namespace: namespace, name: name) }
 }
 
 /// One atomic change of rules and records.

@@ -92,7 +92,7 @@ import Testing
         ("LogSnapshots", ["TenantData", "StoreTools"]),
         ("NIOCore", ["HTTPServer", "SigynServer"]),
         ("CSQLite", ["LogCatalog"]),
-        ("Migrations", ["LogCatalog", "SharedCatalog"]),
+        ("Migrations", ["LogCatalog", "SharedCatalog", "StoreTools", "Rules", "SigynServer"]),
         ("ArgumentParser", ["sigyn", "logq", "logship"]),
     ])
     func `only these modules import a module`(module: String, users: [String]) {

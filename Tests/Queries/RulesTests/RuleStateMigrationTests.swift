@@ -1,4 +1,5 @@
 import LogModel
+import Migrations
 import Testing
 
 @testable import Rules

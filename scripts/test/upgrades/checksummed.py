@@ -1,6 +1,7 @@
 """Checksummed JSON (docs/format/README.md)."""
 
 import json
+from typing import Any
 
 
 def crc32c(content: bytes) -> int:
@@ -12,10 +13,18 @@ def crc32c(content: bytes) -> int:
     return crc ^ 0xFFFFFFFF
 
 
-def edited(document: bytes, changes: dict[str, str]) -> bytes:
-    """Replaces those members that the document has, unless they are empty."""
-    members = json.loads(document)
+def replaced(members: dict[str, Any], changes: dict[str, Any]) -> dict[str, Any]:
+    return {
+        name: replaced(value, changes)
+        if isinstance(value, dict)
+        else value and changes.get(name, value)
+        for name, value in members.items()
+    }
+
+
+def edited(document: bytes, changes: dict[str, Any]) -> bytes:
+    """Replaces those members that the document has, at any depth, unless they are empty."""
+    members = replaced(json.loads(document), changes)
     del members["crc"]
-    members |= {name: value for name, value in changes.items() if members.get(name)}
     content = json.dumps(members, separators=(",", ":")).encode().removesuffix(b"}")
     return content + b',"crc":"%08x"}' % crc32c(content)

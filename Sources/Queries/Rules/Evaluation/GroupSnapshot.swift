@@ -1,5 +1,6 @@
 import LogModel
 import LokiAPI
+import Migrations
 
 /// What a group must know again after a restart, as text of the catalog: docs/format/rules.md.
 ///

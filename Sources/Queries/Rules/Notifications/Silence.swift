@@ -1,6 +1,7 @@
 import LogModel
 import LogQL
 import LokiAPI
+import Migrations
 
 /// Keeps matching alerts from chats, webhooks and SNS for a while. Its JSON is that of Alertmanager's API.
 public struct Silence: Sendable {

@@ -6,6 +6,10 @@ import Synchronization
 /// The self-alert reports of this node that a shared catalog lacks (docs/format/rules.md). An outage of the catalog is a common cause of
 /// self-alerts, and of restarts. All calls block, and log their failures: an alert is sent whether or not it can be stored.
 final class SelfAlertFile: Sendable {
+    private struct Content: Codable {
+        let reports: [String: String]
+    }
+
     private static let version = 1
 
     private let disk: any Disk
@@ -23,14 +27,8 @@ final class SelfAlertFile: Sendable {
     func read() -> [String: String] {
         do {
             guard let bytes = try disk.readWhole(path) else { return [:] }
-            let json = try JSONValue(parsing: bytes)
-            guard ChecksummedJSON.isIntact(bytes), json["v"]?.integer == Int64(Self.version), let members = json["reports"]?.object else {
-                log.error("cannot read the self-alert file", metadata: ["file": "\(path)", "error": "wrong checksum or version"])
-                return [:]
-            }
-            var reports: [String: String] = [:]
-            for member in members { reports[member.name] = member.value.string }
-            state.withLock { [reports] in $0.written = reports }
+            let reports = try ChecksummedJSON.decode(Content.self, version: Self.version, from: bytes).reports
+            state.withLock { $0.written = reports }
             return reports
         } catch {
             log.error("cannot read the self-alert file", metadata: ["file": "\(path)", "error": "\(error)"])
@@ -41,11 +39,9 @@ final class SelfAlertFile: Sendable {
     /// Replaces the content; without reports there is no file.
     func write(_ reports: [String: String]) {
         if state.withLock({ $0.written }) == reports { return }
-        var json = JSONMembers()
-        json.set("v", Self.version)
-        json.set("reports", JSONValue.members(reports.sorted { $0.key < $1.key }.map { (name: $0.key, value: JSONValue.text($0.value)) }))
+        let bytes = ChecksummedJSON.encode(Content(reports: reports), version: Self.version)
         do throws(DiskError) {
-            if reports.isEmpty { try disk.remove(path) } else { try disk.writeWhole(ChecksummedJSON.encode(json.value), to: path) }
+            if reports.isEmpty { try disk.remove(path) } else { try disk.writeWhole(bytes, to: path) }
         } catch {
             if !(reports.isEmpty && error.isNotFound) {
                 if state.withLock({ exchange(&$0.isFailing, with: true) }) { return }

@@ -3,9 +3,19 @@ import LogModel
 import ServerSupport
 
 /// The retention period and the rules that an administrator has set for a tenant over the API.
-public struct VolumeSettings: Equatable, Sendable {
+public struct VolumeSettings: Equatable, Codable, Sendable {
+    private enum CodingKeys: String, CodingKey {
+        case retentionPeriod = "retention"
+        case rules
+    }
+
     /// An ingest rule that drops or samples new lines.
-    public struct Rule: Equatable, Sendable {
+    public struct Rule: Equatable, Codable, Sendable {
+        private enum CodingKeys: String, CodingKey {
+            case isEnabled = "enabled"
+            case settings, author, updated
+        }
+
         /// The keys of the overrides file that it may have.
         public static let keys = ["name", "action", "selector", "rate", "by"]
 

@@ -7,7 +7,7 @@ import Synchronization
 
 /// When a password or a token's secret was last used (docs/format/credentials.md). The record
 /// outlives the secret, so that a revoked token can be named.
-struct SecretUse: Document, Equatable {
+struct SecretUse: JSONDocument, Equatable {
     var name: String
     /// When a node first knew the secret.
     var known: Timestamp
@@ -17,31 +17,12 @@ struct SecretUse: Document, Equatable {
 
     var latest: Timestamp { max(known, used, rejected) }
 
-    var stored: String {
-        var json = JSONMembers()
-        json.set("name", .text(name))
-        json.set("known", known)
-        json.set("used", used)
-        json.set("rejected", rejected)
-        return json.value.text
-    }
-
     /// The result is the same in both directions, so nodes do not overwrite each other for ever.
     func merging(_ other: SecretUse) -> SecretUse {
         SecretUse(
             name: (latest, name) > (other.latest, other.name) ? name : other.name,
             known: min(known, other.known), used: max(used, other.used),
             rejected: max(rejected, other.rejected))
-    }
-}
-
-extension SecretUse {
-    init(id: String, stored text: String) throws {
-        let json = try JSONValue(parsing: text)
-        guard let name = json["name"]?.string, let known = json["known"]?.integer,
-            let used = json["used"]?.integer, let rejected = json["rejected"]?.integer
-        else { throw FormatError(.invalid("a member is missing"), at: 0) }
-        self.init(name: name, known: known, used: used, rejected: rejected)
     }
 }
 

@@ -3,8 +3,13 @@ import LogModel
 
 /// A password login, an invitation, the setup link or a run of `sigyn init`
 /// (docs/format/credentials.md).
-struct Session: Document {
-    enum Purpose: String {
+struct Session: JSONDocument {
+    private enum CodingKeys: String, CodingKey {
+        case digest = "sha256"
+        case purpose, user, binding, expires
+    }
+
+    enum Purpose: String, Codable {
         case login, invitation, setup, host
 
         var lifetime: Int64 {
@@ -34,26 +39,6 @@ struct Session: Document {
         user = owner?.name ?? ""
         binding = owner.flatMap(Self.binding) ?? ""
         expires = now.saturatingAdd(purpose.lifetime)
-    }
-
-    init(id: String, stored text: String) throws {
-        let json = try JSONValue(parsing: text)
-        guard let purpose = json["purpose"]?.string.flatMap(Purpose.init),
-            let digest = json["sha256"]?.string, let user = json["user"]?.string,
-            let binding = json["binding"]?.string, let expires = json["expires"]?.integer
-        else { throw FormatError(.invalid("a member is missing"), at: 0) }
-        self.purpose = purpose
-        self.digest = digest
-        self.user = user
-        self.binding = binding
-        self.expires = expires
-    }
-
-    var stored: String {
-        JSONValue.members([
-            ("purpose", .text(purpose.rawValue)), ("sha256", .text(digest)), ("user", .text(user)),
-            ("binding", .text(binding)), ("expires", .number("\(expires)")),
-        ]).text
     }
 
     func belongs(to owner: Credential) -> Bool {

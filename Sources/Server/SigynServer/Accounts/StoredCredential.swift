@@ -49,10 +49,21 @@ struct StoredCredential: Document, Equatable {
     var revision: String {
         let rights = StoredCredential(
             grant: grant, created: created, expires: expires, isDisabled: isDisabled, owner: owner)
-        return String(IssuedSecret.digest(rights.stored).prefix(16))
+        return String(IssuedSecret.digest(rights.members.value.text).prefix(16))
     }
 
+    /// It has `replaced` even if that is empty, which tells it from an earlier release's.
     var stored: String {
+        var json = members
+        let secrets = replaced.map {
+            JSONValue.array([.text($0.hash), .number("\($0.until)"), .text($0.issuer)])
+        }
+        json.set("replaced", JSONValue.array(secrets))
+        return json.value.text
+    }
+
+    /// Their order is part of ``revision``, which all nodes must agree on.
+    private var members: JSONMembers {
         var json = JSONMembers()
         json.set("hash", .text(hash))
         json.set("grant", grant)
@@ -62,14 +73,11 @@ struct StoredCredential: Document, Equatable {
         if let renewed { json.set("renewed", renewed) }
         if let renewedBy { json.set("renewed_by", .text(renewedBy)) }
         if let promotedBy { json.set("promoted_by", .text(promotedBy)) }
-        json.set(
-            "replaced",
-            replaced.map { .array([.text($0.hash), .number("\($0.until)"), .text($0.issuer)]) })
         if let expires { json.set("expires", expires) }
         if isDisabled { json.set("disabled", .boolean(true)) }
         if let owner { json.set("owner", .text(owner)) }
         if !formerOwners.isEmpty { json.set("former_owners", formerOwners.map(JSONValue.text)) }
-        return json.value.text
+        return json
     }
 
     /// Reads it as an entry of the credentials file, so that both have one validation.

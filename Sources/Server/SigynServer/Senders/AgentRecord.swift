@@ -2,7 +2,7 @@ import Delivery
 import Documents
 import LogCatalog
 import LogModel
-import Rules
+import Migrations
 
 /// An agent's latest report, with the earlier failures that it has not disproved
 /// (docs/format/sources.md). All times are the server's.

@@ -1,4 +1,5 @@
 import Documents
+import JSONCoding
 import LogCatalog
 import LogEngine
 import LogModel
@@ -8,31 +9,26 @@ import LokiAPI
 /// When users have resolved groups of errors (docs/format/rules.md#resolved-errors). Changes must
 /// run in ``DocumentStore/change(_:)``.
 public struct ErrorResolutionTable: Sendable {
-    private struct Resolution: Document {
-        var key: ErrorKey
-        var mark: ErrorResolutions.Mark
+    private struct Resolution: ChecksummedDocument {
+        let service: String
+        let fingerprint: String
+        @OmitEmpty var variant = ""
+        /// Exactly one of the two times is set.
+        let resolved: Timestamp?
+        let reopened: Timestamp?
 
         init(_ key: ErrorKey, _ mark: ErrorResolutions.Mark) {
-            self.key = key
-            self.mark = mark
+            resolved = mark.isResolved ? mark.time : nil
+            reopened = mark.isResolved ? nil : mark.time
+            (service, fingerprint) = (key.service, key.fingerprint)
+            variant = key.variant
         }
 
-        init(id: String, stored text: String) throws(FormatError) {
-            let json = try JSONValue(checksummed: text, version: 1)
-            guard let time = (json["resolved"] ?? json["reopened"])?.integer else {
-                throw FormatError(.invalid("a member is missing"), at: 0)
-            }
-            self.init(
-                try ErrorKey(stored: json),
-                ErrorResolutions.Mark(time: time, isResolved: json["resolved"] != nil))
-        }
-
+        var key: ErrorKey { ErrorKey(service: service, fingerprint: fingerprint, variant: variant) }
         var id: String { key.recordID }
 
-        var stored: String {
-            var json = key.storedMembers
-            json.set(mark.isResolved ? "resolved" : "reopened", mark.time)
-            return String(decoding: ChecksummedJSON.encode(json.value), as: UTF8.self)
+        var mark: ErrorResolutions.Mark {
+            ErrorResolutions.Mark(time: resolved ?? reopened ?? 0, isResolved: resolved != nil)
         }
     }
 

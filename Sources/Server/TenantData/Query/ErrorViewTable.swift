@@ -1,4 +1,5 @@
 import Documents
+import JSONCoding
 import LogCatalog
 import LogEngine
 import LogModel
@@ -9,28 +10,18 @@ import ServerSupport
 /// When users last looked at groups of errors (docs/format/rules.md#seen-errors). Changes must run
 /// in ``DocumentStore/change(_:)``.
 public struct ErrorViewTable: Sendable {
-    private struct View: Document {
-        let key: ErrorKey
-        let time: Timestamp
+    private struct View: ChecksummedDocument {
+        let service: String
+        let fingerprint: String
+        @OmitEmpty var variant = ""
+        let seen: Timestamp
 
-        init(_ key: ErrorKey, time: Timestamp) {
-            self.key = key
-            self.time = time
+        init(_ key: ErrorKey, seen: Timestamp) {
+            (service, fingerprint, self.seen) = (key.service, key.fingerprint, seen)
+            variant = key.variant
         }
 
-        init(id: String, stored text: String) throws(FormatError) {
-            let json = try JSONValue(checksummed: text, version: 1)
-            guard let time = json["seen"]?.integer else {
-                throw FormatError(.invalid("a member is missing"), at: 0)
-            }
-            self.init(try ErrorKey(stored: json), time: time)
-        }
-
-        var stored: String {
-            var json = key.storedMembers
-            json.set("seen", time)
-            return String(decoding: ChecksummedJSON.encode(json.value), as: UTF8.self)
-        }
+        var key: ErrorKey { ErrorKey(service: service, fingerprint: fingerprint, variant: variant) }
     }
 
     /// Of a tenant. Beyond it the oldest are forgotten, and what began before them is not new.
@@ -44,9 +35,9 @@ public struct ErrorViewTable: Sendable {
 
     public func all(of tenant: String) -> ErrorViews {
         let views = table.values(of: tenant)
-        let oldest = views.count < Self.countMax ? nil : views.map(\.time).min()
+        let oldest = views.count < Self.countMax ? nil : views.map(\.seen).min()
         return ErrorViews(
-            Dictionary(views.map { ($0.key, $0.time) }) { $1 }, forgottenBefore: oldest ?? .min)
+            Dictionary(views.map { ($0.key, $0.seen) }) { $1 }, forgottenBefore: oldest ?? .min)
     }
 
     /// Marks groups as seen, or as not seen. Blocks until the change is durable.
@@ -54,10 +45,10 @@ public struct ErrorViewTable: Sendable {
         _ keys: [ErrorKey], isSeen: Bool, at time: Timestamp, tenant: String
     ) throws(APIError) {
         let ids = Set(keys.map(\.recordID))
-        let added = isSeen ? keys.map { View($0, time: time) } : []
+        let added = isSeen ? keys.map { View($0, seen: time) } : []
         let others = table.values(of: tenant).filter { !ids.contains($0.key.recordID) }
         let excess = max(0, others.count + (isSeen ? ids.count : 0) - Self.countMax)
-        let oldest = others.sorted { $0.time < $1.time }.prefix(excess).map(\.key.recordID)
+        let oldest = others.sorted { $0.seen < $1.seen }.prefix(excess).map(\.key.recordID)
         let changed = Dictionary(added.map { (DocumentKey(tenant, $0.key.recordID), $0) }) { $1 }
         do throws(CatalogError) {
             try table.commit(changed, removing: ids.union(oldest).map { DocumentKey(tenant, $0) })

@@ -5,25 +5,10 @@ import Logging
 
 /// The keys of tags and the progress of jobs, in the catalog (docs/format/rewrites.md).
 public struct RewriteLedger: Sendable {
-    private struct Row: Document {
+    private struct Row: ChecksummedDocument {
         var values: [String]
 
         init(_ values: [String]) { self.values = values }
-
-        init(id: String, stored text: String) throws(FormatError) {
-            let bytes = Array(text.utf8)
-            let json = try JSONValue(parsing: bytes)
-            guard ChecksummedJSON.isIntact(bytes), json["v"]?.integer == 1,
-                let values = json.list("values", \.string)
-            else { throw FormatError(.invalid("checksum mismatch, or an unknown version"), at: 0) }
-            self.values = values
-        }
-
-        var stored: String {
-            let list = JSONValue.array(values.map { .text($0) })
-            let json = JSONValue.members([("v", .number("1")), ("values", list)])
-            return String(decoding: ChecksummedJSON.encode(json), as: UTF8.self)
-        }
     }
 
     /// Ten years; the days beyond them are examined again after a restart.

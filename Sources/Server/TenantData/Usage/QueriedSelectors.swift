@@ -1,3 +1,4 @@
+import JSONCoding
 import LogCatalog
 import LogModel
 
@@ -65,31 +66,22 @@ struct QueriedSelectors: Sendable {
 
 /// The form in the catalog (docs/format/usage.md).
 extension QueriedSelectors {
-    var text: String {
-        var json = JSONMembers()
-        json.set("v", 1)
-        let selectors = times.sorted { $0.value < $1.value }.map { selector, time in
-            var entry = JSONMembers()
-            entry.set("time", time)
-            entry.set("match", selector.map { .array([.text($0.name), .text($0.operation.rawValue), .text($0.value)]) })
-            return entry.value
-        }
-        json.set("selectors", selectors)
-        return json.value.text
+    private struct Use: Codable {
+        let time: Timestamp
+        @OmitEmpty var match: [StoredMatcher]
     }
 
-    init(text: String) throws(FormatError) {
-        let json = try UsageRow.parse(text)
-        for entry in json["selectors"]?.array ?? [] {
-            let matchers = entry.list("match") { parts -> Matcher? in
-                guard let name = parts[0]?.string, let operation = parts[1]?.string.flatMap(Matcher.Operation.init),
-                    let value = parts[2]?.string
-                else { return nil }
-                return Matcher(name, operation, value)
-            }
-            guard let matchers, let time = entry["time"]?.integer else { throw FormatError(.invalid("a selector"), at: 0) }
-            note(matchers, at: time)
-        }
+    private struct Stored: Codable {
+        @OmitEmpty var selectors: [Use]
+    }
+
+    var text: String {
+        let uses = times.map { selector, time in Use(time: time, match: selector.map { StoredMatcher($0) }) }
+        return UsageRow.encode(Stored(selectors: uses.sorted { $0.time < $1.time }))
+    }
+
+    init(text: String) throws {
+        for use in try UsageRow.decode(Stored.self, from: text).selectors { note(use.match.map(\.matcher), at: use.time) }
     }
 }
 

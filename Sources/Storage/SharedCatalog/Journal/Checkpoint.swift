@@ -40,20 +40,12 @@ enum Checkpoint {
         var (text, packed) = (head.value.text + "\n", [UInt8]())
         func line(_ kind: String, _ value: JSONValue) { text += JSONValue.members([(kind, value)]).text + "\n" }
         for (number, node) in state.nodes.sorted(by: { $0.key < $1.key }) {
-            var json = JSONMembers()
-            json.set("node", number)
-            json.set("seq", node.sequence)
-            json.set("log", node.log)
-            json.set(about: node.about, node.abilities)
-            if !node.address.isEmpty { json.set("address", .text(node.address)) }
-            if node.keepsLog { json.set("keeps_log", .boolean(true)) }
-            json.set("since", .text(node.since))
-            line("node", json.value)
+            line("node", JSONValue(record: ["node": number], node, node.abilities))
         }
-        for record in rows.requests.sorted(by: { $0.id < $1.id }) { line("delete", record.json) }
-        for record in state.rules.groups { line("rules", record.json) }
-        for (key, body) in state.memories.sorted(by: { $0.key < $1.key }) { line("rules_state", key.json(with: "body", body)) }
-        for record in rows.records.sorted { line("record", record.json) }
+        for record in rows.requests.sorted(by: { $0.id < $1.id }) { line("delete", JSONValue(record: record)) }
+        for record in state.rules.groups { line("rules", JSONValue(record: record)) }
+        for record in StoredRuleState.sorted(state.memories) { line("rules_state", JSONValue(record: record)) }
+        for record in rows.records.sorted { line("record", JSONValue(record: record)) }
         for record in state.segments {
             if text.utf8.count >= memberBytes { packed += try gzip(exchange(&text, with: "")) }
             line("segment", record.json)
@@ -80,7 +72,7 @@ enum Checkpoint {
         let isIntact = forEachLine(of: packed) { line in
             level = level ?? line["v"]?.integer.map(Int.init)
             for json in JournalMigration.converted(line: line, from: level ?? .max) {
-                if head == nil { head = json } else if !take(json, into: &state, &stored) { isUnderstood = false }
+                do { if head == nil { head = json } else { try take(json, into: &state, &stored) } } catch { isUnderstood = false }
             }
         }
         let damaged = CatalogError.needsRebuild("\(name) is corrupt")
@@ -135,27 +127,23 @@ enum Checkpoint {
         } catch { return false }
     }
 
-    private static func take(_ json: JSONValue, into state: inout JournalState, _ rows: inout CatalogRows) -> Bool {
+    private static func take(_ json: JSONValue, into state: inout JournalState, _ rows: inout CatalogRows) throws {
         if let record = json["segment"].flatMap(SegmentRecord.init) {
             state.segments.insert(record)
-        } else if let record = json["delete"].flatMap(DeleteRecord.init) {
+        } else if let record = try json["delete"]?.record(DeleteRecord.self) {
             rows.requests.append(record)
-        } else if let record = json["record"].flatMap(CatalogRecord.init) {
+        } else if let record = try json["record"]?.record(CatalogRecord.self) {
             rows.records.put(record)
-        } else if let record = json["rules"].flatMap(RuleGroupRecord.init) {
+        } else if let record = try json["rules"]?.record(RuleGroupRecord.self) {
             state.groups[record.key] = record
-        } else if let memory = json["rules_state"], let key = RuleGroupRecord.Key(memory), let body = memory["body"]?.string {
-            state.memories[key] = body
-        } else if let node = json["node"], let number = node["node"]?.unsigned, let sequence = node["seq"]?.unsigned,
-            let log = node["log"]?.unsigned
-        {
-            let (about, abilities) = node.nodeDescription
-            state.nodes[number] = JournalState.Node(
-                sequence: sequence, log: log, address: node["address"]?.string ?? "", keepsLog: node["keeps_log"] == .boolean(true),
-                about: about, since: node["since"]?.string ?? "", abilities: abilities)
+        } else if let record = try json["rules_state"]?.record(StoredRuleState.self) {
+            state.memories[record.key] = record.body
+        } else if let stored = json["node"], let number = stored["node"]?.unsigned {
+            var node = try stored.record(JournalState.Node.self)
+            node.abilities = try stored.record(NodeAbilities.self)
+            state.nodes[number] = node
         } else {
-            return false
+            throw FormatError(.invalid("unknown or invalid line"), at: 0)
         }
-        return true
     }
 }

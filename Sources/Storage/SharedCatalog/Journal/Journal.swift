@@ -55,7 +55,7 @@ extension Journal {
 }
 
 /// Which checkpoint is the newest, and up to where entries may be gone.
-public struct JournalPointer: Equatable, Sendable {
+public struct JournalPointer: Equatable, Codable, Sendable {
     public var checkpoint: UInt64
     public var removed: UInt64
 

@@ -21,37 +21,23 @@ extension JournalEntry {
             json.set("node", node)
             json.set("seq", sequence)
         }
-        if let begin {
-            var members = JSONMembers()
-            members.set("node", begin.node)
-            members.set(about: begin.about, begin.abilities)
-            if !begin.address.isEmpty { members.set("address", .text(begin.address)) }
-            if begin.keepsLog { members.set("keeps_log", .boolean(true)) }
-            if let former = begin.continues { members.set("continues", former) }
-            if let log = begin.log { members.set("log", log) }
-            json.set("begin", members.value)
-        }
+        if let begin { json.set("begin", JSONValue(record: begin, begin.abilities)) }
         if let end { json.set("end", end) }
-        if let log {
-            var members = JSONMembers()
-            members.set("of", log.of)
-            members.set("from", log.from)
-            members.set("to", log.to)
-            json.set("log", members.value)
-        }
+        if let log { json.set("log", JSONValue(record: log)) }
         json.set("add", adding.map(\.json))
         json.set("remove", removing.map { .number("\($0)") })
         json.set("seek", seeking.map { .number("\($0)") })
-        json.set("delete", puttingDeletes.map(\.json))
+        json.set("delete", records: puttingDeletes)
         json.set("forget", removingDeletes.map { .text($0) })
-        json.set("rules", rules.putting.map(\.json))
-        json.set("rules_gone", rules.removing.sorted(by: <).map(\.json))
-        json.set("rules_state", rules.remembering.sorted { $0.key < $1.key }.map { $0.key.json(with: "body", $0.value) })
-        json.set(
-            "rules_state_edit",
-            stateEdits.sorted { $0.key < $1.key }.map { .array([$0.key.json, .text($0.value.prefix), .number("\($0.value.kept)")]) })
-        json.set("records", rules.records.sorted.map(\.json))
-        json.set("records_gone", rules.records.removing.sorted().map(\.members.value))
+        json.set("rules", records: rules.putting)
+        json.set("rules_gone", records: rules.removing.sorted())
+        json.set("rules_state", records: StoredRuleState.sorted(rules.remembering))
+        let edits = stateEdits.sorted { $0.key < $1.key }.map { key, edit in
+            JSONValue.array([JSONValue(record: key), .text(edit.prefix), .number("\(edit.kept)")])
+        }
+        json.set("rules_state_edit", edits)
+        json.set("records", records: rules.records.sorted)
+        json.set("records_gone", records: rules.records.removing.sorted())
         if isFencing { json.set("fence", .boolean(true)) }
         if isClosing { json.set("close", .boolean(true)) }
         if !lifecycle.isEmpty { json.set("lifecycle", lifecycle.json) }
@@ -70,51 +56,40 @@ extension JournalEntry {
             throw CatalogError(
                 .incompatible, "the shared catalog has entries of a newer format version: upgrade sigyn")
         }
-        guard let entry = JournalEntry(JournalMigration.converted(entry: json, from: format.rawValue)) else { throw corrupt }
+        let entry: JournalEntry?
+        do { entry = try JournalEntry(JournalMigration.converted(entry: json, from: format.rawValue)) } catch { throw corrupt }
+        guard let entry else { throw corrupt }
         self = entry
         self.format = format
         rows = try rows.decoded()
     }
 
-    private init?(_ json: JSONValue) {
-        guard let id = json["id"]?.string.flatMap({ UInt64($0, radix: 16) }), let lifecycle = LifecycleChange(json["lifecycle"] ?? .null)
+    private init?(_ json: JSONValue) throws {
+        guard let id = json["id"]?.string.flatMap({ UInt64($0, radix: 16) }), let lifecycle = LifecycleChange(json["lifecycle"] ?? .null),
+            let adding = json.list("add", SegmentRecord.init), let removing = json.list("remove", \.unsigned),
+            let seeking = json.list("seek", \.unsigned)
         else { return nil }
         self.init(id: id, at: json["at"]?.string ?? "", what: json["what"]?.string ?? "")
-        self.lifecycle = lifecycle
+        (self.lifecycle, self.adding, self.removing, self.seeking) = (lifecycle, adding, removing, seeking)
         previous = json["prev"]?.string.flatMap { UInt64($0, radix: 16) } ?? 0
-        guard let adding = json.list("add", SegmentRecord.init), let removing = json.list("remove", \.unsigned),
-            let seeking = json.list("seek", \.unsigned), let deletes = json.list("delete", DeleteRecord.init),
-            let forget = json.list("forget", \.string), let rules = json.list("rules", RuleGroupRecord.init),
-            let gone = json.list("rules_gone", RuleGroupRecord.Key.init),
-            let records = json.list("records", CatalogRecord.init), let goneRecords = json.list("records_gone", CatalogRecord.Key.init),
-            let memories = json.list(
-                "rules_state", { entry in RuleGroupRecord.Key(entry).flatMap { key in entry["body"]?.string.map { (key, $0) } } })
-        else { return nil }
         node = json["node"]?.unsigned ?? 0
         sequence = json["seq"]?.unsigned ?? 0
-        if let begin = json["begin"] {
-            guard let node = begin["node"]?.unsigned else { return nil }
-            let (about, abilities) = begin.nodeDescription
-            self.begin = Begin(
-                node: node, about: about, address: begin["address"]?.string ?? "",
-                keepsLog: begin["keeps_log"] == .boolean(true), continues: begin["continues"]?.unsigned, log: begin["log"]?.unsigned,
-                abilities: abilities)
+        if let stored = json["begin"] {
+            begin = try stored.record(Begin.self)
+            begin?.abilities = try stored.record(NodeAbilities.self)
         }
         end = json["end"]?.unsigned
-        if let log = json["log"] {
-            guard let of = log["of"]?.unsigned, let from = log["from"]?.unsigned, let to = log["to"]?.unsigned else { return nil }
-            self.log = Log(of: of, from: from, to: to)
-        }
-        (self.adding, self.removing, self.seeking, puttingDeletes, removingDeletes) = (adding, removing, seeking, deletes, forget)
-        self.rules.putting = rules
-        self.rules.removing = gone
-        self.rules.remembering = Dictionary(memories, uniquingKeysWith: { $1 })
-        self.rules.records = RecordChange(putting: records)
-        for key in goneRecords { self.rules.records.remove(key) }
+        log = try json["log"]?.record(Log.self)
+        puttingDeletes = try json["delete"]?.record([DeleteRecord].self) ?? []
+        removingDeletes = try json["forget"]?.record([String].self) ?? []
+        rules.putting = try json["rules"]?.record([RuleGroupRecord].self) ?? []
+        rules.removing = try json["rules_gone"]?.record([RuleGroupRecord.Key].self) ?? []
+        for state in try json["rules_state"]?.record([StoredRuleState].self) ?? [] { rules.remembering[state.key] = state.body }
+        for record in try json["records"]?.record([CatalogRecord].self) ?? [] { rules.records.put(record) }
+        for key in try json["records_gone"]?.record([CatalogRecord.Key].self) ?? [] { rules.records.remove(key) }
         for edit in json["rules_state_edit"]?.array ?? [] {
-            guard let key = edit[0].flatMap(RuleGroupRecord.Key.init), let prefix = edit[1]?.string, let kept = edit[2]?.unsigned else {
-                return nil
-            }
+            guard let key = try edit[0]?.record(RuleGroupRecord.Key.self), let prefix = edit[1]?.string, let kept = edit[2]?.unsigned
+            else { return nil }
             stateEdits[key] = PrefixEdit(prefix: prefix, kept: Int(clamping: kept))
         }
         isFencing = json["fence"] == .boolean(true)

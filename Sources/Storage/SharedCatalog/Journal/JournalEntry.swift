@@ -1,26 +1,30 @@
+import JSONCoding
 import LogCatalog
 import LogModel
 
 /// One atomic change of a shared catalog. Its text stands in docs/format/journal.md.
 public struct JournalEntry: Equatable, Sendable {
     /// A server that begins. A run of the program is a node, with a number that is never used again.
-    struct Begin: Equatable, Sendable {
+    struct Begin: Equatable, Codable, Sendable {
+        private enum CodingKeys: CodingKey { case node, about, address, keepsLog, continues, log }
+
         var node: UInt64
         /// For people: where it runs, and which version.
         var about: String
         /// Where it answers others, HOST:PORT.
-        var address = ""
+        @OmitEmpty var address = ""
         /// Its log lies on its own disk, not in the bucket.
-        var keepsLog = false
+        @OmitEmpty var keepsLog = false
         /// The node that was on this disk before: it is over, and its log is ours.
         var continues: UInt64?
         /// The flushed position of a local WAL that a rebuilt catalog does not know.
         var log: UInt64?
+        /// Its members are stored next to the others.
         var abilities = NodeAbilities()
     }
 
     /// Files of a node's write-ahead log up to `to` are in segments now.
-    struct Log: Equatable, Sendable {
+    struct Log: Equatable, Codable, Sendable {
         var of: UInt64
         var from: UInt64
         var to: UInt64

@@ -1,20 +1,27 @@
+import JSONCoding
 import LogCatalog
 import Migrations
 
 /// What the entries of a journal up to a number come to. A value: writers ask it before they put, readers when they fold.
 public struct JournalState: Equatable, Sendable {
-    public struct Node: Equatable, Sendable {
+    public struct Node: Equatable, Codable, Sendable {
+        private enum CodingKeys: String, CodingKey {
+            case sequence = "seq"
+            case log, address, keepsLog, about, since
+        }
+
         /// Of its last change.
         var sequence: UInt64 = 0
         /// Files of its log up to this number are in segments.
         var log: UInt64 = 0
         /// Where it answers others.
-        var address = ""
+        @OmitEmpty var address = ""
         /// Its log lies on its own disk.
-        public var keepsLog = false
+        @OmitEmpty public var keepsLog = false
         public var about: String
         /// When it began.
-        public var since: String
+        @OmitEmpty public var since: String
+        /// Its members are stored next to the others.
         public var abilities = NodeAbilities()
     }
 

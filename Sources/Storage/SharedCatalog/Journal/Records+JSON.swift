@@ -1,6 +1,7 @@
 import LogCatalog
 import LogModel
 
+/// Coded by hand, because a checkpoint may have a million of them.
 extension SegmentRecord {
     var json: JSONValue {
         var json = JSONMembers()
@@ -37,103 +38,27 @@ extension SegmentRecord {
     }
 }
 
-extension DeleteRecord {
-    var json: JSONValue {
-        var json = JSONMembers()
-        json.set("id", .text(id))
-        json.set("tenant", .text(tenant))
-        json.set("query", .text(query))
-        json.set("start", start)
-        json.set("end", end)
-        json.set("created", created)
-        json.set("state", state.rawValue)
-        return json.value
-    }
-
-    init?(_ json: JSONValue) {
-        guard let id = json["id"]?.string, let tenant = json["tenant"]?.string, let query = json["query"]?.string,
-            let start = json["start"]?.integer, let end = json["end"]?.integer, let created = json["created"]?.integer,
-            let state = json["state"]?.integer.flatMap({ State(rawValue: Int($0)) })
-        else { return nil }
-        self.init(id: id, tenant: tenant, query: query, start: start, end: end, created: created, state: state)
-    }
+extension RuleGroupRecord.Key: Comparable {
+    public static func < (a: Self, b: Self) -> Bool { (a.tenant, a.namespace, a.name) < (b.tenant, b.namespace, b.name) }
 }
 
-extension CatalogRecord.Key {
-    var members: JSONMembers {
-        var json = JSONMembers()
-        json.set("kind", .text(kind))
-        json.set("tenant", .text(tenant))
-        json.set("id", .text(id))
-        return json
-    }
+/// The alert state of a rule group.
+struct StoredRuleState: Codable {
+    private let tenant: String
+    private let namespace: String
+    private let name: String
+    let body: String
 
-    init?(_ json: JSONValue) {
-        guard let kind = json["kind"]?.string, let tenant = json["tenant"]?.string, let id = json["id"]?.string else { return nil }
-        self.init(kind: kind, tenant: tenant, id: id)
-    }
-}
+    var key: RuleGroupRecord.Key { RuleGroupRecord.Key(tenant: tenant, namespace: namespace, name: name) }
 
-extension CatalogRecord {
-    var json: JSONValue {
-        var json = key.members
-        json.set("version", version)
-        json.set("must_understand", .boolean(mustUnderstand))
-        json.set("body", .text(body))
-        return json.value
-    }
-
-    init?(_ json: JSONValue) {
-        guard let key = Key(json), let version = json["version"]?.integer, case .boolean(let flag)? = json["must_understand"],
-            let body = json["body"]?.string
-        else { return nil }
-        self.init(key: key, version: Int(version), mustUnderstand: flag, body: body)
+    static func sorted(_ states: [RuleGroupRecord.Key: String]) -> [StoredRuleState] {
+        states.sorted { $0.key < $1.key }.map { key, body in
+            StoredRuleState(tenant: key.tenant, namespace: key.namespace, name: key.name, body: body)
+        }
     }
 }
 
 extension JSONMembers {
-    mutating func set(about: String, _ abilities: NodeAbilities) {
-        set("about", .text(about))
-        set("format", abilities.format)
-        set("records", .members(abilities.records.sorted { $0.key < $1.key }.map { ($0.key, .number("\($0.value)")) }))
-    }
-}
-
-extension JSONValue {
-    /// The description and abilities of a node.
-    var nodeDescription: (about: String, abilities: NodeAbilities) {
-        let about = self["about"]?.string ?? ""
-        var abilities = NodeAbilities(format: Int(self["format"]?.integer ?? 1))
-        for (kind, version) in self["records"]?.object ?? [] { abilities.records[kind] = version.integer.map { Int($0) } }
-        return (about, abilities)
-    }
-}
-
-extension RuleGroupRecord {
-    var json: JSONValue {
-        guard case .members(let members) = key.json(with: "body", body) else { return .null }
-        return .members(members + [("changed", .number("\(changed)"))])
-    }
-
-    init?(_ json: JSONValue) {
-        guard let key = Key(json), let body = json["body"]?.string, let changed = json["changed"]?.integer else { return nil }
-        self.init(key, body: body, changed: changed)
-    }
-}
-
-extension RuleGroupRecord.Key: Comparable {
-    public static func < (a: Self, b: Self) -> Bool { (a.tenant, a.namespace, a.name) < (b.tenant, b.namespace, b.name) }
-
-    var json: JSONValue { .members([("tenant", .text(tenant)), ("namespace", .text(namespace)), ("name", .text(name))]) }
-
-    func json(with name: String, _ text: String) -> JSONValue {
-        .members([("tenant", .text(tenant)), ("namespace", .text(namespace)), ("name", .text(self.name)), (name, .text(text))])
-    }
-
-    init?(_ json: JSONValue) {
-        guard let tenant = json["tenant"]?.string, let namespace = json["namespace"]?.string, let name = json["name"]?.string else {
-            return nil
-        }
-        self.init(tenant: tenant, namespace: namespace, name: name)
-    }
+    /// An empty list is left out.
+    mutating func set(_ name: String, records: [some Encodable]) { set(name, records.map { JSONValue(record: $0) }) }
 }

@@ -1,3 +1,4 @@
+import JSONCoding
 import LogCatalog
 import LogModel
 import ObjectStores
@@ -122,14 +123,10 @@ extension BucketJournal {
 }
 
 extension JournalPointer {
-    var text: [UInt8] {
-        Array(JSONValue.members([("checkpoint", .number("\(checkpoint)")), ("removed", .number("\(removed)"))]).text.utf8)
-    }
+    var text: [UInt8] { Array(JSONCoder.text(of: self).utf8) }
 
     init?(parsing text: [UInt8]) {
-        guard let json = try? JSONValue(parsing: text), let checkpoint = json["checkpoint"]?.unsigned,
-            let removed = json["removed"]?.unsigned, removed <= checkpoint
-        else { return nil }
-        self.init(checkpoint: checkpoint, removed: removed)
+        do { self = try JSONCoder.decode(Self.self, from: text) } catch { return nil }
+        guard removed <= checkpoint else { return nil }
     }
 }

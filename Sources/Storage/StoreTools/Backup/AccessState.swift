@@ -7,7 +7,6 @@ import ObjectStores
 public struct AccessState: Sendable {
     public static let locationPrefix = "location/"
     static let fileName = "access.json"
-    private static let version: Int64 = 1
     private static let kinds = Set([RecordKind.credential, .receiver].map(\.rawValue))
 
     public var records: [CatalogRecord.Key: CatalogRecord]
@@ -69,54 +68,32 @@ public struct AccessState: Sendable {
         return rules
     }
 
-    var bytes: [UInt8] {
-        var json = JSONMembers()
-        json.set("v", Self.version)
-        if let storeID { json.set("store", storeID) }
-        json.set("as_of", JSONValue.text(asOf))
-        json.set("catalog", JSONValue.text(catalog))
-        json.set("history", JSONValue.text(history.text))
-        json.set("records", records.values.sorted { $0.key < $1.key }.map(Self.json(of:)))
-        json.set("locations", locations.map(Self.json(of:)))
-        return ChecksummedJSON.encode(json.value)
+    /// The members of `access.json`.
+    fileprivate struct Stored: Codable {
+        let store: Int64?
+        let asOf: String
+        let catalog: String
+        let history: String
+        let records: [CatalogRecord]
+        let locations: [CatalogRecord]
     }
 
-    init(parsing bytes: [UInt8]) throws {
-        let corrupt = StorageError(.corrupt, "\(Self.fileName) is corrupt")
-        guard ChecksummedJSON.isIntact(bytes) else { throw corrupt }
-        let json = try JSONValue(parsing: bytes)
-        guard json["v"]?.integer == Self.version else {
-            throw StorageError(
-                .cannotOpen, "\(Self.fileName) has a later format: use a newer sigyn")
-        }
-        guard let asOf = json["as_of"]?.string, let list = json.list("records", Self.record(in:)),
-            list.allSatisfy({ Self.kinds.contains($0.key.kind) }),
-            let locations = json.list("locations", Self.record(in:)),
-            locations.allSatisfy({ Self.isLocation($0.key) })
-        else { throw corrupt }
-        self.locations = locations
-        records = Dictionary(list.map { ($0.key, $0) }) { $1 }
-        self.asOf = asOf
-        storeID = json["store"]?.integer
-        catalog = json["catalog"]?.string ?? ""
-        history = AccessHistory(text: json["history"]?.string ?? "")
+    fileprivate var stored: Stored {
+        Stored(
+            store: storeID, asOf: asOf, catalog: catalog, history: history.text,
+            records: records.values.sorted { $0.key < $1.key }, locations: locations)
     }
 
-    private static func json(of record: CatalogRecord) -> JSONValue {
-        var json = JSONMembers()
-        json.set("kind", JSONValue.text(record.key.kind))
-        json.set("id", JSONValue.text(record.key.id))
-        json.set("version", record.version)
-        json.set("body", JSONValue.text(record.body))
-        return json.value
-    }
-
-    private static func record(in json: JSONValue) -> CatalogRecord? {
-        guard let kind = json["kind"]?.string, let id = json["id"]?.string,
-            let version = json["version"]?.integer, let body = json["body"]?.string
+    fileprivate init?(_ stored: Stored) {
+        guard stored.records.allSatisfy({ Self.kinds.contains($0.key.kind) }),
+            stored.locations.allSatisfy({ Self.isLocation($0.key) })
         else { return nil }
-        let key = CatalogRecord.Key(kind: kind, tenant: "", id: id)
-        return CatalogRecord(key: key, version: Int(version), body: body)
+        records = Dictionary(stored.records.map { ($0.key, $0) }) { $1 }
+        locations = stored.locations
+        asOf = stored.asOf
+        storeID = stored.store
+        catalog = stored.catalog
+        history = AccessHistory(text: stored.history)
     }
 }
 
@@ -124,7 +101,10 @@ extension BackupRepository {
     /// Reads `access.json`; nil if there is none.
     public func recordedAccess() throws -> AccessState? {
         guard try store.contains(AccessState.fileName) else { return nil }
-        return try AccessState(parsing: store.open(AccessState.fileName).readAll())
+        guard let stored = try read(AccessState.Stored.self, from: AccessState.fileName),
+            let state = AccessState(stored)
+        else { throw StorageError(.corrupt, "\(AccessState.fileName) is corrupt") }
+        return state
     }
 
     /// Returns the users, tokens and receivers of the newest readable backup.
@@ -163,7 +143,7 @@ extension BackupRepository {
         }
         let isRestored = !snapshot.rules.restoreID.isEmpty && state.history.includes(latest.history)
         if state.catalog == newest.catalog || isRestored {
-            try put(state.bytes, as: AccessState.fileName)
+            try write(state.stored, as: AccessState.fileName)
         }
         return true
     }

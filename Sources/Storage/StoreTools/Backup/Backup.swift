@@ -103,7 +103,7 @@ public struct Backup {
         guard let reserveBytes = policy.reserveBytes, let directory = repository.directory else { return [] }
         let segments = includesSegments && versionedStore == nil ? Array(current.state.segments) : []
         // The catalog is about as large as the last one. It passes through SQLite's WAL and a scratch file.
-        let catalogBytes = 3 * (earlier.last?.manifest?.files[BackupRepository.catalogFile]?.size ?? 0) + (1 << 20)
+        let catalogBytes = 3 * (earlier.last?.manifest.files[BackupRepository.catalogFile]?.size ?? 0) + (1 << 20)
         let demand = BackupRepository.Demand(segments: segments, otherBytes: try source.unflushedBytes(at: current) + catalogBytes)
         // An incomplete backup replaces no earlier one.
         let superseded = earlier.last?.isComplete == true ? Array(earlier.chain(of: source.writer(at: current)).dropLast()) : []
@@ -148,7 +148,7 @@ public struct Backup {
         case .otherStore: throw StorageError(.cannotOpen, "\(backup) belongs to a different store than \(source.name): \(remedy)")
         case .rolledBack:
             let id = source.writer(at: current).id
-            if let copy = newest.manifest?.writer, copy.id != id, earlier.contains(where: { $0.manifest?.writer?.id == id }) {
+            if let copy = newest.manifest.writer, copy.id != id, earlier.contains(where: { $0.manifest.writer?.id == id }) {
                 throw StorageError(
                     .cannotOpen,
                     "a copy of this store (\(copy)) has made \(backup), and the two have diverged: back up this store to a new location")
@@ -216,7 +216,7 @@ public struct Backup {
         return SegmentBackup(
             source: source.segments, sourceDirectory: source.segmentDirectory, repository: repository,
             present: Set(try repository.store.list("segments/")), needed: Dictionary(grouping: needed, by: \.objectName),
-            checksums: earlier.reduce(into: [:]) { $0.merge($1.manifest?.files ?? [:]) { $1 } }, isQuick: isQuick)
+            checksums: earlier.reduce(into: [:]) { $0.merge($1.manifest.files) { $1 } }, isQuick: isQuick)
     }
 
     private func commit(_ name: String, _ snapshot: CatalogSnapshot, _ manifest: BackupManifest) throws {

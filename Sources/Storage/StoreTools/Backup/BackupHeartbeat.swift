@@ -5,9 +5,13 @@ import ObjectStores
 
 /// `heartbeat.json` of a backup location: it tells a restored copy that its original still runs
 /// (docs/format/backup.md).
-public struct BackupHeartbeat: Sendable {
+public struct BackupHeartbeat: Codable, Sendable {
+    private enum CodingKeys: String, CodingKey {
+        case writer = "instance"
+        case time, until, mounts
+    }
+
     static let fileName = "heartbeat.json"
-    private static let version: Int64 = 1
     /// A later end shows a wrong clock, which must not keep a recovered server passive.
     private static let lifetimeMax = 3600 * Int64.nanosecondsPerSecond
 
@@ -39,31 +43,6 @@ public struct BackupHeartbeat: Sendable {
     public func isLive(at now: Timestamp) -> Bool {
         until > now && until < now.saturatingAdd(Self.lifetimeMax)
     }
-
-    var bytes: [UInt8] {
-        var json = JSONMembers()
-        json.set("v", Self.version)
-        writer.add(to: &json)
-        json.set("time", time)
-        json.set("until", until)
-        json.set("mounts", mounts)
-        return ChecksummedJSON.encode(json.value)
-    }
-
-    /// A corrupt file proves nothing, so it counts as absent.
-    init?(parsing bytes: [UInt8]) throws {
-        let json: JSONValue
-        do { json = try JSONValue(parsing: bytes) } catch { return nil }
-        guard ChecksummedJSON.isIntact(bytes) else { return nil }
-        guard json["v"]?.integer == Self.version, let writer = BackupWriter(in: json),
-            let time = json["time"]?.integer, let until = json["until"]?.integer
-        else {
-            throw StorageError(
-                .cannotOpen, "\(Self.fileName) has a later format: use a newer sigyn")
-        }
-        self.init(writer: writer, time: time, until: until)
-        mounts = json["mounts"]?.integer ?? 0
-    }
 }
 
 extension BackupRepository {
@@ -81,8 +60,7 @@ extension BackupRepository {
 
     /// Returns the last heartbeat of any instance of the store.
     public func lastHeartbeat() throws -> BackupHeartbeat? {
-        guard try store.contains(BackupHeartbeat.fileName) else { return nil }
-        return try BackupHeartbeat(parsing: store.open(BackupHeartbeat.fileName).readAll())
+        try read(BackupHeartbeat.self, from: BackupHeartbeat.fileName)
     }
 
     /// Returns the last heartbeat, if it is this writer's.
@@ -99,6 +77,6 @@ extension BackupRepository {
     }
 
     public func record(_ heartbeat: BackupHeartbeat) throws {
-        try put(heartbeat.bytes, as: BackupHeartbeat.fileName)
+        try write(heartbeat, as: BackupHeartbeat.fileName)
     }
 }

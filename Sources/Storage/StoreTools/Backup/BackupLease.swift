@@ -6,37 +6,30 @@ import ObjectStores
 /// the store from replacing the original's backups (docs/format/backup.md).
 struct BackupLease {
     static let fileName = "writer.json"
-    private static let version: Int64 = 1
 
     var writer: BackupWriter
     /// Whether a server's schedule has ever used the location.
     var hasSchedule = false
     /// The writer's schedule extends it for as long as the server runs.
     var until: Timestamp = 0
-
-    var bytes: [UInt8] {
-        var json = JSONMembers()
-        json.set("v", Self.version)
-        writer.add(to: &json)
-        json.set("schedule", .boolean(hasSchedule))
-        json.set("until", until)
-        return ChecksummedJSON.encode(json.value)
-    }
 }
 
-extension BackupLease {
-    /// A corrupt file proves nothing, so it counts as absent.
-    init?(parsing bytes: [UInt8]) throws {
-        let json: JSONValue
-        do { json = try JSONValue(parsing: bytes) } catch { return nil }
-        guard ChecksummedJSON.isIntact(bytes) else { return nil }
-        guard json["v"]?.integer == Self.version, let writer = BackupWriter(in: json) else {
-            throw StorageError(
-                .cannotOpen, "\(Self.fileName) has a later format: use a newer sigyn")
-        }
-        self.writer = writer
-        hasSchedule = json["schedule"] == .boolean(true)
-        until = json["until"]?.integer ?? 0
+/// The writer's members are stored next to the others.
+extension BackupLease: Codable {
+    private struct Terms: Codable {
+        let schedule: Bool
+        let until: Timestamp
+    }
+
+    init(from decoder: any Decoder) throws {
+        let terms = try Terms(from: decoder)
+        let writer = try BackupWriter(from: decoder)
+        self.init(writer: writer, hasSchedule: terms.schedule, until: terms.until)
+    }
+
+    func encode(to encoder: any Encoder) throws {
+        try writer.encode(to: encoder)
+        try Terms(schedule: hasSchedule, until: until).encode(to: encoder)
     }
 }
 
@@ -49,10 +42,7 @@ public struct BackupLocationInUse: Error, CustomStringConvertible {
 }
 
 extension BackupRepository {
-    func lease() throws -> BackupLease? {
-        guard try store.contains(BackupLease.fileName) else { return nil }
-        return try BackupLease(parsing: store.open(BackupLease.fileName).readAll())
-    }
+    func lease() throws -> BackupLease? { try read(BackupLease.self, from: BackupLease.fileName) }
 
     /// Whether a server's schedule has ever used the location.
     public var hasSchedule: Bool { get throws { try lease()?.hasSchedule == true } }
@@ -88,7 +78,7 @@ extension BackupRepository {
         let new = BackupLease(
             writer: writer, hasSchedule: until != nil || old?.hasSchedule == true, until: until ?? 0
         )
-        try put(new.bytes, as: BackupLease.fileName)
+        try write(new, as: BackupLease.fileName)
     }
 
     /// Extends the lease of a schedule. It does nothing if the location is another writer's.
@@ -111,6 +101,6 @@ extension BackupRepository {
 
     private func beginLease(of writer: BackupWriter, until: Timestamp) throws {
         let lease = BackupLease(writer: writer, hasSchedule: true, until: until)
-        try put(lease.bytes, as: BackupLease.fileName)
+        try write(lease, as: BackupLease.fileName)
     }
 }

@@ -1,3 +1,4 @@
+import JSONCoding
 import LogCatalog
 import LogModel
 import ObjectStores
@@ -36,7 +37,7 @@ struct BackupManifest {
         }
         if let origin { json.set("origin", JSONValue.text(origin == .schedule ? "schedule" : "command")) }
         if case .command(let keep?) = origin { json.set("keep", keep) }
-        writer?.add(to: &json)
+        for member in writer.flatMap({ JSONValue(record: $0).object }) ?? [] { json.set(member.name, member.value) }
         json.set("deleted_for_space", deletedForSpace.map { .text($0) })
         json.set("problems", problems.map { .text($0) })
         let sorted = files.sorted { $0.key < $1.key }
@@ -58,7 +59,7 @@ struct BackupManifest {
         versionedStore = json["versions"]?.string
         problems = json.list("problems", \.string) ?? []
         origin = json["origin"]?.string.map { $0 == "schedule" ? .schedule : .command(keep: json["keep"]?.integer.map { Int($0) }) }
-        writer = BackupWriter(in: json)
+        if json["writer"] != nil { writer = try JSONCoder.decode(BackupWriter.self, from: bytes) }
         deletedForSpace = json.list("deleted_for_space", \.string) ?? []
         guard let entry = json["entry"]?.unsigned else { return }
         guard let epoch = json["epoch"]?.unsigned, let nextNode = json["next_node"]?.unsigned else { throw corrupt }

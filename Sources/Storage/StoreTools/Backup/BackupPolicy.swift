@@ -75,19 +75,19 @@ public struct BackupPolicy: Sendable {
 }
 
 extension StoredBackup {
-    var origin: BackupOrigin? { manifest?.origin }
+    var origin: BackupOrigin? { manifest.origin }
 
-    var isByHand: Bool { manifest?.isByHand == true }
+    var isByHand: Bool { manifest.isByHand }
 }
 
 extension [StoredBackup] {
     /// Returns the unbroken chain of backups that ends at the newest, which supersedes the others.
     /// It ends at a backup of another writer that still exists, and so may need it. Blocks.
     func chain(of writer: BackupWriter) -> [StoredBackup] {
-        let others = Set(compactMap(\.manifest?.writer)).filter {
+        let others = Set(compactMap(\.manifest.writer)).filter {
             $0.id != writer.id && [.running, .stopped].contains($0.presence)
         }
-        let foreign = lastIndex { $0.manifest?.writer.map(others.contains) == true }
+        let foreign = lastIndex { $0.manifest.writer.map(others.contains) == true }
         let start = indices.dropFirst().last {
             self[$0].snapshot.relation(to: self[$0 - 1].snapshot) != .successor
         }

@@ -2,6 +2,7 @@ import Glibc
 import LogCatalog
 import LogModel
 import LogWAL
+import Migrations
 import ObjectStores
 
 /// The backups of one store, in a directory or below a prefix of a bucket (docs/format/backup.md). All calls block.
@@ -14,14 +15,14 @@ import ObjectStores
 ///     states/20261218T052000Z/manifest.json, wal/…  one backup
 ///     states/20261218T052000Z/catalog.sqlite        written last: without it the backup does not exist
 public struct BackupRepository: Sendable {
-    /// Earlier releases know only the second name. They would replace backups that they cannot read, and reject a location without it.
-    public static let markers = [marker, earlierMarker]
+    public static let markers = [marker, BackupMigration.marker]
     static let marker = "sigyn-backups"
     /// What a location may hold before it is a repository: a new file system's directory, and an unfinished marker.
     public static let unusedNames = ["lost+found", marker + ".part"]
-    private static let earlierMarker = "sigyn-backup"
     static let catalogFile = "catalog.sqlite"
     static let manifestFile = "manifest.json"
+    /// The version of the JSON files beside the backups.
+    static let fileVersion = 1
     private static let markerText = "Backups of a Sigyn store. `sigyn restore` reads them, `sigyn backup` adds to them.\n"
 
     public let location: String
@@ -74,17 +75,31 @@ public struct BackupRepository: Sendable {
     func claim(for id: Int64?, isProven: Bool) throws {
         let (name, text) = ("store", Array("\(id ?? 0)\n".utf8))
         let recorded = try store.contains(name) ? store.open(name).readAll() : nil
-        if recorded == text, try !store.contains(Self.earlierMarker) { return }
-        let isInterruptedByEarlierRelease = try recorded == nil && names().unfinished.contains { $0.hasSuffix(".part") }
+        if recorded == text, try !store.contains(BackupMigration.marker) { return }
+        let isInterruptedByEarlierRelease = try recorded == nil && names().unfinished.contains(where: BackupMigration.isUnfinished)
         if try !isProven && recorded != text && !isInterruptedByEarlierRelease && hasSegments && Safeguard.backupLineage.isEnabled {
             throw StorageError(.cannotOpen, "\(location) has no complete backup, but segments of a different store: use a new location")
         }
         try put(text, as: name)
         try put(Array(Self.markerText.utf8), as: Self.marker)
-        try store.delete(Self.earlierMarker)
+        try store.delete(BackupMigration.marker)
     }
 
     func put(_ bytes: [UInt8], as name: String) throws { try MemoryReader(bytes: bytes, name: name).copy(to: store.overwrite(name)) }
+
+    func write(_ record: some Encodable, as name: String) throws {
+        try put(ChecksummedJSON.encode(record, version: Self.fileVersion), as: name)
+    }
+
+    /// A corrupt file proves nothing, so it counts as absent.
+    func read<Record: Decodable>(_ type: Record.Type, from name: String) throws -> Record? {
+        guard try store.contains(name) else { return nil }
+        let bytes = try store.open(name).readAll()
+        guard ChecksummedJSON.isIntact(bytes) else { return nil }
+        do { return try VersionedJSON.decode(type, version: Self.fileVersion, from: bytes) } catch {
+            throw StorageError(.cannotOpen, "\(name) has a later format: use a newer sigyn")
+        }
+    }
 
     /// Returns the names of all files below a prefix, at any depth.
     func files(below prefix: String) throws -> [String] {
@@ -97,8 +112,7 @@ public struct BackupRepository: Sendable {
     public func names() throws -> (complete: [String], unfinished: [String]) {
         let listed = try store.list("states/")
         let all = Set(listed.compactMap { $0.split(separator: "/").dropFirst().first.map(String.init) })
-        // Earlier releases wrote a backup as `NAME.part` and then renamed it.
-        let complete = try all.filter { try !$0.hasSuffix(".part") && store.contains(path($0, Self.catalogFile)) }
+        let complete = try all.filter { try !BackupMigration.isUnfinished($0) && store.contains(path($0, Self.catalogFile)) }
         return (complete.sorted(), all.subtracting(complete).sorted())
     }
 
@@ -128,9 +142,9 @@ public struct BackupRepository: Sendable {
 
     /// Reads the catalog and manifest of a backup, and verifies their checksums.
     public func load(_ name: String) throws -> StoredBackup {
-        let manifest = try manifest(of: name)
+        let stored = try self.manifest(of: name)
         let reader = try store.open(path(name, Self.catalogFile))
-        if let manifest, try reader.checksum() != manifest.files[Self.catalogFile] {
+        if let stored, try reader.checksum() != stored.files[Self.catalogFile] {
             throw StorageError(.corrupt, "\(Self.catalogFile) is corrupt (checksum mismatch)")
         }
         var snapshot: CatalogSnapshot
@@ -142,15 +156,24 @@ public struct BackupRepository: Sendable {
                 return try CatalogSnapshot(path: scratch + "/" + Self.catalogFile)
             }
         }
-        if manifest == nil && snapshot.state.format >= .lifecycle { throw StorageError(.corrupt, "\(Self.manifestFile) is missing") }
-        snapshot.cluster = manifest?.cluster
-        let names = try manifest.map { Array($0.files.keys) } ?? files(below: path(name)).map { String($0.dropFirst(path(name).count)) }
+        let (manifest, names) = try stored.map { ($0, Array($0.files.keys)) } ?? migrated(name, snapshot)
+        snapshot.cluster = manifest.cluster
         let walFiles = names.filter { $0.hasPrefix("wal/") && snapshot.isUnflushed($0) }.sorted()
         snapshot.walEnd = LogPlace(number: snapshot.state.flushedLog, length: .max)
         if let last = walFiles.last, let number = WALFormat.fileNumber(String(last.dropFirst("wal/".count))) {
-            snapshot.walEnd = LogPlace(number: number, length: try manifest?.files[last]?.size ?? store.open(path(name, last)).size())
+            snapshot.walEnd = LogPlace(number: number, length: try manifest.files[last]?.size ?? store.open(path(name, last)).size())
         }
         return StoredBackup(name: name, snapshot: snapshot, manifest: manifest, walFiles: walFiles)
+    }
+
+    /// Returns the manifest, without checksums, and the files of a backup that predates manifests.
+    private func migrated(_ name: String, _ snapshot: CatalogSnapshot) throws -> (BackupManifest, [String]) {
+        guard BackupMigration.predatesManifests(level: snapshot.state.format.rawValue) else {
+            throw StorageError(.corrupt, "\(Self.manifestFile) is missing")
+        }
+        var manifest = BackupManifest()
+        manifest.includesSegments = try hasSegments
+        return (manifest, try files(below: path(name)).map { String($0.dropFirst(path(name).count)) })
     }
 
     /// Leaves out the corrupt ones, which must not prevent a restore of another.
@@ -197,17 +220,16 @@ public struct BackupRepository: Sendable {
 public struct StoredBackup {
     public let name: String
     public let snapshot: CatalogSnapshot
-    /// Nil if an earlier release made it.
-    let manifest: BackupManifest?
+    let manifest: BackupManifest
     /// Names below `wal/`, ascending.
     public let walFiles: [String]
 
     /// Whether it has all that was acknowledged when it began.
-    public var isComplete: Bool { manifest?.problems.isEmpty != false && snapshot.state.lifecycle.damagedWAL.isEmpty }
+    public var isComplete: Bool { manifest.problems.isEmpty && snapshot.state.lifecycle.damagedWAL.isEmpty }
     /// Nil if the backup does not name it.
-    public var writer: BackupWriter? { manifest?.writer }
+    public var writer: BackupWriter? { manifest.writer }
     /// See ``Backup/versionedStore``.
-    public var versionedStore: String? { manifest?.versionedStore }
+    public var versionedStore: String? { manifest.versionedStore }
     public var segmentCount: Int { snapshot.state.segments.count }
     /// The objects below the location's `segments/` that it may need.
     var copiedObjects: Set<String> { versionedStore == nil ? Set(snapshot.state.segments.map(\.objectName)) : [] }

@@ -5,7 +5,12 @@ import ObjectStores
 
 /// One instance of a store. A store and its restored or copied data directory have the same store
 /// id, but are different writers.
-public struct BackupWriter: Hashable, Sendable, CustomStringConvertible {
+public struct BackupWriter: Hashable, Codable, Sendable, CustomStringConvertible {
+    private enum CodingKeys: String, CodingKey {
+        case id = "writer"
+        case machine, directory
+    }
+
     /// Stays the same across restarts, and wherever the data directory is mounted.
     public var id: String
     /// The host name and boot id.
@@ -33,20 +38,6 @@ public struct BackupWriter: Hashable, Sendable, CustomStringConvertible {
         self.id = id
         self.machine = machine
         self.directory = directory
-    }
-
-    /// Reads the members that ``add(to:)`` has written.
-    public init?(in json: JSONValue) {
-        guard let id = json["writer"]?.string else { return nil }
-        self.init(
-            id: id, machine: json["machine"]?.string ?? "",
-            directory: json["directory"]?.string ?? "")
-    }
-
-    public func add(to json: inout JSONMembers) {
-        json.set("writer", JSONValue.text(id))
-        json.set("machine", JSONValue.text(machine))
-        json.set("directory", JSONValue.text(directory))
     }
 
     public var description: String {

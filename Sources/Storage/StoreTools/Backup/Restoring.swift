@@ -59,10 +59,7 @@ public struct Restoring {
     }
 
     public var hasSegments: Bool {
-        get throws {
-            try backup.versionedStore != nil
-                || backup.manifest?.includesSegments ?? repository.hasSegments
-        }
+        backup.versionedStore != nil || backup.manifest.includesSegments
     }
 
     /// Opens the newest backup whose catalog is intact.
@@ -169,7 +166,7 @@ public struct Restoring {
         -> [String]
     {
         if case .directory = segments,
-            try !hasSegments && !backup.snapshot.state.segments.isEmpty && !skipsDamaged
+            !hasSegments && !backup.snapshot.state.segments.isEmpty && !skipsDamaged
         {
             throw StorageError(
                 .cannotOpen,
@@ -279,12 +276,12 @@ public struct Restoring {
     private func verify(_ segments: [SegmentRecord], walFiles: [String]) throws -> (
         objects: [String], walFiles: [String], damage: [String]
     ) {
-        let (repository, checksums) = (repository, backup.manifest?.files)
+        let (repository, checksums) = (repository, backup.manifest.files)
         let objects = Dictionary(grouping: segments, by: \.objectName).sorted { $0.key < $1.key }
         let isIntact = try OwnThread.map(objects, threads: 4) {
             [store = self.objects] name, records in
             guard try store.contains(name) else { return false }
-            guard let expected = checksums?[name] else {
+            guard let expected = checksums[name] else {
                 return try DeepCheck(objects: store).isIntact(records)
             }
             return try !Safeguard.backupVerification.isEnabled
@@ -298,8 +295,8 @@ public struct Restoring {
             guard try repository.store.contains(path + name) else {
                 return (isPresent: false, isIntact: false)
             }
-            let differs = try checksums.map {
-                try $0[name] != repository.store.open(path + name).checksum()
+            let differs = try checksums[name].map {
+                try $0 != repository.store.open(path + name).checksum()
             }
             return (isPresent: true, isIntact: differs != true)
         }
@@ -307,7 +304,7 @@ public struct Restoring {
             "\($0.0) is corrupt or missing in the backup"
         }
         let walFiles = zip(walFiles, states).filter { $1.isPresent }.map(\.0)
-        damage += backup.manifest?.problems.filter { !$0.hasPrefix("segments/") } ?? []
+        damage += backup.manifest.problems.filter { !$0.hasPrefix("segments/") }
         if let first = damage.first, !skipsDamaged {
             let more = damage.count > 1 ? " (and \(damage.count - 1) more problems)" : ""
             throw StorageError(

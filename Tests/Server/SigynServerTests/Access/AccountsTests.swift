@@ -67,10 +67,25 @@ import Testing
             CatalogRecord(key: key("user/ann"), body: "{\(grant)\(user)}"),
             CatalogRecord(key: key("token/" + name), body: "{\(grant),\(token)}"),
         ]).apply(to: &state.records)
-        let change = InitTokenMigration.change(for: state).records
+        let change = state.initTokenChange.records
         let owned = #"{\#(grant),\#(token),"owner":"ann"}"#
         #expect(change.sorted.map(\.body) == (getsOwner ? [owned] : []))
         change.apply(to: &state.records)
-        #expect(InitTokenMigration.change(for: state).isEmpty)
+        #expect(state.initTokenChange.isEmpty)
+    }
+
+    @Test func `a token that this release has written gets no owner`() throws {
+        let grant = try JSONValue(parsing: #"{"rights":["admin"],"tenants":["*"]}"#)
+        let credential = StoredCredential(grant: grant, createdBy: "ann")
+        var state = RuleState()
+        for id in ["user/ann", "token/logq-ann@host"] {
+            let key = CatalogRecord.Key(.credential, tenant: "", id: id)
+            state.records[key] = CatalogRecord(key: key, body: credential.stored)
+        }
+        #expect(state.initTokenChange.isEmpty)
+        // Nodes of 0.8.0 compute the revision from this text.
+        let rights =
+            #"{"hash":"","grant":\#(grant.text),"invited":false,"created":0,"created_by":""}"#
+        #expect(credential.revision == String(IssuedSecret.digest(rights).prefix(16)))
     }
 }

@@ -9,10 +9,10 @@ public enum RuleStateMigration {
     public static func alertState(_ json: JSONValue, eventRules: [String], maxLateness: Int64)
         -> JSONValue
     {
-        let outbox = json["outbox"]?.withElements(of: "pending") { notification in
-            notification.withElements(of: "alerts", notice).withElements(of: "context", notice)
+        let outbox = json["outbox"]?.converting("pending") { notification in
+            notification.converting("alerts", notice).converting("context", notice)
         }
-        return json.withMember("outbox", outbox).withElements(of: "rules") { rule in
+        return json.setting("outbox", to: outbox).converting("rules") { rule in
             rule["type"] == nil ? untypedRule(rule, eventRules, maxLateness) : rule
         }
     }
@@ -20,7 +20,7 @@ public enum RuleStateMigration {
     /// 0.8.0 added a matcher that no alert satisfies, for nodes that ignored the grant.
     public static func silence(_ json: JSONValue) -> JSONValue {
         guard json["grant"]?.array?.isEmpty == false else { return json }
-        return json.withElements(of: "matchers") {
+        return json.converting("matchers") {
             $0["name"] == .text("__restricted__") ? nil : $0
         }
     }
@@ -28,7 +28,7 @@ public enum RuleStateMigration {
     /// Up to 0.7.0, all failures of a source had one alert, which is the group without a name.
     public static func agentRecord(_ json: JSONValue) -> JSONValue {
         guard json["groups"] == nil else { return json }
-        var groups: [(name: String, value: JSONValue)] = []
+        var groups: JSONValue.Members = []
         for source in json["report"]?["sources"]?.array ?? [] {
             guard let name = source["name"]?.string, let failures = source["failures"]?.array,
                 !failures.isEmpty
@@ -36,7 +36,7 @@ public enum RuleStateMigration {
             let members = JSONValue.array(failures.reversed().map(member))
             groups.append((name, .array([.members([("name", .text("")), ("members", members)])])))
         }
-        return json.withMember("groups", groups.isEmpty ? nil : .members(groups))
+        return json.setting("groups", to: groups.isEmpty ? nil : .members(groups))
     }
 
     /// Returns the checksums of a failure's identity and of its kind.
@@ -52,26 +52,26 @@ public enum RuleStateMigration {
     private static func untypedRule(_ rule: JSONValue, _ eventRules: [String], _ lateness: Int64)
         -> JSONValue
     {
-        if rule["kind"] == .text("record") { return rule.withMember("type", .text("recording")) }
+        if rule["kind"] == .text("record") { return rule.setting("type", to: .text("recording")) }
         let isEventRule = eventRules.contains(rule["name"]?.string ?? "")
         if rule["errors"] != nil || isEventRule && rule["undecided"] == nil {
-            return rule.withMember("type", .text("errors")).withElements(of: "alerts") {
-                $0.withMember("event", .boolean(true))
+            return rule.setting("type", to: .text("errors")).converting("alerts") {
+                $0.setting("event", to: .boolean(true))
             }
         }
         let review = rule["late"].map { undecided(late: $0, lateness) } ?? rule["undecided"]
-        return rule.withMember("type", .text("alerting")).withMember("undecided", review)
+        return rule.setting("type", to: .text("alerting")).setting("undecided", to: review)
     }
 
     /// Up to 0.7.0, a fixed `max_lateness` had a state of its own.
     private static func undecided(late: JSONValue, _ lateness: Int64) -> JSONValue {
         let review = late["checked"]?.integer?.saturatingSubtract(lateness)
-        let converted = late.withMember("review", review.map { .number("\($0)") } ?? .null)
-        return converted.withElements(of: "series") { series in
+        let converted = late.setting("review", to: review.map { .number("\($0)") } ?? .null)
+        return converted.converting("series") { series in
             guard var periods = series["periods"]?.array else { return series }
             let named = periods.lastIndex { $0["named"] == .boolean(true) }
             let open = series["changed"] == nil ? nil : named.map { periods.remove(at: $0) }
-            return series.withMember("closed", .array(periods)).withMember("open", open)
+            return series.setting("closed", to: .array(periods)).setting("open", to: open)
         }
     }
 
@@ -81,6 +81,7 @@ public enum RuleStateMigration {
         let annotations = notice["annotations"]
         let texts = [annotations?["description"]?.string, line].compactMap(\.self)
         let description = JSONValue.text(texts.joined(separator: "\n"))
-        return notice.withMember("annotations", annotations?.withMember("description", description))
+        return notice.setting(
+            "annotations", to: annotations?.setting("description", to: description))
     }
 }

@@ -46,8 +46,8 @@ public enum DialogRuleMigration {
             ("by", .array(groups.map(JSONValue.text))),
             (sign == ">" ? "above" : "below", .text(threshold)),
         ])
-        .withMember("measure", source["measure"]?["text"])
-        .withMember("min_count", source["denominator"]?.string == nil ? nil : source["minimum"])
+        .setting("measure", to: source["measure"]?["text"])
+        .setting("min_count", to: source["denominator"]?.string == nil ? nil : source["minimum"])
     }
 
     private static func literal(_ value: Double, unit: String) -> String {

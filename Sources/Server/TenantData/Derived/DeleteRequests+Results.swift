@@ -102,7 +102,7 @@ extension DeleteRequests {
     private func extendToResults(_ known: Known, isStopping: () -> Bool) throws {
         let record = known.record
         guard let ruleState, let query = known.tombstone?.query ?? known.redaction?.pending?.query,
-            record.isOfLogs(query)
+            record.isOfLogs(query), let lines = known.ownLines
         else { return }
         let (tenant, time) = (record.tenant, ErasedText.times(of: record))
         let own = copies(of: record)
@@ -122,7 +122,7 @@ extension DeleteRequests {
         }
         if candidates.isEmpty { return }
         let search = ResultSearch(
-            evidence: try evidence(for: known, query, copies: own),
+            evidence: try evidence(for: known, query, lines, copies: own),
             rules: ruleState.rules(of: tenant))
         var requests = try search.requests(for: candidates, isStopping: isStopping)
         // A redaction masks summaries.
@@ -178,8 +178,8 @@ extension DeleteRequests {
         return candidates
     }
 
-    private func evidence(for known: Known, _ query: LogQuery, copies: [Known]) throws
-        -> LineEvidence
+    private func evidence(for known: Known, _ query: LogQuery, _ own: OwnLines, copies: [Known])
+        throws -> LineEvidence
     {
         let record = known.record
         var time = ErasedText.times(of: record)
@@ -188,17 +188,10 @@ extension DeleteRequests {
             time = TimeRange(first: record.start, last: record.end)
         }
         let stored = try snapshot(of: record.tenant, in: .all, .lines)
-        let selecting = known.tombstone ?? known.redaction?.pending?.hiding
-        let units = try selecting?.units(in: stored) ?? []
-        var span: TimeRange?
-        if let first = units.map(\.first).min(), let last = units.map(\.last).max() {
-            span = TimeRange(first: first, last: last).intersection(known.job.time)
-        }
         // Several requests may together remove the lines of a result.
         let applied = [known] + due(record.tenant).filter { $0.record.id != record.id }
-        let remaining = TombstonedSnapshot(
-            stored, without: applied.compactMap(\.tombstone),
-            masks: PendingMasks(applied.compactMap { $0.redaction?.pending }))
+        let remaining = TombstonedSnapshot(stored, without: applied.compactMap(\.tombstone))
+        let masks = PendingMasks(applied.compactMap { $0.redaction?.pending })
         var keptValues = Set(query.matchers.filter { $0.operation == .equal }.map(\.value))
         if known.isRedaction {
             let streams = try stored.streams(matching: nil, in: time)
@@ -207,7 +200,8 @@ extension DeleteRequests {
         let erasures = ([known] + copies).compactMap(\.erased).filter { !$0.isFound }
         return LineEvidence(
             erasures: erasures, matchers: query.matchers, keptValues: keptValues.subtracting([""]),
-            stored: stored, span: span, remaining: remaining, time: time)
+            stored: stored, own: own, span: try own.span(in: stored), remaining: remaining,
+            masks: masks, time: time)
     }
 
     /// Returns the entries as they are stored, including the unflushed ones of peers.
@@ -226,5 +220,13 @@ extension DeleteRequests {
         let tenant = InternalTenant.owner(of: known.record.tenant)
         let requests = [known] + (known.isRedaction ? copies(of: known.record) : [])
         return requests.compactMap(\.erased).contains { ruleState.holds($0, of: tenant) }
+    }
+}
+
+extension DeleteRequests.Known {
+    fileprivate var ownLines: OwnLines? {
+        if let tombstone { return OwnLines(deletedBy: tombstone) }
+        guard let pending = redaction?.pending else { return nil }
+        return OwnLines(maskedBy: pending)
     }
 }

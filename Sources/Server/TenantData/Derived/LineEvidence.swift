@@ -2,11 +2,11 @@ import LogEngine
 import LogModel
 import LogQL
 import LogScan
-import LogSnapshots
 import Rules
 
 /// Decides which labels of a rule's results a request erases, by running the rule's pipeline on
-/// the lines with and without the request (decision 0114). Blocks.
+/// the request's lines, and on the remaining ones that may supply the same values (decision 0114).
+/// Blocks.
 struct LineEvidence {
     struct Verdict {
         var erased: [Label]
@@ -16,111 +16,110 @@ struct LineEvidence {
         var start: Timestamp
     }
 
-    /// A shorter value is in another label by chance.
-    private static let copyBytesMin = 4
-
     let erasures: [ErasedText]
     /// The request's stream selector.
     let matchers: [Matcher]
     /// The values of stream labels that stay in the logs, and so in results.
     let keptValues: Set<String>
     let stored: any LogSnapshot
+    let own: OwnLines
     /// The times of the request's stored lines; nil if there are none.
     let span: TimeRange?
-    /// The lines as they will be after the request.
+    /// The lines that stay after the request. They are masked only once a filter has selected them.
     let remaining: any LogSnapshot
+    let masks: PendingMasks
     /// A line that remains in this range keeps its result.
     let time: TimeRange
 
-    /// Returns the verdicts of the results that are erased.
-    ///
-    /// - Parameter rules: those with the results' name.
-    func verdicts(on results: Set<Labels>, of rules: [CompiledRule], isStopping: () -> Bool) throws
-        -> [Labels: Verdict]
-    {
-        let written = Set(rules.flatMap(\.rule.labels).map(\.name))
-        let names = Set(results.flatMap(\.pairs).map(\.name)).subtracting(written)
-        var before = SuppliedLabels(
-            names: names.filter { !TextMask.isOwnLabel($0) }.sorted(), of: results)
-        var after = before
-        let queries = before.names.isEmpty ? [] : rules.flatMap(\.labelQueries)
-        if let span {
-            for query in queries {
-                let own = LogQuery(matchers: query.matchers + matchers, stages: query.stages)
-                try before.read(own, in: stored, time: span, isStopping: isStopping)
-                try after.read(own, in: remaining, time: span, isStopping: isStopping)
-            }
+    /// Returns the verdicts of the results that are erased. Both are by the name of their rules.
+    func verdicts(
+        on results: [String: Set<Labels>], of rules: [CompiledRule], isStopping: () -> Bool
+    ) throws -> [String: [Labels: Verdict]] {
+        var all: [RuleEvidence] = []
+        for (name, results) in results {
+            try Budget.check()
+            let named = rules.filter { $0.rule.name == name }
+            let evidence = try RuleEvidence(name, on: results, of: named, self)
+            if !evidence.results.isEmpty { all.append(evidence) }
         }
-        // Most rules lose no result, which the request's own streams and times already show.
-        if verdicts(on: results, of: rules, before, after).isEmpty { return [:] }
-        let reach = rules.map(\.reach).max() ?? 0
-        let whole = TimeRange(start: time.start.saturatingSubtract(reach), end: time.end)
-        for query in queries {
-            try after.read(query, in: remaining, time: whole, isStopping: isStopping)
-        }
-        return verdicts(on: results, of: rules, before, after)
-    }
-
-    private func verdicts(
-        on results: Set<Labels>, of rules: [CompiledRule], _ before: SuppliedLabels,
-        _ after: SuppliedLabels
-    ) -> [Labels: Verdict] {
-        let staying = after.pairs
-        let namesInLines = Set(before.pairs.union(staying).map(\.name))
-        let selectors = rules.flatMap(\.labelQueries).flatMap(\.matchers) + matchers
-        let fixed = Set(
-            selectors.filter { $0.operation == .equal }.map { Label($0.name, $0.value) })
-        let shapes = Dictionary(grouping: results) { result in
-            namesInLines.intersection(result.pairs.map(\.name))
-        }
-        var verdicts: [Labels: Verdict] = [:]
-        for (names, results) in shapes {
-            let (supplied, kept) = (before.firstTimes(of: names), after.firstTimes(of: names))
-            for result in results {
-                let own = result.pairs.filter { names.contains($0.name) }
-                let isKept = kept[Labels(own)] != nil
-                let first = isKept ? nil : supplied[Labels(own)]
-                var erased = namedLabels(in: result, of: rules, isOfItsLines: first != nil)
-                if isKept && erased.contains(where: own.contains) { continue }
-                let start = erased.isEmpty ? first ?? time.start : time.start
-                if first != nil {
-                    erased += own.filter { label in
-                        !staying.contains(label) && !fixed.contains(label)
-                            && label.name != ErrorLabel.service
-                    }
-                }
-                if erased.isEmpty { continue }
-                erased += result.pairs.filter { label in
-                    !names.contains(label.name) && Self.isCopy(label, of: erased, by: rules)
-                }
-                verdicts[result] = Verdict(
-                    erased: Set(erased).sorted(), others: own.filter { !erased.contains($0) },
-                    start: start)
-            }
+        try readOwnLines(into: &all, isStopping: isStopping)
+        var verdicts: [String: [Labels: Verdict]] = [:]
+        for index in all.indices {
+            let found = try confirmedVerdicts(&all[index], isStopping: isStopping)
+            verdicts[all[index].name] = found
         }
         return verdicts
     }
 
-    /// - Parameter isOfItsLines: the request's lines are known to supply the result.
-    private func namedLabels(in result: Labels, of rules: [CompiledRule], isOfItsLines: Bool)
-        -> [Label]
-    {
-        let evident = erasures.filter { isOfItsLines || $0.isEvident(for: result, of: rules) }
-        let named = evident.flatMap { $0.namedLabels(in: result, of: rules.first) }
-        return named.filter { !keptValues.contains($0.value) }
+    /// Reads them once for all rules.
+    private func readOwnLines(into all: inout [RuleEvidence], isStopping: () -> Bool) throws {
+        guard let span else { return }
+        let streams = try stored.streams(matching: try LabelMatching(matchers), in: span)
+        let reading = all.indices.filter { streams.contains(where: all[$0].mayHaveResult) }
+        if reading.isEmpty { return }
+        try own.forEachPart(in: stored, within: span, isStopping: isStopping) { entries in
+            for index in reading { try all[index].addOwn(entries) }
+            return true
+        }
     }
 
-    /// A rule's template may have repeated a value in another label, or a part of it.
-    private static func isCopy(_ label: Label, of erased: [Label], by rules: [CompiledRule]) -> Bool
+    /// Searches for a remaining line with each label that would be erased.
+    private func confirmedVerdicts(_ evidence: inout RuleEvidence, isStopping: () -> Bool) throws
+        -> [Labels: Verdict]
     {
-        if TextMask.isOwnLabel(label.name) { return false }
-        let templates = rules.flatMap(\.rule.labels).filter { $0.name == label.name }.map(\.value)
-        let mayBeCut =
-            label.value.utf8.count >= copyBytesMin && !templates.isEmpty
-            && templates.allSatisfy { $0.contains("{{") && !$0.contains(label.value) }
-        return erased.contains {
-            $0.value.utf8.count >= copyBytesMin && label.value.contains($0.value)
-                || mayBeCut && $0.value.contains(label.value)
+        let names = evidence.names
+        var searched = Set<Label>()
+        var unread = Set(evidence.queries.indices)
+        while true {
+            let verdicts = evidence.verdicts(on: evidence.results)
+            // A label that a rule has written goes with those of the lines.
+            let deciding = verdicts.values.flatMap { verdict -> [Label] in
+                let ofLines = verdict.erased.filter { names.contains($0.name) }
+                return ofLines.isEmpty ? verdict.erased : ofLines
+            }
+            let open = Set(deciding).subtracting(searched)
+            guard !unread.isEmpty, let name = open.map(\.name).min() else { return verdicts }
+            let labels = open.filter { $0.name == name }
+            let doubtful = verdicts.filter { !labels.isDisjoint(with: $0.value.erased) }.map(\.key)
+            let isSupplied = try search(
+                for: Set(labels.map(\.value)), of: name, in: doubtful, &evidence, unread: &unread,
+                isStopping: isStopping)
+            if !isSupplied { searched.formUnion(labels) }
         }
+    }
+
+    /// Returns true as soon as none of the results loses the label, and false after the last line.
+    ///
+    /// - Parameter unread: the queries that have lines which no search has read.
+    private func search(
+        for values: Set<String>, of name: String, in results: [Labels],
+        _ evidence: inout RuleEvidence, unread: inout Set<Int>, isStopping: () -> Bool
+    ) throws -> Bool {
+        let whole = TimeRange(start: time.start.saturatingSubtract(evidence.reach), end: time.end)
+        for (index, query) in evidence.queries.enumerated() where unread.contains(index) {
+            var selections = [query.allLines]
+            if evidence.names.contains(name) {
+                selections = try query.lines(supplying: values, to: name) { word in
+                    erasures.contains { $0.masked(word) != word }
+                }
+            }
+            for selection in selections {
+                var (partCount, isSupplied) = (0, false)
+                let filter = try Tombstone(selection, time: whole)
+                try filter.forEachPart(in: remaining, within: whole, isStopping: isStopping) {
+                    var entries = $0
+                    try masks.apply(to: &entries)
+                    try evidence.addRemaining(entries, ofQuery: index)
+                    partCount += 1
+                    // Deciding costs as much as there are results, so the intervals double.
+                    guard partCount.nonzeroBitCount == 1 else { return true }
+                    isSupplied = !evidence.erases(name, in: results)
+                    return !isSupplied
+                }
+                if isSupplied || !evidence.erases(name, in: results) { return true }
+            }
+            if selections == [query.allLines] { unread.remove(index) }
+        }
+        return false
     }
 }

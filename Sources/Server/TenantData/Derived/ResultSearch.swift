@@ -46,20 +46,22 @@ struct ResultSearch {
 
     func requests(for candidates: Set<Candidate>, isStopping: () -> Bool) throws -> Set<Request> {
         var requests = Set<Request>()
+        var undecided: [String: [Candidate]] = [:]
         for (name, all) in Dictionary(grouping: candidates, by: \.ruleName) {
             try Budget.check()
-            let own = rules.filter { $0.rule.name == name }
-            var others: [Candidate] = []
+            let rule = rules.first(named: name)
             for candidate in all {
-                if let request = request(forStreamOf: candidate, own.first) {
+                if let request = request(forStreamOf: candidate, rule) {
                     requests.insert(request)
                 } else {
-                    others.append(candidate)
+                    undecided[name, default: []].append(candidate)
                 }
             }
-            let verdicts = try evidence.verdicts(
-                on: Set(others.map(\.labels)), of: own, isStopping: isStopping)
-            requests.formUnion(labelRequests(for: others, verdicts))
+        }
+        let verdicts = try evidence.verdicts(
+            on: undecided.mapValues { Set($0.map(\.labels)) }, of: rules, isStopping: isStopping)
+        for (name, others) in undecided {
+            requests.formUnion(labelRequests(for: others, verdicts[name] ?? [:]))
         }
         return requests
     }

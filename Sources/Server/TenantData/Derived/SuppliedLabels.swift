@@ -1,22 +1,28 @@
-import IngestRules
 import LogEngine
 import LogModel
 import LogQL
 import LogScan
-import LogSnapshots
 
 /// The values that lines give to some labels in a rule's pipeline.
 ///
 /// The values that no result has count as one, so the memory depends on the results.
 struct SuppliedLabels {
+    /// A query's stages, compiled for these labels.
+    struct Pipeline {
+        let query: LabelQuery
+        let matching: LabelMatching
+        fileprivate let fields: [RowField]
+        fileprivate var stages: RowPipeline
+    }
+
     /// Stands for those values.
     fileprivate static let otherValue = Array("\0other".utf8)
 
     let names: [String]
     /// For each name, the values that the results have.
-    fileprivate let values: [Set<[UInt8]>]
+    private let values: [Set<[UInt8]>]
     /// The distinct label sets by their encoded values, with the time of their first line.
-    fileprivate var sets: [[UInt8]: (labels: Labels, first: Timestamp)] = [:]
+    private var sets: [[UInt8]: (labels: Labels, first: Timestamp)] = [:]
     private let memory = Budget.reservation()
 
     init(names: [String], of results: Set<Labels>) {
@@ -36,33 +42,46 @@ struct SuppliedLabels {
         return times
     }
 
-    /// Adds the lines of a query. Blocks.
-    mutating func read(
-        _ query: LogQuery, in snapshot: any LogSnapshot, time: TimeRange, isStopping: () -> Bool
-    ) throws {
+    func pipeline(for query: LabelQuery) throws -> Pipeline {
         var plan = try PipelinePlan(
-            query, for: .rows(labels: NameSet(names), readsLine: false),
+            query.query, for: .rows(labels: NameSet(names), readsLine: false),
             passes: Set(PlanPass.allCases))
         let fields = names.map { RowField($0, names: &plan.names) }
-        var sink = LabelSetSink(fields: fields, supplied: self)
-        var pipeline = RowPipeline(plan)
-        var batch = LogBatch()
-        var statistics = QueryStatistics()
-        var meter = Meter(memory)
-        for day in snapshot.days(in: time) {
-            let request = ScanRequest(matching: plan.matching, time: day.intersection(time))
-            let scan = try snapshot.scan(request, ScanHints.none)
-            for unit in scan.units.indices {
-                if isStopping() { throw BudgetError.cancelled }
-                try scan.read(unit, into: &batch, statistics: &statistics)
-                if batch.runs.isEmpty { continue }
-                try pipeline.run(batch, streams: scan.streams, into: &sink)
-                try meter.reserve(exchange(&sink.addedBytes, with: 0))
+        return Pipeline(
+            query: query, matching: plan.matching, fields: fields, stages: RowPipeline(plan))
+    }
+
+    /// Returns false if the pipeline makes no result of a stream's lines.
+    func mayHaveResult(of stream: Labels, in pipeline: Pipeline) -> Bool {
+        pipeline.matching.matches(stream)
+            && zip(names, values).allSatisfy { name, known in
+                known.contains(Array((stream[name] ?? "").utf8))
+                    || !pipeline.query.keepsStreamLabel(name)
             }
+    }
+
+    /// Adds lines of the pipeline's streams.
+    mutating func add(_ entries: PushedEntries, through pipeline: inout Pipeline) throws {
+        var batch = LogBatch()
+        for (number, stream) in entries.streams.enumerated()
+        where pipeline.matching.matches(stream.labels) {
+            batch.runs.append(LogBatch.Run(stream: number, rows: stream.rows))
         }
+        if batch.runs.isEmpty { return }
+        let columns = entries.columns
+        batch.timestamps = columns.timestamps
+        batch.lineEnds = columns.lineEnds
+        batch.lines = columns.lines
+        try MetadataDictionary.fill(
+            &batch, ends: columns.metadataEnds, bytes: columns.metadata, names: nil)
+        var sink = LabelSetSink(
+            names: names, fields: pipeline.fields, values: values, sets: exchange(&sets, with: [:]))
+        let streams = StreamList(entries.streams.map(\.labels))
+        try pipeline.stages.run(batch, streams: streams, into: &sink)
+        sets = sink.sets
+        try memory.reserve(sink.addedBytes)
         // An interrupted match has an arbitrary result.
         try Budget.check()
-        self = sink.supplied
     }
 }
 
@@ -70,8 +89,10 @@ private struct LabelSetSink: RowSink {
     /// No UTF-8 text has it.
     private static let separator: UInt8 = 0xFF
 
+    let names: [String]
     let fields: [RowField]
-    var supplied: SuppliedLabels
+    let values: [Set<[UInt8]>]
+    var sets: [[UInt8]: (labels: Labels, first: Timestamp)]
     var key: [UInt8] = []
     var value: [UInt8] = []
     /// The memory of the new label sets, until it is reserved.
@@ -98,7 +119,7 @@ private struct LabelSetSink: RowSink {
 
     private mutating func add(_ labels: RowLabels, at time: Timestamp) {
         key.removeAll(keepingCapacity: true)
-        for (field, known) in zip(fields, supplied.values) {
+        for (field, known) in zip(fields, values) {
             value.removeAll(keepingCapacity: true)
             field.withValue(in: labels) { value.append(contentsOf: $0) }
             // A result has replacement characters in place of invalid UTF-8.
@@ -108,13 +129,13 @@ private struct LabelSetSink: RowSink {
             key += known.contains(value) ? value : SuppliedLabels.otherValue
             key.append(Self.separator)
         }
-        let known = supplied.sets[key]
+        let known = sets[key]
         if let known, known.first <= time { return }
         if known == nil { addedBytes += 128 + 64 * fields.count + 2 * key.count }
-        let values = key.split(separator: Self.separator, omittingEmptySubsequences: false).map {
+        let texts = key.split(separator: Self.separator, omittingEmptySubsequences: false).map {
             String(decoding: $0, as: UTF8.self)
         }
-        let pairs = zip(supplied.names, values).map { Label($0, $1) }
-        supplied.sets[key] = (Labels(pairs.filter { !$0.value.isEmpty }), time)
+        let pairs = zip(names, texts).map { Label($0, $1) }
+        sets[key] = (Labels(pairs.filter { !$0.value.isEmpty }), time)
     }
 }

@@ -1,4 +1,3 @@
-import IngestRules
 import LogCatalog
 import LogEngine
 import LogModel
@@ -32,18 +31,21 @@ struct WordSearch {
         let later = TimeRange(start: span.start, end: time.end)
         let byRule = try words(of: state, history: history, time: later, isStopping: isStopping)
         let all = Set(byRule.values.joined())
-        let own = try found(all, by: query, in: evidence.stored, time: span, isStopping)
+        let own = try found(
+            all, by: query, in: evidence.stored, masks: .none, time: span, isStopping)
         let everything = LogQuery(matchers: [Matcher(ErrorLabel.service, .matches, "(?s:.*)")])
         let reach = rules.map(\.reach).max() ?? 0
         let whole = TimeRange(
             start: evidence.time.start.saturatingSubtract(reach), end: evidence.time.end)
-        let kept = try found(own, by: everything, in: evidence.remaining, time: whole, isStopping)
+        let kept = try found(
+            own, by: everything, in: evidence.remaining, masks: evidence.masks, time: whole,
+            isStopping)
         let erased = own.subtracting(kept)
         return byRule.flatMap { name, words in
             Self.chunks(of: words.intersection(erased)).map { chunk in
                 let query = ResultSearch.summaryQuery(
                     [Matcher(InternalStream.alertHistory.label, .equal, name)],
-                    patterns: [Self.pattern(of: chunk)])
+                    patterns: [TextSearch.pattern(ofWords: chunk)])
                 return ResultSearch.Request(
                     part: .alertHistory, query: query, start: span.start, finding: .words)
             }
@@ -105,8 +107,8 @@ struct WordSearch {
 
     /// Returns the words that a query's streams, lines or metadata have, in any case.
     private func found(
-        _ words: Set<String>, by query: LogQuery, in snapshot: any LogSnapshot, time: TimeRange,
-        _ isStopping: () -> Bool
+        _ words: Set<String>, by query: LogQuery, in snapshot: any LogSnapshot,
+        masks: PendingMasks, time: TimeRange, _ isStopping: () -> Bool
     ) throws -> Set<String> {
         if words.isEmpty { return [] }
         var missing = words
@@ -118,19 +120,29 @@ struct WordSearch {
         let streams = try snapshot.streams(matching: try LabelMatching(query.matchers), in: time)
         remove(
             foundIn: Set(streams.flatMap(\.pairs).map(\.value)).joined(separator: "\n"), of: words)
+        func filter(for words: [String], _ stages: [Stage]) throws -> Tombstone {
+            let search = try TextSearch.search(TextSearch.pattern(ofWords: words))
+            let lines = LogQuery(matchers: query.matchers, stages: search + stages)
+            return try Tombstone(lines, time: time)
+        }
         for chunk in Self.chunks(of: missing) {
             var left = chunk
-            let stages = try TextSearch.search(Self.pattern(of: chunk)) + query.stages
-            let filter = try Tombstone(
-                LogQuery(matchers: query.matchers, stages: stages), time: time)
-            for day in snapshot.days(in: time) where !left.isEmpty {
-                try filter.forEachEntries(in: snapshot, within: day) { entries in
-                    if isStopping() { throw BudgetError.cancelled }
-                    let text = try entries.searchableText()
-                    remove(foundIn: String(decoding: text, as: UTF8.self), of: left)
-                    left = left.filter(missing.contains)
-                    return !left.isEmpty
+            // Once a common word is found, its further lines must not be decoded.
+            var narrower: Tombstone?
+            let first = try filter(for: chunk, query.stages)
+            try first.forEachPart(in: snapshot, within: time, isStopping: isStopping) { part in
+                var entries = part
+                if let narrower {
+                    entries = part.only(try part.rows(of: [narrower]).map { Int($0) })
                 }
+                try masks.apply(to: &entries)
+                let text = try entries.searchableText()
+                remove(foundIn: String(decoding: text, as: UTF8.self), of: left)
+                if left.allSatisfy(missing.contains) { return true }
+                left = left.filter(missing.contains)
+                if left.isEmpty { return false }
+                narrower = try filter(for: left, [])
+                return true
             }
         }
         return words.subtracting(missing)
@@ -141,10 +153,5 @@ struct WordSearch {
         return stride(from: 0, to: sorted.count, by: wordsPerQuery).map {
             Array(sorted[$0...].prefix(wordsPerQuery))
         }
-    }
-
-    /// Words have only letters and digits, so they need no escapes.
-    private static func pattern(of words: [String]) -> String {
-        "(?i:" + words.joined(separator: "|") + ")"
     }
 }

@@ -52,14 +52,13 @@ struct QuotedTexts {
     mutating func find(_ redaction: Redaction, in snapshot: any LogSnapshot, isStopping: () -> Bool)
         throws
     {
-        for day in snapshot.days(in: redaction.rewrite.time) {
-            for filter in redaction.rewrite.filters where !isFull {
-                try filter.forEachEntries(in: snapshot, within: day) { entries in
-                    if isStopping() { throw BudgetError.cancelled }
-                    Regex2.allowingSlowMatches { search(entries.columns, redaction.redactor) }
-                    return !isFull
-                }
-            }
+        guard let lines = OwnLines(maskedBy: redaction) else { return }
+        let redactor = redaction.redactor
+        try lines.forEachPart(in: snapshot, within: redaction.rewrite.time, isStopping: isStopping)
+        {
+            entries in
+            Regex2.allowingSlowMatches { search(entries.columns, redactor) }
+            return !isFull
         }
     }
 

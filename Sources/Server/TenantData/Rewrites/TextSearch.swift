@@ -16,6 +16,11 @@ enum TextSearch {
         text.unicodeScalars.map { $0 == " " ? "[ +]" : escaped(String($0)) }.joined()
     }
 
+    /// Matches any of the words in any case. They have no signs, so they need no escapes.
+    static func pattern(ofWords words: [String]) -> String {
+        "(?i:" + words.joined(separator: "|") + ")"
+    }
+
     /// Also matches the text with escapes for what is no ASCII letter or digit, as in a URL.
     static func patternWithEscapes(of text: String) -> String {
         text.unicodeScalars.map { scalar -> String in

@@ -18,6 +18,7 @@ ALL = '{service_name=~".+"}'
 STORED = {ALL, '{__alert__=~".+"}', '{__metric__=~".+"}'}
 DERIVED = STORED | {SIGYN + route for route in ("incidents", "alerts", "errors")}
 MANAGER = "manager/api/v2/alerts"
+MASKED_ROUTE = "GET /customers/[REDACTED]/export"
 TEAM = "oncall@example.org"
 OUTCOMES = {
     "alert": "OperationFailing",
@@ -278,27 +279,122 @@ class ResultTest(RewriteTest):
             self.assertEqual(self.showing(node, name), [])
             self.until(lambda name=name: self.places(name), equals=[])
 
-    def check_outage_continues(self, rule: dict, group: dict, **redaction: str) -> None:
+    def test_a_value_stays_wherever_a_remaining_line_has_it(self) -> None:
+        node = self.start()
+        count = f"sum by (who) (count_over_time({ALL} | json [10m]))"
+        held = {"alert": "Seen", "expr": count, "keep_firing_for": "10m"}
+        self.load(node, "seen", held, {"record": "seen", "expr": count})
+        names = {"escaped", "labeled", "attached", "7", "a b", "vanished"}
+        own = [({"app": "shop"}, json.dumps({"id": 1, "who": name}), {}) for name in names]
+        others = [
+            ({"app": "blog"}, r'{"who": "\u0065scaped"}', {}),
+            ({"app": "blog", "who": "labeled"}, "{}", {}),
+            ({"app": "blog"}, "{}", {"who": "attached"}),
+            ({"app": "blog"}, '{"who": 7}', {}),
+            ({"app": "blog"}, '{"who": "a b", "note": "vanished"}', {}),
+        ]
+        now = time.time_ns() - SECOND
+        node.push([(now + n, *entry) for n, entry in enumerate(own + others)]).checked("the push")
+        self.await_values(node, "who", names)
+        self.delete(node, f'{ALL} | json | id="1"')
+        self.await_processed(node)
+        self.await_values(node, "who", names - {"vanished"})
+
+    def start_with_pending_requests(self) -> Node:
         node = self.start(**{"deletes.cancel_period": "1h"})
-        # The pending request has a self-alert of its own.
+        # A pending request has a self-alert of its own.
         silence = "silences", "add", '{alertname="SigynDestructionPending"}', "--comment", "known"
         self.run_program("logq", *silence, "--author", "ann", "--addr", node.url, status=0)
+        return node
+
+    def export(self, node: Node, status: int, age: int = 0, name: str = "marlowe") -> None:
+        line = f"method=GET path=/customers/{name}/export status={status} duration=12ms"
+        now = time.time_ns() - age * SECOND
+        node.push([(now + n, {"app": "shop"}, line) for n in range(10)]).checked("the push")
+
+    def operations(self, node: Node) -> set[str]:
+        alerts = json.loads(node.send("GET", "/prometheus/api/v1/alerts").text)["data"]
+        return {alert["labels"]["operation"] for alert in alerts["alerts"]}
+
+    def await_evaluations(self, node: Node, count: int) -> None:
+        def latest() -> str:
+            rules = json.loads(node.send("GET", "/prometheus/api/v1/rules").text)["data"]
+            return rules["groups"][0]["lastEvaluation"]
+
+        for _ in range(count):
+            before = latest()
+            self.until(lambda before=before: latest() != before)
+
+    def redact_after_masked_lines(self, **group: object) -> Node:
+        """Returns a node on which the masked route had an alert before the redaction."""
+        node = self.start_with_pending_requests()
+        self.load(node, "outages", OUTCOMES | {"window": "3s", "keep_firing_for": "5s"}, **group)
+        self.until(lambda: self.export(node, 500) or self.sent("chat"))
+
+        def failing() -> set[str]:
+            self.export(node, 500, name="[REDACTED]")
+            return self.operations(node)
+
+        self.until(lambda: len(failing()), equals=2)
+        redact(node, end=str(time.time_ns()), text="marlowe").checked("the redaction")
+        self.await_evaluations(node, 2)
+        self.assertEqual(failing(), {MASKED_ROUTE})
+        return node
+
+    def test_an_alert_says_that_it_continues_if_its_masked_route_already_fails(self) -> None:
+        self.redact_after_masked_lines()
+        self.until(lambda: "continues under masked labels" in self.sent("chat"))
+        self.assertNotIn("its lines were erased", self.sent("chat"))
+
+    def test_an_incident_recovers_after_one_of_its_routes_was_redacted(self) -> None:
+        self.redact_after_masked_lines(incidents=True)
+        self.assertEqual(self.keys("resolve"), set())
+        self.until(lambda: len(self.endpoint.bodies("chat")), equals=2)
+        self.assertIn("over after", self.endpoint.bodies("chat")[1]["text"])
+
+    def test_an_outage_continues_if_its_route_is_redacted_in_a_lull(self) -> None:
+        node = self.start_with_pending_requests()
+        self.load(node, "outages", OUTCOMES | {"window": "2s"})
+        self.until(lambda: self.export(node, 500) or self.keys("trigger"))
+        self.await_evaluations(node, 4)
+        redact(node, end=str(time.time_ns()), text="marlowe").checked("the redaction")
+        self.await_evaluations(node, 2)
+        self.assertEqual(self.operations(node), {MASKED_ROUTE})
+        self.export(node, 500, name="[REDACTED]")
+        self.await_evaluations(node, 2)
+        self.assertEqual((len(self.keys("trigger")), self.keys("resolve")), (1, set()))
+
+    def test_an_incident_leads_with_a_member_that_remains(self) -> None:
+        node = self.start_with_pending_requests()
+        line, now = "method=GET path=/cart status=500 duration=12ms", time.time_ns() - SECOND
+        apps = "acme", "shop"
+        node.push([(now + n, {"app": app}, line) for app in apps for n in range(9)]).checked("push")
+        self.load(node, "outages", OUTCOMES, incidents=True)
+        self.until(lambda: self.sent("chat"))
+        self.delete(node, '{service_name="acme"}')
+        for evaluations in 0, 2:
+            self.await_evaluations(node, evaluations)
+            (listed,) = node.get(SIGYN + "incidents")["incidents"]
+            incident = node.get(SIGYN + "incidents/" + listed["id"])
+            self.assertEqual(incident["services"], ["shop"])
+            self.assertEqual(incident["members"][0]["labels"]["service_name"], "shop")
+            self.assertNotIn("REDACTED", incident["cause"]["lines"]["search"])
+
+    def check_outage_continues(self, rule: dict, group: dict, **redaction: str) -> None:
+        node = self.start_with_pending_requests()
 
         def request(status: int, age: int = 0) -> None:
-            line = f"method=GET path=/customers/marlowe/export status={status} duration=12ms"
-            now = time.time_ns() - age * SECOND
-            node.push([(now + n, {"app": "shop"}, line) for n in range(10)]).checked("the push")
+            self.export(node, status, age)
 
         def firing() -> set[str]:
-            alerts = json.loads(node.send("GET", "/prometheus/api/v1/alerts").text)["data"]
-            return {alert["labels"]["operation"] for alert in alerts["alerts"]}
+            return self.operations(node)
 
         for age in range(1, 200, 4):
             request(200, age)
         self.load(node, "outages", rule | {"window": "6s", "keep_firing_for": "1s"}, **group)
         self.until(lambda: request(500) or self.keys("trigger") and self.sent("json"))
         redact(node, end=str(time.time_ns()), **redaction).checked("the redaction")
-        self.until(firing, equals={"GET /customers/[REDACTED]/export"})
+        self.until(firing, equals={MASKED_ROUTE})
         self.assertEqual(self.showing(node, "marlowe"), [])
         # The customer tries again, and the masked lines leave the window.
         self.until(lambda: request(500) or firing(), equals={"GET /customers/marlowe/export"})
@@ -307,6 +403,7 @@ class ResultTest(RewriteTest):
         self.assertEqual(len(self.keys("trigger")), 1)
         self.until(lambda: [len(self.endpoint.bodies(r)) for r in ("chat", "json")], equals=[2, 2])
         self.assertEqual(len(set(re.findall(r"fingerprint\W+(\w{16})", self.sent("json")))), 1)
+        self.assertIn("over after", self.endpoint.bodies("chat")[1]["text"])
 
     def test_an_incident_continues_when_its_route_is_redacted(self) -> None:
         self.check_outage_continues(OUTCOMES, {"incidents": True}, text="marlowe")

@@ -109,12 +109,18 @@ extension DirectPlan {
             member.incidentID == last.incidentID && member.alert.state == .resolved
                 && member.alert.incidents[record] == key
         }
-        let hasReason = last.alert.annotation(AlertNotice.reasonAnnotation) != nil
-        var notice = notice(of: hasReason ? last : (ended + [last]).ranked[0])
-        notice.endsAt = last.alert.resolvedAt ?? planner.time
-        notice.clearedAt = (ended + [last]).compactMap {
-            $0.alert.missingSince ?? $0.alert.resolvedAt
-        }.max()
+        let all = [last] + ended
+        // The reason of a member that has left earlier is not why the incident ends.
+        let latest =
+            all.max { ($0.alert.resolvedAt ?? .min) < ($1.alert.resolvedAt ?? .min) } ?? last
+        let recovered = latest.isAbandoned ? [] : all.filter { !$0.isAbandoned }
+        var notice = notice(of: recovered.ranked.first ?? latest)
+        if !recovered.isEmpty && notice.reading?.silentFor == 0 {
+            let starts = all.filter(\.isAbandoned).compactMap(\.alert.onset)
+            notice.activeAt = starts.reduce(notice.activeAt, min)
+        }
+        notice.endsAt = latest.alert.resolvedAt ?? planner.time
+        notice.clearedAt = all.compactMap { $0.alert.missingSince ?? $0.alert.resolvedAt }.max()
         return Notification(receivers: [receiver.name], notices: [notice])
     }
 

@@ -36,13 +36,22 @@ public struct IncidentMember: Sendable {
         onset.map(noticedAt.saturatingSubtract) ?? rule?.meaning.window ?? 0
     }
 
+    /// Whether it has ended for another reason than a recovery.
+    var isAbandoned: Bool { alert.annotation(AlertNotice.reasonAnnotation) != nil }
+
+    /// Whether an erasure has taken its labels. The history of alerts has no fingerprints.
+    var isErased: Bool {
+        alert.labels.has(TextMask.fingerprintLabel)
+            || !isFiring && alert.labels.pairs.contains { $0.value == TextMask.replacement }
+    }
+
     var firstValue: Double { alert.membership?.value ?? alert.value }
 
     /// The most telling is the lowest: the gravest, then the first to fire, a whole service before its
     /// routes, and the highest share before a count. So an incident keeps its subject until it ends.
     var rank: (Int, Timestamp, Int, Double, Timestamp, Labels) {
         let share = isShare && firstValue.isFinite ? firstValue : -1
-        let gravity = alert.isEvent ? .max : -severity.rawValue
+        let gravity: Int = alert.isEvent ? .max : isErased ? .max - 1 : -severity.rawValue
         let firedAt = alert.firedAt ?? alert.activeAt
         return (gravity, firedAt, alert.series.pairs.count, -share, start, alert.labels)
     }

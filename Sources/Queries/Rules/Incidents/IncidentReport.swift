@@ -182,7 +182,9 @@ public struct IncidentReport: Sendable {
         if !isOpen(entries), let end = ends.max() {
             object.string("endsAt", TimeText.rfc3339(end))
         }
-        object.strings("services", Set(members.compactMap(\.alert.service)).sorted())
+        object.strings(
+            "services",
+            Set(members.compactMap(\.alert.service)).subtracting([TextMask.replacement]).sorted())
         object.int("memberCount", entries.count)
         object.objects("members", Array(entries.prefix(membersMax)), write)
     }

@@ -38,6 +38,11 @@ struct AlertSuccession {
         }
     }
 
+    /// Whether a redaction masks text of a rule's query, which then finds no masked series.
+    func changes(_ rule: Rule) -> Bool {
+        masks.contains { $0.masked(rule.expression) != rule.expression }
+    }
+
     func changes(_ series: Labels) -> Bool { !maskedForms(of: series).isEmpty }
 
     /// Whether the series is what a redaction has made of the alert's.
@@ -61,7 +66,8 @@ struct AlertSuccession {
         return heir
     }
 
-    private func maskedForms(of series: Labels) -> [Labels] {
+    /// Returns what the redactions make of a series, the most masked form last.
+    func maskedForms(of series: Labels) -> [Labels] {
         masks.map { $0.maskingValues(of: series) }.filter { $0 != series }
     }
 }

@@ -39,7 +39,7 @@ extension GroupRun {
     ) -> Bool {
         guard let time = lastTime, !erasure.isEmpty else { return false }
         let open = Set(rules.flatMap(\.series))
-        let isChanged = erase(erasure, .evaluated(at: time))
+        let isChanged = erase(erasure, .evaluated(at: time, previous: previous))
         let closed = open.subtracting(rules.flatMap(\.series))
         // Hiding the lines has ended their series, and the end markers would name them again.
         let (new, compiled) = (erasure.unseen(at: previous), compiledRules)

@@ -9,12 +9,14 @@ package struct StateErasure: Sendable {
         /// The alerts that have ended.
         case ended
         /// Also ends the alerts that fire although the evaluation at this time has not found them.
-        case evaluated(at: Timestamp)
+        case evaluated(at: Timestamp, previous: Timestamp?)
         /// Also the alerts that the next evaluation may not find. It is for copies of the state.
         case unconfirmed
     }
 
     private static let reason = "its lines were erased"
+    /// An evaluation may miss a request that has become known so shortly before it.
+    private static let noticeMargin: Int64 = 2 * .nanosecondsPerSecond
 
     package let erasures: [ErasedText]
     private let externalLabels: Labels
@@ -68,24 +70,36 @@ package struct StateErasure: Sendable {
         _ book: ActiveAlerts, of rule: CompiledRule?, isFailing: Bool = false, _ scope: Scope,
         lastTime: Timestamp?
     ) -> ActiveAlerts {
-        let unseen = unseen(at: lastTime)
         let alerts = book.alerts.values.compactMap { alert -> Alert? in
             if alert.isEvent {
                 return erased(alert, of: rule).quotedTexts == alert.quotedTexts ? alert : nil
             }
             if alert.state == .resolved { return erased(alert, of: rule) }
-            let isMissing =
-                isFailing || alert.missingSince != nil
-                || alert.annotation(Alert.heldAnnotation) != nil
+            let isUndecided = isFailing || alert.annotation(Alert.heldAnnotation) != nil
             switch scope {
             case .ended: return alert
-            case .unconfirmed: return (isMissing ? self : unseen).erased(alert, of: rule)
-            case .evaluated(let time): return isMissing ? ended(alert, of: rule, at: time) : alert
+            case .unconfirmed:
+                let own = isUndecided ? self : notOutlived(by: alert, at: lastTime)
+                return own.erased(alert, of: rule)
+            case .evaluated(let time, let previous):
+                guard isUndecided || alert.missingSince != nil else { return alert }
+                let own = isUndecided ? self : notOutlived(by: alert, at: previous)
+                return own.ended(alert, of: rule, at: time)
             }
         }
         var result = ActiveAlerts(alerts)
         result.abandoned = book.abandoned
         return result
+    }
+
+    /// Leaves out the erasures after which an evaluation up to this time has found the alert. It has
+    /// other lines, so their end is a recovery.
+    private func notOutlived(by alert: Alert, at time: Timestamp?) -> StateErasure {
+        let own = erasures.filter { erasure in
+            let noticed = erasure.knownSince.saturatingAdd(Self.noticeMargin)
+            return erasure.knownSince > time ?? .min || alert.missingSince ?? .max <= noticed
+        }
+        return StateErasure(own, externalLabels: externalLabels)
     }
 
     /// With other labels, a firing alert would escape its silences, and be new to an Alertmanager.

@@ -13,6 +13,8 @@ struct AlertingRule: RuleKind {
     private var wait = BacklogWait()
     private var review = AlertReview()
     private var substitutes = Substitutes()
+    /// The series that were found although a pending redaction masks their text in other lines.
+    private var unmaskedSeries: Set<Labels> = []
 
     init?(_ rule: CompiledRule, isLive: Bool) {
         compiled = rule
@@ -77,7 +79,10 @@ struct AlertingRule: RuleKind {
     {
         guard !book.alerts.isEmpty, let redactors = step.evaluation.late?.data.redactors(),
             !redactors.isEmpty
-        else { return [] }
+        else {
+            unmaskedSeries = []
+            return []
+        }
         let succession = AlertSuccession(redactors, externalLabels: step.evaluation.externalLabels)
         let found = Set(present.map(\.labels))
         var factory = AlertFactory(compiled, step)
@@ -101,7 +106,39 @@ struct AlertingRule: RuleKind {
             }
             if hasHeir { book.remove(alert.labels) }
         }
-        return Set(unmasked.map(\.series))
+        let series = Set(unmasked.map(\.series))
+        unmaskedSeries = series.intersection(unmaskedSeries.union(found))
+        let lost = unmasked.filter { $0.state == .firing && !unmaskedSeries.contains($0.series) }
+        if !lost.isEmpty && !succession.changes(rule) { try await handOver(lost, succession, step) }
+        return series
+    }
+
+    /// Passes alerts whose lines are masked on to their masked series, if that is no new sample: it
+    /// already has an alert, or its lines pause or are late.
+    private mutating func handOver(_ lost: [Alert], _ succession: AlertSuccession, _ step: RuleStep)
+        async throws(RuleRun.Failure)
+    {
+        var states = Dictionary(book.active.map { ($0.series, $0.state) }) { first, _ in first }
+        var factory = AlertFactory(compiled, step)
+        // An alert that no receiver knows may be silenced by its labels.
+        for old in lost where old.lastSentAt.keys.contains(where: \.isDirect) {
+            let forms = succession.maskedForms(of: old.series)
+            guard let series = forms.last, book.alerts[old.labels] != nil else { continue }
+            if forms.contains(where: { states[$0] == .firing }) {
+                let reason = "the alert continues under masked labels"
+                guard let ended = old.abandoned(at: step.time, reason: reason) else { continue }
+                book.update(old.labels) { $0 = ended }
+            } else {
+                let new = try await factory.expand(
+                    RuleSample(series, old.value), at: step.queryTime)
+                guard book.add(succession.continuing(old, as: new)) else { continue }
+                book.remove(old.labels)
+                states[series] = .firing
+                let periods = review.state.series[old.series]
+                review.state.series[series] = periods
+            }
+            review.state.series[old.series] = nil
+        }
     }
 
     /// Takes the samples of the current step, and reviews past ones if that is needed.

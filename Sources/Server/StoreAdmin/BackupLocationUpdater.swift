@@ -14,6 +14,8 @@ public final class BackupLocationUpdater: Sendable {
         /// The number of changes that this node has made, and of those that a round has covered.
         var changes = 0
         var covered = 0
+        /// The last change for which its request has ceased to wait.
+        var overdue = 0
         var isStarted = false
         var recorded: [BackupPlace: Records] = [:]
         var nextHeartbeat: [BackupPlace: Int64] = [:]
@@ -49,6 +51,15 @@ public final class BackupLocationUpdater: Sendable {
     var failure: String? {
         let place = BackupPlace(config.backup.location)
         return state.withLock { $0.failures[place] }
+    }
+
+    /// For the response to a change, after ``recordChange()``. Any user may read them.
+    public var warnings: [String] {
+        if state.withLock({ $0.failures.isEmpty && $0.overdue <= $0.covered }) { return [] }
+        return [
+            "the change is in effect, but not yet recorded in a backup location, so a restore "
+                + "from there would lack it: the server retries, and logs any failure"
+        ]
     }
 
     /// - Parameters:
@@ -87,6 +98,7 @@ public final class BackupLocationUpdater: Sendable {
         await Blocking.runDedicated { [state] () throws(Never) in
             _ = state.wait(nanoseconds: Self.changeTimeout) { $0.covered >= change ? true : nil }
         }.get()
+        state.withLock { $0.overdue = max($0.overdue, change) }
     }
 
     private func updateAll() {

@@ -8,9 +8,10 @@ import pytest
 from accidents.objects import Directory, Objects, Prefix
 from backups.test_access import lose_disk, remove
 from backups.test_recorded_access import SHORT_HEARTBEAT
+from client import SIGYN
 from node import Node
 from server_process import LOOPBACK
-from sharing.accounts import PASSWORD, AccountTest, add_token, basic, status
+from sharing.accounts import PASSWORD, AccountTest, add_token, basic, post, status
 from upgrades.checksummed import edited
 
 REMOVALS = "which users, tokens and receivers were removed"
@@ -54,6 +55,14 @@ class StaleLocationTests(AccountTest):
         self.assertFalse((self.directory / "copy").exists())
         plan = self.shell(restore + " --trust-backup")
         self.assertRegex(plan, '(?s)"revoked".*to repeat: removals')
+
+    def test_a_revocation_that_the_server_could_not_record_has_a_warning(self) -> None:
+        admin = self.set_up(self.serve_without_write_access())
+        add_token(admin, "revoked")
+        post(admin, "users/ann", role="viewer", password=PASSWORD)
+        for path in "tokens/revoked", "users/ann":
+            response = admin.send("DELETE", SIGYN + path, report="true")
+            self.assert_response(response, 200, "not yet recorded in a backup location")
 
     def test_an_unheard_original_on_another_machine_allows_only_a_passive_copy(self) -> None:
         lose_machine(self.serve_without_write_access(), Directory(self.directory / "backups"))

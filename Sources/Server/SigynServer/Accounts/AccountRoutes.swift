@@ -92,8 +92,11 @@ struct AccountRoutes {
     private func remove(_ call: Call) async throws -> Reply {
         let wantsReport = try call.form()["report"] == "true"
         let outcome = try await AccountEditor(call, kind, named: call.name).apply { _ in nil }
-        guard wantsReport, let departure = outcome.departure else { return Reply(.noContent) }
-        return UserRoutes.report(departure)
+        guard wantsReport else { return Reply(.noContent) }
+        if let departure = outcome.departure { return UserRoutes.report(departure, call) }
+        let warnings = call.backupWarnings
+        if warnings.isEmpty { return Reply(.noContent) }
+        return .uncached([("warnings", Grant.texts(warnings))])
     }
 
     private func grant(_ request: JSONValue, _ call: Call) throws(APIError) -> JSONValue {

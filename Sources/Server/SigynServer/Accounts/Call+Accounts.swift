@@ -30,7 +30,7 @@ extension Call {
     func reply(about account: Account, adding secret: Grant.Members = [], warnings: [String] = [])
         throws(APIError) -> Reply
     {
-        var warnings = warnings
+        var warnings = warnings + backupWarnings
         let all = try ready().accounts.snapshot.accounts
         if let owner = account.stored.owner, account.isLimitedByOwner(among: all) {
             warnings.append("the token is limited to the rights and the end date of \(owner)")
@@ -41,6 +41,9 @@ extension Call {
         let members = try AccountListing(self).members(of: account)
         return .uncached(members + secret + [("warnings", Grant.texts(warnings))])
     }
+
+    /// Not empty if a backup location lacks the latest change of users or tokens.
+    var backupWarnings: [String] { services?.backups.locations.warnings ?? [] }
 
     /// What a first credential would do to the server's clients.
     var closingWarnings: [String] {

@@ -17,8 +17,9 @@ enum UserRoutes {
         Route(path + "sessions", [.delete], .admin, .open) { try await signOut($0) },
     ]
 
-    static func report(_ departure: Departure) -> Reply {
-        .uncached(departure.members + [("warnings", Grant.texts(departure.warnings))])
+    static func report(_ departure: Departure, _ call: Call) -> Reply {
+        let warnings = departure.warnings + call.backupWarnings
+        return .uncached(departure.members + [("warnings", Grant.texts(warnings))])
     }
 
     /// Replaces the password with an invitation.
@@ -60,7 +61,7 @@ enum UserRoutes {
         guard let departure = outcome.departure else {
             preconditionFailure("disabling a user is a departure")
         }
-        return report(departure)
+        return report(departure, call)
     }
 
     private static func enable(_ call: Call) async throws -> Reply {

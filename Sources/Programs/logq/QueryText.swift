@@ -1,21 +1,19 @@
 import APIClient
-import APIParameters
 import LogModel
 import LogQL
 import LogqLines
 import LokiAPI
 import PlainSearch
+import SigynAPI
 
 /// The query of a command, which is LogQL or a plain search.
 enum QueryText {
     /// Returns it as LogQL, for a server.
     ///
     /// - Parameter fields: have to be among the labels of the lines.
-    static func logQL(_ text: String, in range: TimeRange, fields: [String] = [], isLive: Bool = false, client: LokiClient)
-        throws(CommandFailure) -> String
-    {
+    static func logQL(_ text: String, fields: [String] = [], client: LokiClient) throws(CommandFailure) -> String {
         guard PlainSearch.isPlain(text) else { return fields.isEmpty ? text : PlainSearch.extractingFields(from: text) }
-        do { return try client.translate(text, in: range, fields: fields, isLive: isLive) } catch {
+        do { return try client.translate(text, fields: fields) } catch {
             guard error.kind == .refused(status: 404) else { throw CommandFailure(sentence: error.message) }
             throw CommandFailure(sentence: "the server has no plain search, so the query needs a selector such as {app=\"shop\"}: \(error)")
         }
@@ -39,13 +37,6 @@ enum QueryText {
         guard PlainSearch.isPlain(text), let diagnosis = try? client.diagnose(text, in: range) else { return [] }
         let times = diagnosis.range.map { ["try: --from \(TimeText.rfc3339($0.start)) --to \(TimeText.rfc3339($0.end))"] } ?? []
         return [diagnosis.message] + times + diagnosis.suggestions.map { "try: \($0)" }
-    }
-
-    /// The range in which a comparison reads lines: its own and that of its baseline, which by default precedes it.
-    static func rangeWithBaseline(_ range: TimeRange, start: Timestamp?, end: Timestamp?) -> TimeRange {
-        let length = range.end.saturatingSubtract(range.start).saturatingMultiply(by: CompareParameters.baseFactor)
-        let baseStart = start ?? max(0, range.start.saturatingSubtract(length))
-        return TimeRange(start: min(range.start, baseStart), end: max(range.end, end ?? range.end))
     }
 
     /// Nil for a metric query, and for an invalid one, which gets the server's own message.
@@ -73,9 +64,9 @@ enum QueryText {
     }
 
     /// Returns the stream selector for a search such as `service=shop`; a selector stays as it is.
-    static func selector(_ text: String, in range: TimeRange, client: LokiClient) throws(CommandFailure) -> String {
+    static func selector(_ text: String, client: LokiClient) throws(CommandFailure) -> String {
         guard PlainSearch.isPlain(text), !text.isEmpty else { return text }
-        let selector = try logQL(text, in: range, client: client)
+        let selector = try logQL(text, client: client)
         guard log(selector)?.stages.isEmpty == true else {
             throw CommandFailure(
                 sentence:

@@ -67,13 +67,11 @@ public struct EmptyResultDiagnosis: Sendable {
 
     /// - Parameter all: the selector of all streams.
     public func diagnose(_ query: LogQuery, all: String) async throws -> EmptyResult {
-        let selector = LogQuery(matchers: query.matchers).description
+        let selector = query.streams.description
         if let result = try await diagnoseRange(selector, all: all) { return result }
         let parts = [selector] + query.stages.map(\.description)
         for (index, part) in parts.enumerated() {
-            var shorter = query
-            shorter.stages = Array(query.stages[..<index])
-            if try await hasLines(shorter.description) { continue }
+            if try await hasLines(query.prefix(stages: index).description) { continue }
             return EmptyResult(cause: .term, message: Self.message(part, after: Array(parts[..<index])), term: part)
         }
         return Self.unknown

@@ -16,6 +16,7 @@ LOG_FACTS = [
     ("| sort took desc", "sortField", "took"),
     ('{a="b"} |= "x" | sort t desc, p != "y"', "unsorted", '{a="b"} |= "x" != "y"'),
     ('{a="b"} | autoparse | sort t != "y"', "unsorted", '{a="b"} | autoparse |= "" != "y"'),
+    ('{a="b"} | drop c | sort t != "y"', "unsorted", '{a="b"} | drop c |= "" != "y"'),
     ('{a="b"} | sort t | distinct u', "unsorted", '{a="b"} | sort t | distinct u'),
     ('{a="b"} | sort t | distinct u', "hasDistinct", True),
     ('{a="b"} | r in ({c="d"} | distinct r)', "hasDistinct", False),
@@ -33,6 +34,7 @@ COUNT = 'count_over_time({a="b"} [1m])'
 METRIC_FACTS = [
     ('sum(rate({a="b"} | json | unwrap x [5m] offset 1s))', "lines", '{a="b"} | json'),
     ('sum(rate({a="b"} [5m] offset 1s))', "offset", str(SECOND)),
+    ('rate({a="b"} |= "[$__auto]" [$__auto])', "lines", '{a="b"} |= "[$__auto]"'),
     ("1 + 1", "lines", None),
     (COUNT, "range", str(MINUTE)),
     ('rate({a="b"} [$__auto]) / rate({a="b"} [1m])', "range", None),
@@ -51,6 +53,12 @@ METRIC_FACTS = [
     ('max_over_time({a="b"} | unwrap duration(took_ms) [1m])', "unit", "s"),
     ('last_over_time({__metric__="m"} | logfmt | unwrap value [1m])', "readsSeries", True),
 ]
+VARIABLES = [
+    ("[$__auto]", "[90000ms] offset 1ns"),
+    ("[$__range]", "[600000ms]"),
+    ("[ $__interval ] # why\n  offset 1h", "[90000ms] # why offset 1h"),
+    ('|= "[$__auto]" |= `[$__auto]` [1m]', '|= "[$__auto]" |= `[$__auto]` [1m]'),
+]
 
 
 class DescriptionTest(ProcessTest):
@@ -62,7 +70,7 @@ class DescriptionTest(ProcessTest):
 
         for kind, cases in ("log", LOG_FACTS), ("metric", METRIC_FACTS):
             for text, name, expected in cases:
-                self.assertEqual(described(text)[kind][name], expected, text)
+                self.assertEqual(described(text)[kind].get(name), expected, text)
         for stages, parsers, expected in EXTRACTING:
             queries = described('{a="b"} ' + stages)["log"]["extracting"]
             self.assertEqual(queries[parsers], ('{a="b"} ' + expected).strip())
@@ -76,6 +84,42 @@ class DescriptionTest(ProcessTest):
             described('{a="b"}', edits=json.dumps(edits))["text"],
             '{a="b"} | c="\\"" | d="" | json | n>1',
         )
+        for window, expected in VARIABLES:
+            durations = {"step": 90 * SECOND, "range": 10 * MINUTE, "offset": 1}
+            query = described(f'rate({{a="b"}} {window})', **durations)["query"]
+            self.assertEqual(" ".join(query.split()), f'rate({{a="b"}} {expected})')
+
+    def test_a_field_named_like_a_keyword(self):
+        node, now = self.serve(), time.time_ns()
+        lines = ["offset=2", "offset=3", "offset=2", "offset=1", "none=1"]
+        entries = [(now - MINUTE + at, {"app": "shop"}, line) for at, line in enumerate(lines)]
+        node.push(entries).checked("the push")
+        search = '{app="shop"} | logfmt | drop none'
+
+        def translated(*edits, text=search, **more):
+            return node.get(SIGYN + "translate", query=text, edits=json.dumps(edits), **more)
+
+        def found(edit, text=search):
+            narrowed = translated(edit, text=text)["text"]
+            return sorted(node.lines(translated(text=narrowed)["query"]))
+
+        def counts(**form):
+            data = node.get(SIGYN + "counts", query=search, field="offset", **form)["data"]
+            return {one["metric"].get("offset"): one["value"][1] for one in data["result"]}
+
+        for text in search, "app=shop":
+            edit = {"field": "offset", "values": ["1", "3"]}
+            self.assertEqual(found(edit, text), ["offset=1", "offset=3"])
+            others = found(edit | {"exclude": True}, text)
+            self.assertEqual(others, ["none=1", "offset=2", "offset=2"])
+            self.assertEqual(found({"labels": {"offset": "3"}}, text), ["offset=3"])
+            self.assertEqual(found({"labels": {"offset": ""}}, text), ["none=1"])
+            self.assertEqual(found({"text": "offset", "exclude": True}, text), ["none=1"])
+        self.assertEqual(counts(kind="top"), {"1": "1", "2": "2", "3": "1"})
+        self.assertEqual(counts(kind="bars", value="2"), {"2": "2", None: "3"})
+        self.assertEqual(round(float(counts(kind="distinct")[None])), 3)
+        query = translated(describe="true", sort="offset", descending="true")["log"]["sorted"]
+        self.assertEqual(node.lines(query["none"], limit=1), ["offset=3"])
 
     def test_counts(self):
         node, now = self.serve(), time.time_ns()

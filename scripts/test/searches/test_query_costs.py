@@ -104,13 +104,12 @@ class QueryCostTest(ProcessTest):
         summary = self.explain('{app="shop"} |= "u77"', 3)["data"]["stats"]["summary"]
         self.assertIn(summary["totalStructuredMetadataBytesProcessed"], range(300, 1000))
 
-    def test_a_translation_reads_no_block_and_is_the_same_for_a_rule(self):
+    def test_a_translation_reads_no_block(self):
         self.node = self.serve()
         self.push(requests())
         self.node.flush()
         search = {"query": "service=shop user=u77"} | self.range
         query = self.node.get(SIGYN + "translate", **search)["query"]
-        self.assertEqual(self.node.get(SIGYN + "translate", live="true", **search)["query"], query)
         self.assertEqual(self.node.metric("sigyn_query_blocks_read_total"), 0)
         self.assertLess(figure(self.explain(query, 3), "bytes rendered"), 3000)
 

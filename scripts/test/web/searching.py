@@ -93,7 +93,13 @@ def quick_clicks(web):
     push(source, lines, {"service": "shop"})
     view = opened(web, "zone", source)
     page, held, is_holding = view.page, [], False
-    page.route("**/v1/translate", lambda route: held.append(route) if is_holding else route.continue_())
+
+    def intercept(route):
+        # Completion translates at any time after typing.
+        is_completion = "fields=all" in route.request.post_data
+        return held.append(route) if is_holding and not is_completion else route.continue_()
+
+    page.route("**/v1/translate", intercept)
 
     def hold():
         nonlocal is_holding
@@ -108,7 +114,7 @@ def quick_clicks(web):
     def value(name, text):
         return field(view, name).locator(".pair", has=page.get_by_text(text, exact=True))
 
-    def apply(clicks, text, count):
+    def click_all(clicks, text):
         hold()
         for control in clicks:
             control.click()
@@ -116,8 +122,11 @@ def quick_clicks(web):
             view.until(lambda: held, "the next edit is requested")
             held.pop(0).continue_()
         view.edited(text)
-        counted(view, count)
         release()
+
+    def apply(clicks, text, count):
+        click_all(clicks, text)
+        counted(view, count)
         # The sidebar translates a search without its chosen values, to count the others.
         field(view, "zone")
 
@@ -141,6 +150,23 @@ def quick_clicks(web):
     counted(view, 3)
     late.continue_()
     assert typed(view) == "tier=y"
+
+    # The controls of `stats` change the clause that the earlier clicks have left.
+    def heading(name):
+        return page.locator("th").get_by_role("button", name=name, exact=True)
+
+    three = "| stats count(), count_distinct(zone), count_distinct(tier)"
+    start = f"{three} by zone, tier"
+    for clicks, text in [
+        ([chip("count()"), chip("tier")], "| stats count_distinct(zone), count_distinct(tier) by zone"),
+        ([heading("zone"), page.get_by_role("button", name="Chart", exact=True)], f"{start}, time() | sort zone asc"),
+        ([heading("zone"), heading("zone")], f"{start} | sort zone desc"),
+        ([heading("tier"), chip("tier")], f"{three} by zone"),
+        ([chip("tier"), heading("tier")], f"{three} by zone"),
+        ([chip("count()"), chip("count_distinct(zone)"), chip("count_distinct(tier)")], "| stats count_distinct(tier) by zone, tier"),
+    ]:
+        view.ask(start)
+        click_all(clicks, text)
 
 
 @test

@@ -16,7 +16,7 @@ FIXTURE_SECONDS_MAX = 600
 REQUESTS = re.compile(r'^sigyn_requests_total\{route="([^"]*)",method="(\w+)".*', re.MULTILINE)
 # These only read, although the page sends them with POST.
 READING_ROUTES = re.compile(
-    r"/loki/api/v1/(query|query_range|format_query|labels|label/\*/values|detected_fields|compare)"
+    r"/loki/api/v1/(query|query_range|labels|label/\*/values|detected_fields|compare)"
     r"|/sigyn/api/v1/(translate|export|counts|stats|patterns|errors|services/\w+|backtest"
     r"|rules/blindness|receivers/route|delete/count|\w+/preview)"
 )

@@ -36,7 +36,7 @@ struct DetectedFieldsCommand: ParsableCommand {
         let client = try server.client()
         server.warn(PlainSearch.warnings(for: self.query))
         server.warn(QueryText.serviceNotes(self.query, in: range, server: server))
-        let logQL = try QueryText.logQL(self.query, in: range, client: client)
+        let logQL = try QueryText.logQL(self.query, client: client)
         let query = QueryText.withFields(logQL, typed: self.query)
         var out = OutputBuffer()
         let count: Int

@@ -61,7 +61,7 @@ struct FieldsCommand: ParsableCommand {
         let client = try server.client()
         let isService = try QueryText.isService(text, in: range, client: client)
         let search = isService ? "service=" + text : text
-        let logQL = try QueryText.logQL(search, in: range, client: client)
+        let logQL = try QueryText.logQL(search, client: client)
         var download = LogDownload(
             client, query: PlainSearch.extractingFields(from: logQL), range: range,
             limit: lineLimit,

@@ -30,7 +30,7 @@ struct PatternsCommand: ParsableCommand {
         let client = try server.client()
         server.warn(PlainSearch.warnings(for: selector))
         server.warn(QueryText.serviceNotes(selector, in: range, server: server))
-        let query = try QueryText.logQL(selector, in: range, client: client)
+        let query = try QueryText.logQL(selector, client: client)
         let (found, sampledLines) = try answered { () throws(LokiClientError) in
             try client.patterns(query, start: range.start, end: range.end, step: step, ofHeadlines: output == .table)
         }

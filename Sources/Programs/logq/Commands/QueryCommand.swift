@@ -80,7 +80,7 @@ struct QueryCommand: ParsableCommand {
         var translated = self
         translated.apply(PlainSearch.listing(for: query))
         if let range {
-            translated.query = try QueryText.logQL(query, in: range, fields: shown.chosenFields, isLive: tail, client: try server.client())
+            translated.query = try QueryText.logQL(query, fields: shown.chosenFields, client: try server.client())
             server.warn(QueryText.serviceNotes(query, in: range, server: server))
             if link { StandardError.print(PageLink.text(try server.settings(), query: query, range: tail ? nil : range)) }
         } else {

@@ -24,7 +24,7 @@ struct StatsCommand: ParsableCommand {
     func run() throws {
         let range = try times.range()
         let client = try server.client()
-        let selector = try QueryText.selector(selector, in: range, client: client)
+        let selector = try QueryText.selector(selector, client: client)
         let totals = try answered { () throws(LokiClientError) in try client.totals(selector, start: range.start, end: range.end) }
         let rows = [("streams", totals.streams), ("chunks", totals.chunks), ("entries", totals.entries), ("bytes", totals.bytes)]
         var out = OutputBuffer()

@@ -54,7 +54,7 @@ struct VolumeOptions: ParsableArguments {
         guard limit > 0 else { throw CommandFailure(sentence: "--limit expects a number above 0, not \(limit)") }
         let range = try times.range()
         let client = try server.client()
-        let selector = try QueryText.selector(selector, in: range, client: client)
+        let selector = try QueryText.selector(selector, client: client)
         let names = targetLabels?.split(separator: ",").map(String.init) ?? []
         let answer = try answered { () throws(LokiClientError) in
             try client.volume(

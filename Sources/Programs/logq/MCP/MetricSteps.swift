@@ -2,6 +2,7 @@ import LogModel
 import LogQL
 import LogqLines
 import LokiAPI
+import PlainSearch
 
 /// The steps of the tool `metric`. A step that is raised beyond the query's range would skip lines, so the query is evaluated at a finer
 /// one, and each returned value is the maximum of several.
@@ -9,7 +10,6 @@ struct MetricSteps {
     static let valuesMax: Int64 = 120
     /// Below the server's limit of 11,000 points.
     private static let evaluationsMax: Int64 = 10_900
-    private static let stepVariables = ["auto", "interval", "rate_interval"]
 
     /// Without variables.
     let query: String
@@ -23,7 +23,7 @@ struct MetricSteps {
         let length = range.end.saturatingSubtract(range.start)
         let seconds = length / .nanosecondsPerSecond / (Self.valuesMax - 2) + 1
         let raised = max(asked, seconds.saturatingMultiply(by: .nanosecondsPerSecond))
-        query = Self.replacingVariables(in: text, step: raised, range: length)
+        query = Query.fillingVariables(in: text, step: raised, range: length)
         var ranges: [Int64] = []
         // An invalid query gets the server's message.
         if case .metric(let metric)? = try? Query(parsing: query) { ranges = metric.rangeAggregations.map(\.range) }
@@ -34,14 +34,6 @@ struct MetricSteps {
         throw CommandFailure(
             sentence: "cannot evaluate the query at more than \(Self.evaluationsMax) times, and a longer step would skip lines: "
                 + "use [$__auto] as its range, or shorten the time range")
-    }
-
-    /// Fills in Grafana's `[$__auto]` and the like.
-    static func replacingVariables(in query: String, step: Int64, range: Int64) -> String {
-        let values = stepVariables.map { ($0, step) } + [("range", range)]
-        return values.reduce(query) { query, variable in
-            query.replacing("[$__\(variable.0)]", with: "[\(max(1, variable.1 / .nanosecondsPerMillisecond))ms]")
-        }
     }
 
     /// Returns one value for each returned step from `first`.

@@ -6,6 +6,7 @@ import LogqLines
 import LokiAPI
 import PlainSearch
 import Rules
+import SigynAPI
 
 /// The tools that return log lines.
 extension Tool {
@@ -39,7 +40,7 @@ extension Tool {
         let range = try call.range()
         let listing = PlainSearch.listing(for: call.text("query") ?? "")
         let fields = call.texts("fields").isEmpty ? listing.columns : call.texts("fields")
-        let query = try call.logQL(in: range, fields: fields)
+        let query = try call.logQL(fields: fields)
         let limit = min(call.count("limit"), listing.limit ?? .max)
         let paging = QueryText.paging(query)
         // One more tells whether the limit cuts the result.

@@ -78,7 +78,7 @@ extension Tool {
         let range = try call.range()
         if let field = call.text("field") { return try countValues(of: field, in: range, call) }
         let limit = call.count("limit")
-        let query = QueryText.withFields(try call.logQL(in: range), typed: call.text("query") ?? "")
+        let query = QueryText.withFields(try call.logQL(), typed: call.text("query") ?? "")
         let fields = try answered { () throws(LokiClientError) in
             try call.client.detectedFields(query, start: range.start, end: range.end, lineLimit: sampledLines, limit: limit + 1)
         }
@@ -98,7 +98,7 @@ extension Tool {
         let limit = call.count("limit")
         let resolved = FieldName(field, hasServiceNames: true)
         let name = resolved.label
-        var lines = try call.logQL(in: range, fields: [field])
+        var lines = try call.logQL(fields: [field])
         if !PlainSearch.isPlain(call.text("query") ?? "") { lines += resolved.stages.map { "\n\($0)" }.joined() }
         let length = max(1, range.end.saturatingSubtract(range.start) / .nanosecondsPerMillisecond)
         // The line feed ends a comment.

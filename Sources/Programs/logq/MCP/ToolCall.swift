@@ -71,8 +71,8 @@ struct ToolCall {
     }
 
     /// Returns a query argument as LogQL.
-    func logQL(_ name: String = "query", in range: TimeRange, fields: [String] = []) throws(CommandFailure) -> String {
-        try QueryText.logQL(text(name) ?? "", in: range, fields: fields, client: client)
+    func logQL(_ name: String = "query", fields: [String] = []) throws(CommandFailure) -> String {
+        try QueryText.logQL(text(name) ?? "", fields: fields, client: client)
     }
 
     /// Starts a result that says what was looked at, so that the agent can repeat a relative range.

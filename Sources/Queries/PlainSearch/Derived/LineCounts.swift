@@ -21,12 +21,10 @@ public struct LineCounts: Sendable {
             self.values = values
         }
 
+        fileprivate var label: String { name.asLabelName }
+
         fileprivate func filter(isListed: Bool) -> [Stage] {
-            guard !values.isEmpty else { return [] }
-            let pattern = values.map(LogQLText.escaped).joined(separator: "|")
-            return [
-                .labelFilter(.string(Matcher(name, isListed ? .matches : .notMatches, pattern)))
-            ]
+            values.isEmpty ? [] : [Matcher(name, listing: values, not: !isListed).stage]
         }
     }
 
@@ -59,19 +57,19 @@ public struct LineCounts: Sendable {
     /// The metric query for the number of lines by level and by the field.
     public var bars: String {
         let level = Self.levelField
-        let names = field.name == level ? level : "\(level), \(field.name)"
+        let names = field.name == level ? level : "\(level), \(field.label)"
         let listed = "sum by (\(names)) (\(count(field.filter(isListed: true))))"
         guard !field.values.isEmpty else { return listed }
         return listed + " or sum by (\(level)) (\(count(field.filter(isListed: false))))"
     }
 
     /// The metric query for the approximate number of the field's values.
-    public var distinct: String { "approx_count_distinct(\(field.name), \(range([]))) by ()" }
+    public var distinct: String { "approx_count_distinct(\(field.label), \(range([]))) by ()" }
 
     /// Returns the metric query for the field's most frequent values.
     public func top(_ limit: Int) -> String {
-        let present = Stage.labelFilter(.string(Matcher(field.name, .notEqual, "")))
-        return "topk(\(limit), sum by (\(field.name)) (\(count([present]))))"
+        let present = Matcher(field.name, .notEqual, "").stage
+        return "topk(\(limit), sum by (\(field.label)) (\(count([present]))))"
     }
 
     /// Returns ``bars`` as a search with `stats`, whose first and last step are cut to the range.
@@ -88,8 +86,8 @@ public struct LineCounts: Sendable {
         }
         groups.append("time(\(window))")
         let head = limit.map { " | head \($0)" } ?? ""
-        return
-            "\(lines.appending(stages)) | stats count() by \(groups.joined(separator: ", "))\(head)"
+        let clause = "count() by \(groups.joined(separator: ", "))\(head)"
+        return "\(lines.appending(stages).text) | stats \(clause)"
     }
 
     private func count(_ filters: [Stage]) -> String { "count_over_time(\(range(filters)))" }
@@ -97,8 +95,8 @@ public struct LineCounts: Sendable {
     /// Lines that a parser cannot read count too.
     private func range(_ filters: [Stage]) -> String {
         let filtered = lines.appending(filters)
-        let canFail = !filtered.stages.allSatisfy(\.isLineFilter)
+        let canFail = filtered.stages.contains(where: \.maySetError)
         let shift = offset > 0 ? " offset \(offset)ns" : ""
-        return "\(filtered.appending(canFail ? [.dropErrors] : [])) [\(window)]\(shift)"
+        return "\(filtered.appending(canFail ? [.dropErrors] : []).text) [\(window)]\(shift)"
     }
 }

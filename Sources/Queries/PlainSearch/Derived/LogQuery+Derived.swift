@@ -25,10 +25,7 @@ extension LogQuery {
 
     /// The same lines in time order. A `sort` before `distinct` chooses lines, so it stays.
     public var inTimeOrder: LogQuery {
-        guard let index = stages.firstIndex(where: \.isSort),
-            !stages[index...].contains(where: \.isDistinct)
-        else { return self }
-        return prefix(stages: index).appending(Array(stages[(index + 1)...]))
+        stages.drop { !$0.isSort }.contains(where: \.isDistinct) ? self : withoutSort
     }
 
     /// The texts that its `|=` filters require.
@@ -49,7 +46,7 @@ extension LogQuery {
 
     /// Returns the query for the lines that both select.
     public func intersection(_ other: LogQuery) -> LogQuery {
-        LogQuery(matchers: matchers + other.matchers, stages: stages).appending(other.stages)
+        LogQuery(matchers: matchers + other.matchers, stages: stages + other.stages)
     }
 
     /// Returns the query with the parsers that it lacks. Lines in other formats get no error label.
@@ -75,16 +72,8 @@ extension LogQuery {
         }
     }
 
-    /// After a stage that ends in a name, the text `!= "a"` would be read as a label filter. An
-    /// empty line filter separates them.
-    func appending(_ more: [Stage]) -> LogQuery {
-        var separator: [Stage] = []
-        if case .lineFilter(let next)? = more.first, next.operation.isNegative,
-            stages.last?.isLineFilter == false
-        {
-            separator = [.lineFilter(LineFilter(operation: .contains, alternatives: [.text([])]))]
-        }
-        return LogQuery(matchers: matchers, stages: stages + separator + more)
+    public func appending(_ more: [Stage]) -> LogQuery {
+        LogQuery(matchers: matchers, stages: stages + more)
     }
 }
 
@@ -92,8 +81,6 @@ extension Stage {
     static let dropErrors = Stage.drop([
         LabelSelection(name: "__error__"), LabelSelection(name: "__error_details__"),
     ])
-
-    var isLineFilter: Bool { if case .lineFilter = self { true } else { false } }
 
     fileprivate var changesFields: Bool {
         switch self {

@@ -37,7 +37,7 @@ struct LogQLSource {
             result.replaceSubrange(selector, with: LogQuery(matchers: matchers).description)
         }
         let stages = log.lacking(added.stages)
-        return PlainSearch.appending(Self.text(of: stages, after: log.stages.last), to: result)
+        return PlainSearch.appending(stages.text(after: log.stages.last), to: result)
     }
 
     /// Returns the query with more matchers in each selector, and with stages directly after it.
@@ -56,18 +56,5 @@ struct LogQLSource {
                 selector, with: parts.filter { !$0.isEmpty }.joined(separator: " "))
         }
         return result
-    }
-
-    private static func text(of stages: [Stage], after last: Stage?) -> String {
-        let text = stages.map(\.description).joined(separator: " ")
-        let isAmbiguous = last?.endsInName == true && text.prefixMatch(of: /![=~]/) != nil
-        return isAmbiguous ? #"|= "" "# + text : text
-    }
-}
-
-extension Stage {
-    /// Directly after such a stage, `!= "text"` would be a label filter.
-    fileprivate var endsInName: Bool {
-        [Stage.autoparse, .outcomes, .errors, .fingerprint, .fingerprintVariant].contains(self)
     }
 }

@@ -72,11 +72,8 @@ public enum SearchEdit: Sendable {
         switch self {
         case .field(let name, let values, let excludes, let sources):
             let tests = values.map { Matcher(name, excludes ? .notEqual : .equal, $0) }
-            if sources == ["label"] {
-                let pattern = values.map(LogQLText.escaped).joined(separator: "|")
-                let any = Matcher(name, excludes ? .notMatches : .matches, pattern)
-                return LogQuery(matchers: values.count == 1 ? tests : [any])
-            }
+            let all = values.count == 1 ? tests[0] : Matcher(name, listing: values, not: excludes)
+            if sources == ["label"] { return LogQuery(matchers: [all]) }
             if sources == ["element"] {
                 let tests = values.map { "field(\(GoQuote.quoted(name)))=\(GoQuote.quoted($0))" }
                 let text =
@@ -86,19 +83,17 @@ public enum SearchEdit: Sendable {
                 return LogQuery(matchers: [], stages: try PlainSearch.stages("| autoparse " + text))
             }
             let filters = tests.map(LabelFilter.string)
-            let joined = filters.dropFirst().reduce(filters[0]) {
-                excludes ? .and($0, $1) : .or($0, $1)
-            }
+            let joined = Stage.labelFilter(filters.dropFirst().reduce(filters[0]) { .or($0, $1) })
+            let filter = excludes || name.asLabelName != name ? all.stage : joined
             let stages = try PlainSearch.stages(Self.parsers(sources).joined(separator: " "))
-            return LogQuery(matchers: [], stages: stages + [.labelFilter(joined)])
+            return LogQuery(matchers: [], stages: stages + [filter])
         case .text(let text, let excludes):
             let filter = LineFilter(
                 operation: excludes ? .notContains : .contains,
                 alternatives: [.text(Array(text.utf8))])
             return LogQuery(matchers: [], stages: [.lineFilter(filter)])
         case .stages(let text): return LogQuery(matchers: [], stages: try PlainSearch.stages(text))
-        case .labels(let matchers):
-            return LogQuery(matchers: [], stages: matchers.map { .labelFilter(.string($0)) })
+        case .labels(let matchers): return LogQuery(matchers: [], stages: matchers.map(\.stage))
         case .terms, .stats: return LogQuery(matchers: [])
         }
     }

@@ -2,12 +2,20 @@ import LogModel
 import LogQL
 
 /// A term, matcher or stage that can be removed from a search on its own.
-public struct SearchPart: Sendable {
+public struct SearchPart: Codable, Sendable {
     public let label: String
     /// The whole search without it.
-    public let remainder: String
-    /// Set if it only requires one of some values of a field.
-    public let choice: (field: String, values: [String])?
+    public let without: String
+    /// Set if it only requires one of the values of this field.
+    public let field: String?
+    public let values: [String]
+
+    fileprivate init(label: String, remainder: String, choice: (field: String, values: [String])?) {
+        self.label = label
+        without = remainder
+        field = choice?.field
+        values = choice?.values ?? []
+    }
 }
 
 extension PlainSearch {
@@ -44,14 +52,14 @@ extension LogQuery {
                 rest.matchers.insert(Matcher(PlainSearch.serviceName, .matches, ".+"), at: 0)
             }
             return SearchPart(
-                label: LabelFilter.string(matcher).description, remainder: rest.description,
+                label: LabelFilter.string(matcher).description, remainder: rest.text,
                 choice: [matcher].choice)
         }
         let ofStages = stages.indices.filter { stages[$0] != .dropErrors }.map {
             var rest = self
             let stage = rest.stages.remove(at: $0)
             return SearchPart(
-                label: String(stage.description.trimmingPrefix("| ")), remainder: rest.description,
+                label: String(stage.description.trimmingPrefix("| ")), remainder: rest.text,
                 choice: stage.choice)
         }
         return ofSelector + ofStages

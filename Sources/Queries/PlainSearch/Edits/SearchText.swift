@@ -79,8 +79,7 @@ public struct SearchText: Sendable {
         }
         candidates.append((lines == "*" ? "" : lines, stages.filter { !$0.isImpliedParser }))
         for case (let start?, let rest) in candidates {
-            let text = PlainSearch.appending(
-                rest.map(\.description).joined(separator: " "), to: start)
+            let text = PlainSearch.appending(rest.text(after: typed.last), to: start)
             let isValid = Result { () throws(SyntaxError) in
                 try PlainSearch(parsing: text, hasServiceNames: hasServiceNames).logQL()
             }

@@ -18,8 +18,10 @@ extension Stage {
             return (filter.operation.isNegative ? "-" : "") + LogQLText.phrase(text)
         case .search(let search):
             guard search.alternatives.count == 1, let only = search.alternatives.first,
-                case .field(_, .string(let matcher)) = only.test, matcher.operation == .equal
+                case .field(let name, .string(let matcher)) = only.test
             else { return nil }
+            if name.asLabelName != name && !only.isNegative { return matcher.term }
+            guard matcher.operation == .equal else { return nil }
             return Matcher(matcher.name, only.isNegative ? .notEqual : .equal, matcher.value).term
         default: return nil
         }
@@ -60,6 +62,11 @@ extension LabelFilter {
 
 extension Matcher {
     private var isNegative: Bool { operation == .notEqual || operation == .notMatches }
+
+    init(_ name: String, listing values: [String], not isNegative: Bool) {
+        let pattern = values.map(LogQLText.escaped).joined(separator: "|")
+        self.init(name, isNegative ? .notMatches : .matches, pattern)
+    }
 
     /// The values that it lists; nil for any other regular expression.
     var listedValues: [String]? {

@@ -106,7 +106,7 @@ public struct StatsLogQL {
         let sum = clause.groups.isEmpty ? "sum" : "sum \(grouping) "
         var range = "[\(window)]"
         if aggregate.offset != 0 { range += " offset \(DurationText.prometheus(aggregate.offset))" }
-        var selected = "\(Query.log(log))"
+        var selected = log.text
         if log.stages.contains(where: \.maySetError) {
             selected += " | drop __error__, __error_details__"
         }
@@ -153,7 +153,7 @@ extension StatsExpression {
 }
 
 extension Stage {
-    fileprivate var maySetError: Bool {
+    var maySetError: Bool {
         switch self {
         case .lineFilter, .search, .outcomes: false
         case .labelFilter(let filter): filter.maySetError

@@ -47,7 +47,7 @@ extension MetricQuery {
     }
 
     /// The range aggregation whose values it has.
-    var measuredRange: RangeAggregation? {
+    public var measuredRange: RangeAggregation? {
         if case .range(let range) = measured { range } else { nil }
     }
 
@@ -68,7 +68,7 @@ extension MetricQuery {
 }
 
 extension RangeAggregation {
-    fileprivate var unit: ValueUnit {
+    public var unit: ValueUnit {
         guard let unwrap else { return operation == .bytesOverTime ? .bytes : .number }
         if [.rate, .rateCounter, .stdvarOverTime, .absentOverTime].contains(operation) {
             return .number

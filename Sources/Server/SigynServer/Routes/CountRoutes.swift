@@ -59,7 +59,7 @@ enum CountRoutes {
         } catch let error as SyntaxError { throw APIError(400, error.message) }
     }
 
-    private static func number(_ name: String, in form: FormValues) throws(APIError) -> Int64? {
+    static func number(_ name: String, in form: FormValues) throws(APIError) -> Int64? {
         guard let text = form[name] else { return nil }
         guard let number = Int64(text), number >= 0 else {
             throw APIError(

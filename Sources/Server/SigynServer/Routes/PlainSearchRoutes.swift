@@ -8,6 +8,7 @@ import LogScan
 import LokiAPI
 import PlainSearch
 import ServerConfig
+import SigynAPI
 import TenantData
 import WorkScheduling
 
@@ -18,7 +19,7 @@ enum PlainSearchRoutes {
     private static func translate(_ call: Call) async throws -> Reply {
         let form = try call.form()
         let id = form["id"] ?? ""
-        let hasServiceNames = !call.scope.limits.push.discoverServiceName.isEmpty
+        let hasServiceNames = call.hasServiceNames
         let other = try form["overlap"].map { try QueryService.logQuery($0) }
         if !id.isEmpty { call.trace.update { $0.query = id } }
         do {
@@ -33,26 +34,28 @@ enum PlainSearchRoutes {
                 search = try PlainSearch(parsing: text, hasServiceNames: hasServiceNames)
             }
             let query = try search?.logQL(extracting: (form["fields"] ?? "").split(separator: ",").map(String.init)) ?? text
-            var members: [(name: String, value: JSONValue)] = [
-                ("plain", .boolean(search != nil)), ("query", .text(query)), ("id", search?.id.map { .text($0) } ?? .null),
-                ("terms", .array(search?.terms.map(json) ?? [])),
-                ("warnings", .array(search?.warnings.map { .text($0) } ?? [])),
-            ]
-            if form["edits"] != nil { members.append(("text", .text(edited.text))) }
+            var response = Translation(of: search, query: query)
+            if form["edits"] != nil { response.text = edited.text }
+            let sort = form["sort"].map { SortKey(name: PlainSearch.fieldName($0), isDescending: form["descending"] == "true") }
             do throws(SyntaxError) {
-                if form["describe"] == "true" {
-                    members += try SearchDescription.members(lines: text, search: search, logQL: query, hasStats: stats != nil)
-                }
-                if let other { members.append(("overlaps", try SearchDescription.overlaps(of: query, with: other))) }
+                if form["describe"] == "true" { try response.describe(search, lines: text, hasStats: stats != nil, sort: sort) }
+                if let other { response.overlaps = try Query(typed: query).logQueries.map { Translation.Overlap(of: $0, with: other) } }
             } catch { throw APIError(400, error.description) }
-            if let listing = search?.listing { members += json(listing) }
+            if let step = try CountRoutes.number("step", in: form) {
+                response.query = Query.fillingVariables(
+                    in: query, step: step, range: try CountRoutes.number("range", in: form) ?? step,
+                    offset: try CountRoutes.number("offset", in: form) ?? 0)
+            }
             if form["diagnose"] == "true" {
                 let now = try call.ready().clock.now()
                 let range = try DetectedLabelsParameters(form, now: now).range
                 let diagnosis = EmptyResultDiagnosis(logs: CallLogs(call: call, now: now), range: range, now: now)
-                members.append(("diagnosis", json(try await diagnose(search, text, hasServiceNames: hasServiceNames, diagnosis))))
+                let found = try await diagnose(search, text, hasServiceNames: hasServiceNames, diagnosis)
+                response.diagnosis = SearchDiagnosis(
+                    cause: found.cause.rawValue, message: found.message, term: found.term, suggestions: found.suggestions,
+                    range: found.range)
             }
-            return .json(Array(JSONValue.members(members).text.utf8))
+            return .json(try response.json())
         } catch let error as SyntaxError { throw APIError(400, "parse error: \(error.message)") }
     }
 
@@ -64,30 +67,6 @@ enum PlainSearchRoutes {
             throw APIError(400, "invalid query: `diagnose` expects a plain search or a log query")
         }
         return try await diagnosis.diagnose(query, all: try PlainSearch(parsing: "", hasServiceNames: hasServiceNames).logQL())
-    }
-
-    private static func json(_ listing: PlainSearch.Listing) -> [(name: String, value: JSONValue)] {
-        var members: [(name: String, value: JSONValue)] = []
-        if let limit = listing.limit { members.append(("limit", .number("\(limit)"))) }
-        if let isOldestFirst = listing.isOldestFirst { members.append(("order", .text(isOldestFirst ? "oldest" : "newest"))) }
-        if !listing.columns.isEmpty { members.append(("columns", .array(listing.fields.map { .text($0.label) }))) }
-        return members
-    }
-
-    private static func json(_ result: EmptyResult) -> JSONValue {
-        .members([
-            ("cause", .text(result.cause.rawValue)), ("message", .text(result.message)), ("term", result.term.map { .text($0) } ?? .null),
-            ("suggestions", .array(result.suggestions.map { .text($0) })),
-            ("start", result.range.map { .text("\($0.start)") } ?? .null), ("end", result.range.map { .text("\($0.end)") } ?? .null),
-        ])
-    }
-
-    private static func json(_ term: PlainSearch.Term) -> JSONValue {
-        .members([
-            ("kind", .text(term.kind.rawValue)), ("text", .text(term.text)), ("start", .number("\(term.range.lowerBound)")),
-            ("end", .number("\(term.range.upperBound)")), ("without", .text(term.remainder)),
-            ("words", .array(term.words.map { .text($0) })), ("grouped", .text(term.grouped)),
-        ])
     }
 }
 

@@ -32,7 +32,7 @@ extension MetricQuery {
     }
 
     /// The labels that `label_replace` and `label_join` write.
-    var derivedLabels: Set<String> {
+    public var derivedLabels: Set<String> {
         var names: Set<String> = []
         if case .labelReplace(let replace) = self { names.insert(replace.destination) }
         if case .labelJoin(let join) = self { names.insert(join.destination) }

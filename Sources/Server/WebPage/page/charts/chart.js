@@ -5,12 +5,11 @@ import { cell, save } from "../lines/export.js";
 import { chartTools, drawnMax, figure, showChart, stepMenu } from "./figure.js";
 import { stepFor } from "./histogram.js";
 import { gridOf, instantOf, loadSeries, topSeries } from "./plot.js";
-import { withIntervals } from "../logql/query.js";
 import { iso, scope, states } from "../common/state.js";
 import { number } from "../common/text.js";
 import { lasting } from "../common/time.js";
 import { parseDuration } from "../common/timeinput.js";
-import { seriesEdits } from "../logql/plain.js";
+import { seriesEdits, withDurations } from "../logql/plain.js";
 
 const colors = 10;
 const pointsMax = 10_500;
@@ -47,7 +46,8 @@ export async function runMetric({ query, metric }, { from, to }, signal, hooks) 
     const wanted = chosen || Math.min(stepFor(from, to, 240), window);
     const step = seconds / wanted <= pointsMax ? wanted : stepFor(from, to, pointsMax);
     const grid = gridOf(from, to, step);
-    const response = await loadSeries(withIntervals(query, step, seconds), grid, signal);
+    const filled = await withDurations(query, { step: instantOf(step), range: to - from }, signal);
+    const response = await loadSeries(filled, grid, signal);
     const rows = topSeries(metric, response.series)
         .map(({ labels, points }) => ({
             name: nameOf(labels),

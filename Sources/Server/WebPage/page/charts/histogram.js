@@ -48,9 +48,9 @@ export class Histogram {
         const parts = new Map();
         for (const [index, samples] of tally.bars.entries()) for (const {labels, value} of samples) {
             const group = tally.split.group(labels);
-            const part = parts.get(group.rank) ?? {...group, conditions: new Set(), counts: new Float64Array(tally.count), total: 0};
+            const part = parts.get(group.rank) ?? {...group, values: new Set(), counts: new Float64Array(tally.count), total: 0};
             parts.set(group.rank, part);
-            part.conditions.add(group.condition);
+            part.values.add(labels[tally.split.by] ?? "");
             part.counts[index] += value;
             part.total += value;
         }
@@ -59,9 +59,10 @@ export class Histogram {
         this.#draw([...parts.values()].filter(({total}) => total > 0).sort((a, b) => a.rank - b.rank), isLoading);
     }
 
-    #filter(conditions) {
-        const all = [...conditions].sort().map((text) => (conditions.size > 1 && text.includes(" and ") ? `(${text})` : text));
-        this.act.narrow([{stages: `| ${all.join(" or ")}`, sources: this.asked.split.sources}]);
+    #filter(values, edit) {
+        const {by: field, sources = []} = this.asked.split;
+        // The bars count a field wherever a line has it, whereas a selector sees only labels.
+        this.act.narrow([{...edit ?? {field, values: [...values].sort()}, sources: sources.filter((source) => source !== "label")}]);
     }
 
     #draw(levels, isLoading) {
@@ -87,8 +88,8 @@ export class Histogram {
         this.plot.classList.toggle("loading", isLoading);
         this.#ticks();
         byId("most").textContent = levels.length ? short(top) : "";
-        const legend = levels.slice().reverse().map(({title, color, conditions, total}) => el("button", {
-            type: "button", class: `key ${color}`, title: `Include only: ${title.slice(0, 200)}`, onclick: () => this.#filter(conditions),
+        const legend = levels.slice().reverse().map(({title, color, values, edit, total}) => el("button", {
+            type: "button", class: `key ${color}`, title: `Include only: ${title.slice(0, 200)}`, onclick: () => this.#filter(values, edit),
         }, el("i"), named(title), " ", el("b", {}, number(total), isComplete ? "" : "+")));
         byId("legend").replaceChildren(...legend);
         const all = this.#bars.reduce((sum, bar) => sum + bar, 0);

@@ -50,7 +50,7 @@ export function topSeries({ranking}, all) {
  * @param {number} minimum
  * @param {number} maximum
  */
-export function scale(minimum, maximum, wanted = 4) {
+function scale(minimum, maximum, wanted = 4) {
     const low = Math.min(0, minimum), high = maximum > low ? Math.max(0, maximum) : low ? 0 : 1;
     const rough = (high - low) / wanted, power = 10 ** Math.floor(Math.log10(rough));
     const step = [1, 2, 2.5, 5, 10].map((factor) => factor * power).find((size) => size >= rough * 0.999) ?? rough;

@@ -1,11 +1,11 @@
 // How the histogram divides its bars: by level, by HTTP status, or by the top values of a field.
-import {escapeRegex, quote} from "../logql/query.js";
 import {levelClass, levelOrder} from "../common/text.js";
 
 /**
  * @typedef {import("../logql/counts.js").Field} Field
  * @typedef {Field & {values: Map<string, number>, lines: number}} Summary
- * @typedef {{title: string, color: string, rank: number, condition: string}} Group `condition` is the label filter for its lines
+ * @typedef {{title: string, color: string, rank: number, edit?: import("../logql/plain.js").Edit}} Group
+ *     `edit` selects its lines, unless the values that they have do
  * @typedef {{name: string, sources?: string[], values?: string[], by: string, group: (labels: Record<string, string>) => Group}} Split
  *     lines are counted `by` a field; with `values`, all other values are counted as one
  */
@@ -20,7 +20,7 @@ const byLevel = {
     name: "level", by: "detected_level",
     group: ({detected_level: detected = ""}) => {
         const level = levelClass(detected);
-        return {title: level, color: level, rank: levelOrder.indexOf(level), condition: `detected_level=${quote(detected)}`};
+        return {title: level, color: level, rank: levelOrder.indexOf(level)};
     },
 };
 
@@ -31,8 +31,8 @@ const byLevel = {
 const byStatus = ({name, sources}) => ({
     name: `${name} class`, sources, by: name,
     group: ({[name]: status}) => (/^[1-5]\d\d$/.test(status)
-        ? {title: `${status[0]}xx`, color: statusColors[status[0]], rank: Number(status[0]), condition: `${name}=~"${status[0]}.."`}
-        : {title: "no status", color: "unknown", rank: 0, condition: `${name}!~"[1-5].."`}),
+        ? {title: `${status[0]}xx`, color: statusColors[status[0]], rank: Number(status[0]), edit: {stages: `| ${name}=~"${status[0]}.."`}}
+        : {title: "no status", color: "unknown", rank: 0, edit: {stages: `| ${name}!~"[1-5].."`}}),
 });
 
 /**
@@ -42,12 +42,12 @@ const byStatus = ({name, sources}) => ({
  */
 export function byField({name, sources}, counts) {
     const top = counts.sort((a, b) => b[1] - a[1]).slice(0, valuesMax).map(([value]) => value);
-    const pattern = quote(top.map(escapeRegex).join("|")), others = top.length ? `${name}!~${pattern}` : `${name}=""`;
+    const others = top.length ? {field: name, values: top, exclude: true} : {field: name, values: [""]};
     return {
         name, sources, by: name, values: top,
         group: ({[name]: value}) => (top.includes(value)
-            ? {title: value, color: `c${top.indexOf(value)}`, rank: -top.indexOf(value), condition: `${name}=${quote(value)}`}
-            : {title: "other", color: "unknown", rank: -valuesMax, condition: others}),
+            ? {title: value, color: `c${top.indexOf(value)}`, rank: -top.indexOf(value)}
+            : {title: "other", color: "unknown", rank: -valuesMax, edit: others}),
     };
 }
 

@@ -1,13 +1,12 @@
 // The content of a panel: the result of `stats`, the series of a metric query, or lines.
 import { stepFor } from "../charts/histogram.js";
-import { gridOf, loadSeries, plot, topSeries } from "../charts/plot.js";
+import { gridOf, instantOf, loadSeries, plot, topSeries } from "../charts/plot.js";
 import { formats } from "../charts/units.js";
 import { el, notice } from "../common/dom.js";
 import { noDataAdvice } from "../common/links.js";
 import { appendText, short } from "../common/text.js";
 import { makeRow, missingFields } from "../lines/line.js";
-import { columnsOf, seriesEdits, translate } from "../logql/plain.js";
-import { withIntervals } from "../logql/query.js";
+import { columnsOf, seriesEdits, translate, withDurations } from "../logql/plain.js";
 import { cursorOf, stream } from "../logql/search.js";
 import { renderStats } from "../stats/result.js";
 import { orderOf, resolve, unitOf } from "./resolve.js";
@@ -40,9 +39,9 @@ const note = (text) => el("p", {}, text);
 async function metric(panel, { query, search }, { from, to, zone, signal, go, show }, width) {
     const facts = search.metric;
     const grid = gridOf(from, to, Math.max(1, stepFor(from, to, stepsWanted)));
+    const durations = { step: instantOf(grid.step), range: instantOf(grid.end - grid.start) };
     // A step includes its start, as the range of lines does.
-    const exact = query.replace(/\[\$__auto\](?! offset)/g, "$& offset 1ns");
-    const filled = withIntervals(exact, grid.step, grid.end - grid.start);
+    const filled = await withDurations(query, { ...durations, offset: 1n }, signal);
     const { series, warnings } = await loadSeries(filled, grid, signal);
     const all = topSeries(facts, series)
         .map(({ labels, points }) => ({

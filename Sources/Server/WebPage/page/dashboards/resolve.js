@@ -1,7 +1,7 @@
 // What a panel runs: its search with the dashboard's filter.
 import { formats } from "../charts/units.js";
 import { searchSetting } from "../common/links.js";
-import { sortedBy, translate } from "../logql/plain.js";
+import { translate } from "../logql/plain.js";
 import { loadStats } from "../stats/result.js";
 
 /**
@@ -21,9 +21,8 @@ export const unitOf = ({ unit = "" }) => (Object.hasOwn(formats, unit) ? unit : 
 export async function resolve(panel, filter, range) {
     const { signal } = range;
     const edits = filter ? [{ terms: filter }] : [];
-    const search = await translate(panel.query, range, { signal, edits });
-    if (search.kind === "metric") return { search, query: search.query };
-    if (search.kind === "lines") return { search, query: sortedBy(search, orderOf(panel)) };
+    const search = await translate(panel.query, range, { signal, edits, order: orderOf(panel) });
+    if (search.kind !== "stats") return { search, query: search.log?.sorted?.any ?? search.query };
     const stats = await loadStats(search.text, range, signal);
     for (const measure of stats.measures) measure.unit ||= unitOf(panel);
     return { search, query: stats.logql, stats };

@@ -58,7 +58,7 @@ const form = (selector, {from, to}) => ({query: selector || null, start: from, e
 /// Ranges that move with the clock share their answers for a minute.
 const timesKey = ({from, to}) => `${from / 60_000_000_000n}-${to / 60_000_000_000n}`;
 
-export const labelNames = (selector, range) => cached(`names ${selector} ${timesKey(range)}`, async () =>
+const labelNames = (selector, range) => cached(`names ${selector} ${timesKey(range)}`, async () =>
     (await postJSON("labels", form(selector, range))).data ?? []);
 const labelValues = (name, selector, range) => cached(`values ${name} ${selector} ${timesKey(range)}`, async () =>
     (await postJSON(`label/${encodeURIComponent(name)}/values`, form(selector, range))).data ?? []);

@@ -1,7 +1,7 @@
 // The query box: colours behind the text, the place of a mistake, former queries, completion.
-import {postJSON} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
-import {tokens, withIntervals} from "../logql/query.js";
+import {translate} from "../logql/plain.js";
+import {tokens} from "../logql/query.js";
 import {looksLikeLogQL} from "./syntax.js";
 import {kept} from "../common/state.js";
 
@@ -22,11 +22,8 @@ export function mistakeAt(message, text) {
     return {start, end: token?.end ?? start};
 }
 
-/// With durations for Grafana's variables, and every character in its place.
-const checkable = (text) => text.replace(/\[\$__\w+\]/g, (name) => withIntervals(name, "1m", "1m").padEnd(name.length));
-
 /// The server's message without what the underline already says, and with what to type instead.
-export function mistakeText(message) {
+function mistakeText(message) {
     const text = message.replace(/^parse error(?: at line \d+, col \d+)?\s*:\s*/, "").replace("syntax error: ", "").replace("$end", "end of the query").replace("IDENTIFIER", "word");
     const hint = /char literal|expecting STRING/.test(text) ? 'Put text in double quotes: {app="shop"} |= "error"'
         : /^unexpected word/.test(text) ? 'To search for text, type |= "text" after the selector, or type only the words' : "";
@@ -100,13 +97,12 @@ export class Editor {
     /// Asks the server whether it can read the text; an end that is still being typed is no mistake yet.
     async check() {
         const text = this.text;
-        if (!looksLikeLogQL(text) || /\|\s*stats\b/i.test(text)) return;
+        if (!looksLikeLogQL(text)) return;
         try {
-            await postJSON("format_query", {query: checkable(text)});
+            await translate(text);
         } catch (error) {
             if (error.status !== 400 || text !== this.text) return;
-            let message = error.message;
-            try { message = JSON.parse(message).error; } catch { /* a plain sentence */ }
+            const {message} = error;
             if (document.activeElement === this.box && message.includes("$end")) return;
             this.wrong(message);
         }
@@ -208,6 +204,6 @@ export class Editor {
         if (event.key === " " && event.ctrlKey) return stop(() => this.#complete(true));
         if (event.key !== "Enter" || event.shiftKey) return;
         if (isOpen && this.#chosen >= 0) return stop(() => this.#take(this.#chosen));
-        stop(() => { this.#close(); this.hooks.run(); });
+        stop(() => { this.#close(); clearTimeout(this.#timer); this.hooks.run(); });
     }
 }

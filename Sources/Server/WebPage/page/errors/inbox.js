@@ -231,7 +231,7 @@ class Inbox {
         const onchange = () => {
             const edit = { field: "service_name", values: [menu.value], sources: ["label"] };
             edited(chosen?.without ?? text, menu.selectedIndex ? [edit] : []).then(
-                (text) => location.assign(address({ text })),
+                (text) => menu.value === edit.values[0] && location.assign(address({ text })),
                 (error) => notice(error.message),
             );
         };

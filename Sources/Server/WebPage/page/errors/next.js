@@ -2,7 +2,7 @@
 import { notice } from "../common/dom.js";
 import { shownRange } from "../common/state.js";
 import { singlePage } from "../lines/pager.js";
-import { sortedBy, translate } from "../logql/plain.js";
+import { translate } from "../logql/plain.js";
 import { cursorOf, stream } from "../logql/search.js";
 
 /** @typedef {import("../logql/search.js").Entry & {isError?: boolean}} Entry */
@@ -13,13 +13,13 @@ import { cursorOf, stream } from "../logql/search.js";
  * @param {{query: string, order: string}} source
  */
 async function markErrors(entries, { query, order }) {
-    const search = await translate(query, {}, { edits: [{ terms: "is:error" }] });
-    const errors = sortedBy(search, order);
-    const { sortField, hasSubquery } = search.log;
+    const search = await translate(query, {}, { edits: [{ terms: "is:error" }], order });
+    const { sorted, sortField, hasSubquery } = search.log;
+    const errors = sorted?.any ?? search.query;
     const times = BigInt64Array.from(entries, ({ time }) => BigInt(time)).sort();
     const loaded = { from: times[0], to: times[times.length - 1] + 1n };
     const range = hasSubquery ? shownRange() : loaded;
-    const limit = sortField || errors !== search.query ? singlePage : undefined;
+    const limit = sortField || sorted ? singlePage : undefined;
     const request = { query: errors, ...range, forward: order === "oldest", limit };
     const found = new Set();
     await stream(request, undefined, (batch) => {

@@ -13,9 +13,9 @@ const width = 220;
  * @param {string} search
  * @param {string} name
  * @param {{from: bigint, to: bigint}} range
- * @param {(search: string) => void} show
+ * @param {(plan: import("../logql/plain.js").Plan) => void} narrow
  */
-export async function distribution(search, name, range, show) {
+export async function distribution(search, name, range, narrow) {
     const clauses = [
         `count() by bucket(${name})`,
         functions.map((each) => `${each}(${name})`).join(", "),
@@ -30,11 +30,18 @@ export async function distribution(search, name, range, show) {
         const value = withUnit(rows[0]?.values[index], measures[index].unit);
         return el("div", {}, el("dt", {}, title), el("dd", {}, value));
     });
+    // The search of a row lacks what an earlier click has added meanwhile.
+    const pick = (/** @type {import("../stats/result.js").Row} */ row) =>
+        narrow(({ text }) =>
+            text === search
+                ? { edits: [], text: row.search }
+                : { edits: [{ terms: row.bucket?.terms ?? "" }] },
+        );
     return el(
         "div",
         { class: "distribution" },
         el("dl", {}, figures),
-        histogram(buckets, width, (row) => show(row.search)),
+        histogram(buckets, width, pick),
         el("p", {}, [`${plural(count, "value")} in the whole range`, ...warnings].join("; ")),
     );
 }

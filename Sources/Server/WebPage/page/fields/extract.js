@@ -70,9 +70,11 @@ export function suggest(selected) {
     return { name, pattern: `${prefix}<${name}>${suffix}` };
 }
 
+/** @param {string} pattern */
+const editsFor = (pattern) => [{ terms: `extract:${phrase(pattern)}` }];
+
 /** @type {(pattern: string) => Promise<import("../logql/plain.js").Translation>} */
-const searchWith = (pattern) =>
-    translate(states.search.text, {}, { edits: [{ terms: `extract:${phrase(pattern)}` }] });
+const searchWith = (pattern) => translate(states.search.text, {}, { edits: editsFor(pattern) });
 
 /** @type {(selected: Selected, narrow: import("../logql/plain.js").Narrow) => Promise<void>} */
 export async function openExtract(selected, narrow) {
@@ -118,11 +120,12 @@ export async function openExtract(selected, narrow) {
     const onsubmit = (event) => {
         event.preventDefault();
         const order = event.submitter === sort ? `by:${capture}` : states.search.order;
-        searchWith(pattern.value).then(({ text }) => {
+        const { value } = pattern;
+        searchWith(value).then(() => {
             box.close();
             if (event.submitter === sort) wrapLines();
             const columns = [...new Set([...(states.search.columns ?? []), capture])];
-            narrow([], { order, columns }, text);
+            narrow(editsFor(value), { order, columns });
         }, preview);
     };
     const form = el(

@@ -83,7 +83,7 @@ export class Fields {
     #levels;
     #loadLevels;
 
-    /// - Parameter hooks: `{narrow(edits, changes, text), search(), question(), requests(field)}`; the question is what is shown, as `{query, from, to}`.
+    /// - Parameter hooks: `{narrow(edits, changes), search(), question(), requests(field)}`; the question is what is shown, as `{query, from, to}`.
     constructor(hooks) {
         this.hooks = hooks;
         this.box = byId("fields");
@@ -134,9 +134,9 @@ export class Fields {
             wanted.length || !this.#find ? "" : el("p", {}, "No such field. Select a value in a line to extract it."));
     }
 
-    #run(edits, changes, text) {
+    #run(edits, changes) {
         if (this.narrow.matches) this.toggle(false);
-        this.hooks.narrow(edits, changes, text);
+        this.hooks.narrow(edits, changes);
     }
 
     /// The part of the search that lists the wanted values of a field.
@@ -171,7 +171,7 @@ export class Fields {
             try {
                 if (isContinuous(field)) {
                     const {distribution} = await later(() => import("./distribution.js"));
-                    if (!this.#counts.has(name)) this.#counts.set(name, distribution(states.search.text, termName(name), this.hooks.question(), (text) => this.#run([], {}, text)));
+                    if (!this.#counts.has(name)) this.#counts.set(name, distribution(states.search.text, termName(name), this.hooks.question(), (plan) => this.#run(plan)));
                     return body.replaceChildren(await this.#counts.get(name));
                 }
                 const choice = this.#choice(name);

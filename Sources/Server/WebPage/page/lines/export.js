@@ -4,7 +4,6 @@ import {menuKeys, popUp} from "../common/popups.js";
 import {valueOf as fieldValue} from "./line.js";
 import {levelOf} from "./message.js";
 import {singlePage} from "./pager.js";
-import {sortedBy} from "../logql/plain.js";
 import {stream} from "../logql/search.js";
 import {copyLink, iso, scope, shownRange, states} from "../common/state.js";
 import {number, plural} from "../common/text.js";
@@ -21,9 +20,9 @@ export const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 /** The flags of logq for this server and tenant. */
 export const serverFlags = () => `${scope.tenant ? ` --org-id ${quoted(scope.tenant)}` : ""} --addr ${quoted(new URL(".", location.href).href.replace(/\/$/, ""))}`;
 
-/** @param {Translation} search */
-function command(search) {
-    const {from, to} = shownRange(), query = sortedBy(search, states.search.order);
+/** @type {(search: Translation, query: string) => string} */
+function command(search, query) {
+    const {from, to} = shownRange();
     const limit = search.log.sortField || query !== search.query ? singlePage : 0;
     /** @type {string[]} */
     const columns = states.search.columns ?? [];
@@ -66,10 +65,10 @@ export function save(parts, {extension, type}, name = "logs") {
 
 /**
  * @param {HTMLElement} opener
- * @param {{results: import("./results.js").Results, search: Translation, total: number | null,
- *     notice: (text: string, action?: () => void, label?: string, isCalm?: boolean) => void}} page
+ * @param {{results: import("./results.js").Results, search: Translation, query: string, total: number | null,
+ *     notice: (text: string, action?: () => void, label?: string, isCalm?: boolean) => void}} page `query` is the search in the order of the list
  */
-export function openExport(opener, {results, search, total, notice}) {
+export function openExport(opener, {results, search, query, total, notice}) {
     const menu = menuKeys(el("div", {class: "menu", role: "group", "aria-label": "Export"}));
     const panel = popUp(menu, opener, {align: "right"});
     /** @type {(text: string, action: () => unknown) => HTMLElement} */
@@ -101,7 +100,7 @@ export function openExport(opener, {results, search, total, notice}) {
     menu.append(el("h2", {}, "All matching lines", el("small", {}, total === null ? "" : number(total))), ...all.map(([name, format]) => item(name, () => saveAll(format))));
     menu.append(el("hr", {}), el("h2", {}, "Loaded lines", el("small", {}, number(results.list.count))),
         ...all.map(([name, format]) => item(name, () => save([format.head?.(columns) ?? "", piece(format, results.list.entries)], format))));
-    menu.append(el("hr", {}), item("Copy as a logq command", () => copy(command(search), "Command copied")), item("Copy link", () => copyLink({at: ""})));
+    menu.append(el("hr", {}), item("Copy as a logq command", () => copy(command(search, query), "Command copied")), item("Copy link", () => copyLink({at: ""})));
     panel.place();
     menu.querySelector("button").focus();
 }

@@ -111,6 +111,11 @@ export class Pager {
         };
     }
 
+    /** The query of the list, in its order. */
+    get query() {
+        return this.#search?.question.query;
+    }
+
     get warnings() {
         return this.#search?.warnings ?? [];
     }

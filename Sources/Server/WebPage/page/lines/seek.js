@@ -1,7 +1,7 @@
 // Where a list begins if not at the end of its range: at a linked line, or by a field's order.
 import { byId, notice } from "../common/dom.js";
 import { summarise } from "../fields/fields.js";
-import { parsersFor, sortedBy } from "../logql/plain.js";
+import { parsersFor, translate } from "../logql/plain.js";
 import { cursorOf, firstPage, read, stream } from "../logql/search.js";
 
 const sampleSize = 200;
@@ -15,9 +15,12 @@ const sampleSize = 200;
  */
 export async function sorted(question, order, signal) {
     const query = question.log.unsorted;
-    const sample = await read({ ...question, query, limit: sampleSize }, signal);
+    const [sample, { log }] = await Promise.all([
+        read({ ...question, query, limit: sampleSize }, signal),
+        translate(query, {}, { order, signal }),
+    ]);
     const field = summarise(sample).find(({ name }) => name === order.split(":")[1]);
-    return { sample, query: sortedBy(question, order, field ? parsersFor(field.sources) : "any") };
+    return { sample, query: log.sorted?.[field ? parsersFor(field.sources) : "any"] ?? query };
 }
 
 /**

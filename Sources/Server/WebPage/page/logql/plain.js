@@ -4,17 +4,18 @@ import { send } from "../common/api.js";
 /**
  * @typedef {{kind: "text" | "condition" | "id" | "stages", text: string, words?: string[]}} Term
  *     `words` are those to highlight
- * @typedef {{label: string, without: string, field: string | null, values: string[]}} Part
+ * @typedef {{label: string, without: string, field?: string, values: string[]}} Part
  *     `without` is the search without it; with a `field`, it requires one of the `values`
- * @typedef {{cause: string, message: string, suggestions: string[], start: string | null,
- *     end: string | null}} Diagnosis
+ * @typedef {{cause: string, message: string, suggestions: string[], start?: string,
+ *     end?: string}} Diagnosis
  * @typedef {"none" | "structured" | "any"} Parsers those that a field needs
- * @typedef {{selector: string, stages: string[], words: string[], sortField: string | null,
+ * @typedef {{selector: string, stages: string[], words: string[], sortField?: string,
  *     hasDistinct: boolean, hasSubquery: boolean, unsorted: string,
- *     extracting: Record<Parsers, string>}} LogFacts
- *     `unsorted` is the query in time order, and `extracting` the same with parsers
- * @typedef {{lines: string | null, range: string | null, offset: string, writtenLabels: string[],
- *     unit: string, ranking: {count: number, isBottom: boolean} | null,
+ *     extracting: Record<Parsers, string>, sorted?: Record<Parsers, string>}} LogFacts
+ *     `unsorted` is the query in time order, `extracting` the same with parsers, and `sorted` that
+ *     in the order of a field
+ * @typedef {{lines?: string, range?: string, offset: string, writtenLabels: string[],
+ *     unit: string, ranking?: {count: number, isBottom: boolean},
  *     readsSeries: boolean}} MetricFacts `range` and `offset` are nanoseconds
  * @typedef {{text: string, kind: "lines" | "metric" | "stats", plain: boolean, lines: string,
  *     query: string, terms: Term[], parts: Part[], warnings?: string[], limit?: number,
@@ -26,7 +27,8 @@ import { send } from "../common/api.js";
  *     {text: string, exclude?: boolean} | {stages: string, sources?: string[]} | {terms: string} |
  *     {labels: Record<string, string>} | {stats: string}} Edit
  *     `sources` says where LogQL finds the field
- * @typedef {(search: Translation) => {edits: Edit[], text?: string}} Plan
+ * @typedef {{edits: Edit[], text?: string}} Planned
+ * @typedef {(search: Translation) => Planned | Promise<Planned>} Plan
  *     returns edits that depend on the search, which an earlier click may yet change
  * @typedef {(edits: Edit[], changes?: object, text?: string) => unknown} Narrow
  *     runs the shown search, or another text, with edits
@@ -36,13 +38,15 @@ import { send } from "../common/api.js";
  * @param {string} text a plain search or LogQL
  * @param {{from?: bigint, to?: bigint}} [range] only a diagnosis depends on it
  * @param {{isID?: boolean, signal?: AbortSignal, fields?: string, diagnose?: boolean,
- *     edits?: Edit[], overlap?: string, more?: Record<string, string>}} [options] `isID`: the text
- *     is a trace or request ID, whatever it looks like; `diagnose`: explains an empty result;
- *     `overlap`: a log query, for which `overlaps` has the queries of the common lines
+ *     edits?: Edit[], overlap?: string, order?: string, more?: Record<string, string>}} [options]
+ *     `isID`: the text is a trace or request ID, whatever it looks like; `diagnose`: explains an
+ *     empty result; `overlap`: a log query, for which `overlaps` has the queries of the common
+ *     lines; `order`: that of a view, such as `by:took`
  * @returns {Promise<Translation>}
  */
 export async function translate(text, { from, to } = {}, options = {}) {
-    const { isID, signal, fields, diagnose, edits, overlap, more } = options;
+    const { isID, signal, fields, diagnose, edits, overlap, order = "", more } = options;
+    const [direction, sort] = order.split(":");
     const form = {
         [isID ? "id" : "query"]: text,
         start: from,
@@ -51,6 +55,8 @@ export async function translate(text, { from, to } = {}, options = {}) {
         fields,
         diagnose,
         overlap,
+        sort,
+        descending: sort && direction === "by",
         edits: edits?.length ? JSON.stringify(edits) : null,
     };
     const response = await send("sigyn/api/v1/translate", { form, signal, more });
@@ -74,13 +80,16 @@ export function seriesEdits({ writtenLabels }, labels) {
 }
 
 /**
- * Returns the log query in an order of the view, such as `by:took`.
- * @type {(search: {query: string, log: LogFacts}, order: string, parsers?: Parsers) => string}
+ * Returns a metric query with durations in the place of variables such as `[$__auto]`.
+ * @param {string} query
+ * @param {{step: bigint, range: bigint, offset?: bigint}} durations
+ * @param {AbortSignal} signal
+ * @returns {Promise<string>}
  */
-export function sortedBy({ query, log }, order, parsers = "any") {
-    const [direction, name] = order.split(":");
-    if (!name) return query;
-    return `${log.extracting[parsers]} | sort ${name} ${direction === "by" ? "desc" : "asc"}`;
+export async function withDurations(query, durations, signal) {
+    if (!query.includes("$__")) return query;
+    const form = { query, ...durations };
+    return (await (await send("sigyn/api/v1/translate", { form, signal })).json()).query;
 }
 
 /** @param {Translation} search a row always has its level and line */

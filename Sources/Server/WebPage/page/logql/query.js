@@ -57,11 +57,5 @@ export const escapeRegex = (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
 /// The selector for all streams, from the names of their labels.
 export const everything = (names) => `{${["service_name", "job", "app"].find((name) => names.includes(name)) ?? names[0] ?? "service_name"}=~".+"}`;
 
-/// Fills in Grafana's `$__auto`, `$__interval` and `$__range`; each is seconds or a duration.
-export function withIntervals(text, step, range) {
-    const duration = (value) => (typeof value === "string" ? value : `${Math.max(1, Math.round(value * 1000))}ms`);
-    return text.replace(/\[\s*\$__(auto|interval|rate_interval|range)\s*\]/g, (_, name) => `[${duration(name === "range" ? range : step)}]`);
-}
-
 /// A name as the parsers of the server make it of the keys of nested objects.
 export const fieldName = (path) => path.join("_").replace(/[^A-Za-z0-9_]/g, "_").replace(/^(?=[0-9])/, "_");

@@ -36,6 +36,7 @@ export async function openAlert({ app, search, fields }) {
 export async function openExport({ search, pager, results }) {
     (await later(() => import("../lines/export.js")))?.openExport(byId("export"), {
         search,
+        query: pager.query ?? search.query,
         total: pager.total,
         results,
         notice,
@@ -94,6 +95,7 @@ export async function followTrace(page, entry) {
 
 /** @type {(page: Page, field?: import("../logql/counts.js").Field) => Promise<void>} */
 export async function showRequests(page, field) {
+    await page.editing;
     const question = page.question();
     const fields = page.fields.all.filter(({ name }) => traceKey.test(name));
     fields.sort((a, b) => b.lines - a.lines);

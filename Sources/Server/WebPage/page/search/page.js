@@ -81,9 +81,13 @@ export class SearchPage {
     prepared = null;
     /** @type {Promise<Search> | null} the search after all clicks, until the page shows it */
     #edited = null;
+    /** @type {string | null} its text, once the server has written it */
+    #editedText = null;
     /** The changes of the address that those clicks make. */
     #changes = {};
     #pendingEdits = 0;
+    /** @type {Promise<void> | null} the run after the last click */
+    #applied = null;
 
     /** @param {import("../app.js").App} app */
     constructor(app) {
@@ -195,11 +199,24 @@ export class SearchPage {
      * @param {object} [changes]
      * @param {string} [text]
      */
-    narrow = async (edits, changes, text) => {
+    narrow = (edits, changes, text) => {
+        this.#applied = this.#apply(
+            Array.isArray(edits) ? () => ({ edits, text }) : edits,
+            changes,
+        );
+        return this.#applied;
+    };
+
+    /** While the server writes the search for a click, a promise for the end of its run. */
+    get editing() {
+        return this.#pendingEdits ? this.#applied : null;
+    }
+
+    /** @type {(plan: import("../logql/plain.js").Plan, changes?: object) => Promise<void>} */
+    async #apply(plan, changes) {
         const shown = this.search;
-        const plan = Array.isArray(edits) ? () => ({ edits, text }) : edits;
-        const edited = (this.#edited ?? Promise.resolve(shown)).then((search) => {
-            const { edits, text = search.text } = plan(search);
+        const edited = (this.#edited ?? Promise.resolve(shown)).then(async (search) => {
+            const { edits, text = search.text } = await plan(search);
             return edits.length || text !== search.text ? translate(text, {}, { edits }) : search;
         });
         this.#edited = edited;
@@ -215,11 +232,13 @@ export class SearchPage {
         }
         const all = this.#changes;
         this.#changes = {};
+        this.#editedText = outcome.value.text;
         await this.app.show(outcome.value === shown ? shown.text : outcome.value, all);
-    };
+    }
 
     #dropEdits() {
         this.#edited = null;
+        this.#editedText = null;
         this.#changes = {};
     }
 
@@ -321,7 +340,7 @@ export class SearchPage {
         if (text !== state.trace) state.trace = "";
         const prepared = this.prepared?.text === text && !state.trace ? this.prepared : null;
         this.prepared = null;
-        if (!prepared && text !== this.search.text) this.#dropEdits();
+        if (text !== this.search.text && text !== this.#editedText) this.#dropEdits();
         try {
             const options = { isID: Boolean(state.trace), signal: context.signal };
             await this.#query(prepared ?? (await translate(text, range(), options)), context);

@@ -19,7 +19,7 @@ export const script = ({ region }, ...commands) =>
 export const findAccount = "ACCOUNT=$(aws sts get-caller-identity --query Account)";
 
 /** @type {(target: Target) => string} */
-export function partition({ region }) {
+function partition({ region }) {
     if (region.startsWith("cn-")) return "aws-cn";
     return region.startsWith("us-gov-") ? "aws-us-gov" : "aws";
 }

@@ -2,7 +2,7 @@
 import {byId, copy, el, notice, say} from "../common/dom.js";
 import {menuKeys, popUp} from "../common/popups.js";
 import {cell, quoted, save, serverFlags} from "../lines/export.js";
-import {addsFailureRate, clauseText} from "./compose.js";
+import {addsFailureRate, clauseText, loadClause} from "./compose.js";
 import {allSeries, button, chartTools, showChart, stepMenu} from "../charts/figure.js";
 import {termName} from "../logql/plain.js";
 import {summarise, unitOf} from "../fields/fields.js";
@@ -15,7 +15,8 @@ import {bytes, plural} from "../common/text.js";
 /**
  * @typedef {import("./compose.js").Clause} Clause
  * @typedef {import("./result.js").Stats} Stats
- * @typedef {(changes: Partial<Clause> | string) => unknown} Change takes parts, or a whole search
+ * @typedef {(changes: (latest: Clause) => Partial<Clause> | string) => unknown} Change
+ *     takes new parts, or a whole search, for the clause that earlier clicks have left
  * @typedef {{name: string, isNumeric: boolean}} Field
  * @typedef {import("../search/page.js").SearchPage} Page
  */
@@ -53,14 +54,23 @@ function fieldMenu(label, query, items) {
     return opener;
 }
 
+/** @type {(part: "measures" | "groups", text: string) => (latest: Clause) => Partial<Clause>} */
+const adding = (part, text) => (latest) => (latest[part].includes(text) ? {} : {[part]: [...latest[part], text]});
+
+/** @type {(latest: Clause, stats: Stats) => string} only a heading changes `sort`, and it writes the name and a direction */
+const sortName = ({sort}, stats) => (sort === stats.clause.sort ? stats.sort.name : sort.replace(/ \w+$/, ""));
+
+/** @type {(clause: Clause, index: number) => boolean} whether that measure must stay */
+const isNeeded = ({measures, measureUses}, index) => measures.length === 1 || measureUses.some((uses) => uses.includes(index));
+
 /** @type {(clause: Clause, query: string, change: Change) => HTMLElement} */
 function measureMenu(clause, query, change) {
     const {measures} = clause;
     const rate = el("button", {
-        type: "button", disabled: !clause.withErrorRate, onclick: () => change(clause.withErrorRate ?? {}),
+        type: "button", disabled: !clause.withErrorRate, onclick: () => change(({withErrorRate}) => withErrorRate ?? {}),
     }, addsFailureRate(clause) ? "failure rate" : "error rate");
     /** @type {(text: string, measure: string) => HTMLElement} */
-    const offer = (text, measure) => el("button", {type: "button", "aria-label": measure, disabled: measures.includes(measure), onclick: () => change({measures: [...measures, measure]})}, text);
+    const offer = (text, measure) => el("button", {type: "button", "aria-label": measure, disabled: measures.includes(measure), onclick: () => change(adding("measures", measure))}, text);
     /** @param {Field} field */
     const row = ({name, isNumeric}) => el("div", {class: "stats-field"}, el("span", {}, name),
         isNumeric && numericFunctions.map((each) => offer(each, `${each}(${name})`)), offer("distinct", `count_distinct(${name})`));
@@ -72,36 +82,39 @@ function measureMenu(clause, query, change) {
 
 /** @type {(clause: Clause, stats: Stats, change: Change) => HTMLElement} */
 function builder(clause, stats, change) {
-    const {measures, groups, time} = clause;
+    const {groups, time} = clause;
     /** @type {(part: "measures" | "groups" | "filters", names: {name: string}[]) => HTMLElement[]} */
     const chips = (part, names) => clause[part].map((text, index) => {
-        const name = names[index]?.name;
-        const remove = () => change({
-            filters: clause.filters.filter((_, place) => part !== "measures" || !clause.filterUses[place].includes(index)),
-            sort: name === stats.sort.name ? "" : clause.sort,
-            [part]: clause[part].filter((other) => other !== text),
+        const isMeasure = part === "measures";
+        const remove = () => change((latest) => {
+            const place = latest[part].indexOf(text);
+            return place < 0 || (isMeasure && isNeeded(latest, place)) ? {} : {
+                filters: latest.filters.filter((_, at) => !isMeasure || !latest.filterUses[at].includes(place)),
+                sort: names[index]?.name === sortName(latest, stats) ? "" : latest.sort,
+                [part]: latest[part].filter((other) => other !== text),
+            };
         });
-        const isNeeded = part === "measures"
-            && (measures.length === 1 || clause.measureUses.some((uses) => uses.includes(index)));
-        return el("span", {class: "stats-chip"}, text, !isNeeded && button("×", remove, {"aria-label": `Remove: ${text}`, title: "Remove"}));
+        const isKept = isMeasure && isNeeded(clause, index);
+        return el("span", {class: "stats-chip"}, text, !isKept && button("×", remove, {"aria-label": `Remove: ${text}`, title: "Remove"}));
     });
     /** @param {Field} field */
     const groupsOf = ({name, isNumeric}) => (isNumeric && !stats.by.some(({bucket}) => bucket) ? [name, `bucket(${name})`] : [name]);
     const groupMenu = fieldMenu("Group", stats.logql, (fields) => fields.flatMap(groupsOf).filter((name) => !groups.includes(name)).map((name) =>
-        el("button", {type: "button", onclick: () => change({groups: [...groups, name]})}, name)));
+        el("button", {type: "button", onclick: () => change(adding("groups", name))}, name)));
     const limits = [...new Set([5, 10, 20, 100, stats.limit])].sort((a, b) => a - b);
-    const limit = el("select", {onchange: () => change({limit: limit.value})}, limits.map((count) => el("option", {selected: count === stats.limit}, count)));
+    const limit = el("select", {onchange: () => change(() => ({limit: limit.value}))}, limits.map((count) => el("option", {selected: count === stats.limit}, count)));
     const compared = clause.compares.join(", ");
     const periods = Object.entries({[compared]: `${compared} earlier`, ...comparisons}).sort();
-    const sort = stats.sort.name.endsWith(" ago") ? "" : clause.sort;
-    const compare = el("select", {onchange: () => change({compares: compare.value.split(", ").filter(Boolean), sort})},
+    /** @type {(latest: Clause) => Partial<Clause>} */
+    const comparing = (latest) => ({compares: compare.value.split(", ").filter(Boolean), sort: sortName(latest, stats).endsWith(" ago") ? "" : latest.sort});
+    const compare = el("select", {onchange: () => change(comparing)},
         periods.map(([value, text]) => el("option", {value, selected: value === compared}, text)));
     return el("div", {class: "stats-builder"},
         chips("measures", stats.measures), measureMenu(clause, stats.logql, change), el("span", {}, "by"), chips("groups", stats.by), groupMenu,
         clause.filters.length > 0 && el("span", {}, "where"), chips("filters", []),
         groups.length > 0 && el("label", {}, "Limit", limit), el("label", {}, "Compare with", compare),
         el("div", {role: "group", "aria-label": "Result view"},
-            button("Table", () => change({time: ""}), {"aria-pressed": !time}), button("Chart", () => change({time: time || "time()"}), {"aria-pressed": Boolean(time)})));
+            button("Table", () => change(() => ({time: ""})), {"aria-pressed": !time}), button("Chart", () => change((latest) => ({time: latest.time || "time()"})), {"aria-pressed": Boolean(time)})));
 }
 
 /** @param {Stats} stats */
@@ -115,15 +128,23 @@ function exportCSV({by, measures, rows, step}) {
 function draw(text, stats, {app: {show: query, go}, narrow}) {
     const {clause} = stats, box = byId("chart"), {from, to} = shownRange();
     /** @type {Change} */
-    const change = (changes) => (typeof changes === "string" ? query(changes) : narrow([{stats: clauseText({...clause, ...changes})}]));
-    const context = {
-        from, to, zone: scope.zone, go, link: () => copyLink(), show: query,
-        sort: (/** @type {string} */ name, /** @type {boolean} */ isDescending) => change({sort: `${name} ${isDescending ? "desc" : "asc"}`}),
-    };
+    const change = (changesOf) => narrow(async (search) => {
+        const latest = search.text === text ? clause : await loadClause(search.text);
+        const changes = changesOf(latest);
+        return typeof changes === "string" ? {edits: [], text: changes} : {edits: [{stats: clauseText({...latest, ...changes})}]};
+    });
+    /** @type {(name: string, isDescending: boolean) => unknown} an earlier click may have removed the column, or sorted by it */
+    const sort = (name, isDescending) => change((latest) => {
+        const group = clause.groups[stats.by.findIndex((column) => column.name === name)];
+        if (!latest.names.includes(name) && !latest.groups.includes(group)) return {};
+        const [wanted, opposite] = isDescending ? ["desc", "asc"] : ["asc", "desc"];
+        return {sort: `${name} ${latest.sort === `${name} ${wanted}` ? opposite : wanted}`};
+    });
+    const context = {from, to, zone: scope.zone, go, link: () => copyLink(), show: query, sort};
     const command = `logq query --from ${iso(from)} --to ${iso(to)}${serverFlags()} -- ${quoted(text)}`;
     const typedStep = clause.time.replace(/^\w+|[()\s]/g, "");
     const tools = chartTools(context, {
-        step: stats.step ? stepMenu(typedStep, stats.step, (step) => change({time: `time(${step})`})) : null,
+        step: stats.step ? stepMenu(typedStep, stats.step, (step) => change(() => ({time: `time(${step})`}))) : null,
         lines: () => query(clause.lines),
         csv: () => exportCSV(stats),
     });

@@ -20,7 +20,7 @@ import Testing
 
     /// Makes a backup look like one of a release before 0.8.0.
     private func removeOrigin(of name: String) throws {
-        var manifest = try #require(try repository.load(name).manifest)
+        var manifest = try repository.load(name).manifest
         manifest.origin = nil
         try repository.put(manifest.bytes, as: repository.path(name, BackupRepository.manifestFile))
     }

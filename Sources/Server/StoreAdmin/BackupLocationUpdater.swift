@@ -17,6 +17,8 @@ public final class BackupLocationUpdater: Sendable {
         /// The last change for which its request has ceased to wait.
         var overdue = 0
         var isStarted = false
+        /// A copy that has seen its original alive may be a test, and so records nothing.
+        var isStandingIn = false
         var recorded: [BackupPlace: Records] = [:]
         var nextHeartbeat: [BackupPlace: Int64] = [:]
         var failures: [BackupPlace: String] = [:]
@@ -55,6 +57,12 @@ public final class BackupLocationUpdater: Sendable {
 
     /// For the response to a change, after ``recordChange()``. Any user may read them.
     public var warnings: [String] {
+        if state.withLock({ $0.isStandingIn }) {
+            return [
+                "this server is a restored copy, so a later restore would lack the change: "
+                    + "run `sigyn activate` if it replaces its original"
+            ]
+        }
         if state.withLock({ $0.failures.isEmpty && $0.overdue <= $0.covered }) { return [] }
         return [
             "the change is in effect, but not yet recorded in a backup location, so a restore "
@@ -107,8 +115,9 @@ public final class BackupLocationUpdater: Sendable {
         do {
             rules = try read()
             places = BackupPlace.configured(in: config, and: try BackupPlace.listed(in: rules))
-            // A copy that has seen its original alive may be a test.
-            if try places.isEmpty || Original(in: rules)?.wasAlive == true { return }
+            let isStandingIn = try Original(in: rules)?.wasAlive == true
+            state.withLock { $0.isStandingIn = isStandingIn }
+            if places.isEmpty || isStandingIn { return }
             try extendHistory(of: rules)
         } catch {
             return log.warning(

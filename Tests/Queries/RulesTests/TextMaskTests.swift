@@ -63,7 +63,10 @@ struct TextMaskTests {
     @Test(arguments: [
         ("Command '['curl', '-s', '-u', 'bob:§', 'https://api']' failed", "Rw4nK8djTq"),
         (#"["curl","--user","bob:§"]"#, "Rw4nK8djTq"),
-        ("with url: /api/f?code=§ (Caused by", "h7Kq2Vx9Lm4Zp8Rt1Bn6Wc3Yd5Fg0Js7Aa2Ee9Uu4Ii1Oo6Qq8w=="),
+        (
+            "with url: /api/f?code=§ (Caused by",
+            "h7Kq2Vx9Lm4Zp8Rt1Bn6Wc3Yd5Fg0Js7Aa2Ee9Uu4Ii1Oo6Qq8w=="
+        ),
         ("/weather?q=London&appid=§", "3f9a1c7e5b2d4086a9c3e1f7b5d20468"),
         ("Invalid header value b'Basic §'", "c2hvcDpSdzRuSzhkalRx"),
     ])
@@ -77,11 +80,25 @@ struct TextMaskTests {
         #expect(TextMask.secrets.masked(text) == text)
     }
 
-    @Test(arguments: ["to_carla_diaz_example_com", "keys_ghp_5bizK8djTqRw4nX29LmZp4Rt8Vc7Ye3Hu6ab"])
+    @Test(arguments: [
+        (#"sum by (customer_parent_org) (rate({app="a"} | json [1m]))"#, "customer_parent_org"),
+        (#"rate({app="a"}[1m])"#, "k8s_pod_net"),
+    ])
+    func `a name that is no key of a line stays`(expression: String, name: String) {
+        let mask = TextMask.secrets.sparing([Rule(.alert, "Seen", expression)])
+        let notice = Self.notice([Label(name, "acme")])
+        #expect(notice.masked(by: mask).labels == notice.labels)
+    }
+
+    @Test(arguments: [
+        "to_carla_diaz_example_com", "bo_yarrow_acme_io", "_4111111111111111",
+        "keys_ghp_5bizK8djTqRw4nX29LmZp4Rt8Vc7Ye3Hu6ab", "postgres___shop_Hq83kdPw91zz_db_5432",
+    ])
     func `a label whose name was a secret key is dropped`(name: String) {
         let group = Label("eks_amazonaws_com_nodegroup", "a")
         let notice = Self.notice([Label(name, "550"), group], summary: "map[\(name):550]")
-        let masked = notice.masked(by: .secrets)
+        let rule = Rule(.alert, "Seen", #"rate({app="a"} | json [1m])"#)
+        let masked = notice.masked(by: .secrets.sparing([rule]))
         #expect(!masked.labels.has(name) && masked.labels[group.name] == "a")
         #expect(masked.summary == "map[[REDACTED]:550]" && !masked.link.contains(name))
         #expect(masked.fingerprint == notice.fingerprint)

@@ -56,6 +56,16 @@ class StaleLocationTests(AccountTest):
         plan = self.shell(restore + " --trust-backup")
         self.assertRegex(plan, '(?s)"revoked".*to repeat: removals')
 
+    def test_a_revocation_on_a_copy_that_stands_in_has_a_warning(self) -> None:
+        original = self.serve(name="original", settings=SHORT_HEARTBEAT)
+        add_token(self.set_up(original), "revoked")
+        self.on_host(original, "backup", "backups")
+        self.assertIn("passive while", self.shell("sigyn restore backups --data copy"))
+        original.stop(kill=True)
+        admin = basic(self.serve(name="copy"), "root", PASSWORD)
+        response = admin.send("DELETE", SIGYN + "tokens/revoked", report="true")
+        self.assert_response(response, 200, "sigyn activate")
+
     def test_a_revocation_that_the_server_could_not_record_has_a_warning(self) -> None:
         admin = self.set_up(self.serve_without_write_access())
         add_token(admin, "revoked")

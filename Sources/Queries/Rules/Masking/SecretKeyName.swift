@@ -6,9 +6,9 @@ public enum SecretKeyName {
         "com", "edu", "gov", "au", "br", "ch", "cn", "de", "fr", "jp", "nl", "pl", "ru", "se", "uk",
     ]
     /// These count only at the end of a name.
-    private static let finalDomains: Set<Substring> = ["org", "net", "eu"]
-    /// No token is shorter.
-    private static let tokenBytesMin = 20
+    private static let finalDomains: Set<Substring> = ["org", "net", "eu", "io", "ai", "co", "me"]
+    /// No token or card number is shorter.
+    private static let tokenBytesMin = 13
 
     /// - Parameter keys: the JSON keys that the name was made of, if they are known.
     public static func masked(_ name: String, keys: [String] = []) -> String {
@@ -21,7 +21,7 @@ public enum SecretKeyName {
         TextMask.secrets.masked(text).replacing(/[A-Za-z0-9_]+/) { masked(String($0.output)) }
     }
 
-    /// Whether the name has a token, or ends in an address. Receivers route by names such as
+    /// Whether the name has a token or a URL, or ends in an address. Receivers route by names such as
     /// `eks_amazonaws_com_nodegroup`, so a domain within a name is not enough for them.
     static func isEvident(_ name: String) -> Bool {
         if let last = possibleDomains(in: name).last,
@@ -29,8 +29,10 @@ public enum SecretKeyName {
         {
             return true
         }
+        // `://` has become three underscores, and a URL may have a password.
+        if name.dropFirst().contains("___") { return true }
         return name.utf8.count >= tokenBytesMin
-            && ["_", "-", "."].contains { hasSecret(name.replacing("_", with: $0)) }
+            && ["_", "-", ".", " "].contains { hasSecret(name.replacing("_", with: $0)) }
     }
 
     private static func mayHaveBeenSecret(_ name: String) -> Bool {

@@ -21,6 +21,8 @@ public struct TextMask: Sendable {
     static let copyBytesMin = 4
     /// A shorter one may be the name of a service, by which receivers route.
     private static let labelCopyBytesMin = 8
+    /// The stages that name labels after the keys in a line.
+    private static let parsers: Set<Substring> = ["json", "logfmt", "unpack", "autoparse"]
 
     private let redactors: [Redactor]
     /// Such a mask keeps hosts and ports, and drops the labels whose names are secrets.
@@ -28,6 +30,9 @@ public struct TextMask: Sendable {
     /// Selects the labels whose whole values are masked, unless a rule has written them.
     private var masksWhole: (@Sendable (Label) -> Bool)?
     private var sparedLabels: [Label] = []
+    private var sparedNames: Set<Substring> = []
+    /// False if the rules parse no lines, so that no label's name was a key in one.
+    private var mayHaveKeyNames = true
     private var sparedMatches: Set<[UInt8]> = []
     /// The values of masked labels, which other text may repeat without their names.
     private var copies: [(value: String, masked: String)] = []
@@ -50,6 +55,8 @@ public struct TextMask: Sendable {
     public func sparing(_ rules: [Rule], labels: Labels = Labels(), texts: [String] = []) -> Self {
         var mask = self
         mask.sparedLabels += rules.flatMap(\.labels) + labels.pairs
+        mask.sparedNames.formUnion(rules.flatMap(\.words))
+        mask.mayHaveKeyNames = rules.isEmpty || !mask.sparedNames.isDisjoint(with: Self.parsers)
         let written = rules.flatMap { $0.labels + $0.annotations }.map(\.value)
         for text in written + texts {
             let bytes = Array(text.utf8)
@@ -167,7 +174,9 @@ public struct TextMask: Sendable {
     }
 
     private func hasSecretName(_ label: Label) -> Bool {
-        isForThirdParties && !sparedLabels.contains(label) && SecretKeyName.isEvident(label.name)
+        let isWritten = sparedLabels.contains(label) || sparedNames.contains(label.name[...])
+        return isForThirdParties && mayHaveKeyNames && !isWritten
+            && SecretKeyName.isEvident(label.name)
     }
 
     /// Masks the labels of an alert or series. Sets that differed still differ.
@@ -184,6 +193,13 @@ public struct TextMask: Sendable {
     func masked(annotations: [Label], of labels: [Label]) -> [Label] {
         let values = labels.map(\.value).joined(separator: "\n")
         return annotations.map { Label($0.name, masked($0.value, of: values)) }
+    }
+}
+
+extension Rule {
+    /// They include the name of each label that it groups by or sets.
+    fileprivate var words: [Substring] {
+        expression.split { !$0.isLetter && !$0.isNumber && $0 != "_" } + labels.map { $0.name[...] }
     }
 }
 

@@ -87,22 +87,24 @@ extension DeleteRequests {
         try Budget.$current.withValue(budget) {
             try Regex2.allowingSlowMatches {
                 func isOver() -> Bool { isStopping() || Budget.isExhausted }
+                let lines = OwnLines(of: known)
                 if findsTexts {
-                    try extendToHistory(known, isStopping: isOver)
+                    try extendToHistory(known, lines, isStopping: isOver)
                     try budget.check()
                     update(record.id, record.tenant) { $0.hasQuotedTexts = true }
                 }
-                try extendToResults(known, isStopping: isOver)
+                try extendToResults(known, lines, isStopping: isOver)
                 try budget.check()
             }
         }
     }
 
     /// Adds delete requests for the series, alerts and history that a request erases.
-    private func extendToResults(_ known: Known, isStopping: () -> Bool) throws {
+    private func extendToResults(_ known: Known, _ lines: OwnLines?, isStopping: () -> Bool) throws
+    {
         let record = known.record
         guard let ruleState, let query = known.tombstone?.query ?? known.redaction?.pending?.query,
-            record.isOfLogs(query), let lines = known.ownLines
+            record.isOfLogs(query), let lines
         else { return }
         let (tenant, time) = (record.tenant, ErasedText.times(of: record))
         let own = copies(of: record)
@@ -220,13 +222,5 @@ extension DeleteRequests {
         let tenant = InternalTenant.owner(of: known.record.tenant)
         let requests = [known] + (known.isRedaction ? copies(of: known.record) : [])
         return requests.compactMap(\.erased).contains { ruleState.holds($0, of: tenant) }
-    }
-}
-
-extension DeleteRequests.Known {
-    fileprivate var ownLines: OwnLines? {
-        if let tombstone { return OwnLines(deletedBy: tombstone) }
-        guard let pending = redaction?.pending else { return nil }
-        return OwnLines(maskedBy: pending)
     }
 }

@@ -108,7 +108,7 @@ extension DeleteRequests {
     ///
     /// A pattern gets one for each text that it finds. In the history it would lack its context,
     /// and match alerts that have nothing to do with its lines.
-    func extendToHistory(_ known: Known, isStopping: () -> Bool) throws {
+    func extendToHistory(_ known: Known, _ lines: OwnLines?, isStopping: () -> Bool) throws {
         let record = known.record
         guard let redaction = known.redaction?.pending,
             let selector = redaction.settings["history"]
@@ -124,9 +124,9 @@ extension DeleteRequests {
             of: InternalTenant.series.name(of: record.tenant), in: history.time, .streams
         ).streams(matching: nil, in: history.time)
         quoted.add(series, texts: ruleState?.quotedTexts(of: record.tenant) ?? [])
-        if !quoted.hasWords { return }
-        let lines = try snapshot(of: record.tenant, in: redaction.rewrite.time, .lines)
-        try quoted.find(redaction, in: lines, isStopping: isStopping)
+        guard quoted.hasWords, let lines else { return }
+        let stored = try snapshot(of: record.tenant, in: redaction.rewrite.time, .lines)
+        try quoted.find(redaction, in: lines, of: stored, isStopping: isStopping)
         let ofTexts = try quoted.texts.sorted().filter { !madeTexts.contains($0) }.map { text in
             var settings = redaction.settings.filter {
                 $0.key != "expression" && $0.key != "presets"

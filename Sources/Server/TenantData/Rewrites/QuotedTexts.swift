@@ -49,10 +49,10 @@ struct QuotedTexts {
         for text in labels.map(\.value) + texts { addWords(of: text) }
     }
 
-    mutating func find(_ redaction: Redaction, in snapshot: any LogSnapshot, isStopping: () -> Bool)
-        throws
-    {
-        guard let lines = OwnLines(maskedBy: redaction) else { return }
+    mutating func find(
+        _ redaction: Redaction, in lines: OwnLines, of snapshot: any LogSnapshot,
+        isStopping: () -> Bool
+    ) throws {
         let redactor = redaction.redactor
         try lines.forEachPart(in: snapshot, within: redaction.rewrite.time, isStopping: isStopping)
         {

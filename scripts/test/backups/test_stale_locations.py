@@ -61,8 +61,10 @@ class StaleLocationTests(AccountTest):
         add_token(self.set_up(original), "revoked")
         self.on_host(original, "backup", "backups")
         self.assertIn("passive while", self.shell("sigyn restore backups --data copy"))
+        copy = self.serve(name="copy")
         original.stop(kill=True)
-        admin = basic(self.serve(name="copy"), "root", PASSWORD)
+        self.until(lambda: "takes over" in copy.log.read_text() and copy.is_ready())
+        admin = basic(copy, "root", PASSWORD)
         response = admin.send("DELETE", SIGYN + "tokens/revoked", report="true")
         self.assert_response(response, 200, "sigyn activate")
 

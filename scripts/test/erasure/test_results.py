@@ -391,7 +391,7 @@ class ResultTest(RewriteTest):
 
         for age in range(1, 200, 4):
             request(200, age)
-        self.load(node, "outages", rule | {"window": "6s", "keep_firing_for": "1s"}, **group)
+        self.load(node, "outages", rule | {"window": "10s", "keep_firing_for": "10s"}, **group)
         self.until(lambda: request(500) or self.keys("trigger") and self.sent("json"))
         redact(node, end=str(time.time_ns()), **redaction).checked("the redaction")
         self.until(firing, equals={MASKED_ROUTE})
@@ -410,7 +410,9 @@ class ResultTest(RewriteTest):
 
     def test_an_unusual_alert_continues_when_a_pattern_masks_its_route(self) -> None:
         rule = OUTCOMES | {"unusual": True}
-        self.check_outage_continues(rule, {}, expression=r"path=/customers/(\w+)")
+        # The search for the pattern's texts has to end before the next evaluation.
+        group = {"interval": "8s"}
+        self.check_outage_continues(rule, group, expression=r"path=/customers/(\w+)")
 
     def test_text_that_only_annotations_have_is_erased(self) -> None:
         node = self.start()

@@ -35,7 +35,9 @@ struct CheckCommand: ParsableCommand {
             let server = try Server(loaded)
             try server.review()
             print(loaded.yaml(), terminator: "")
-            if server.lacksCredentials { print("\n# Note: a server without credentials is closed. Run `sigyn init` or `sigyn setup-link`.") }
+            if server.lacksCredentials {
+                print("\n# Note: a server without credentials is closed. Run `sigyn init` or `sigyn setup-link`.")
+            }
         } catch { throw CommandFailure(sentence: error.description) }
     }
 

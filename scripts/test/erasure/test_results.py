@@ -391,7 +391,7 @@ class ResultTest(RewriteTest):
 
         for age in range(1, 200, 4):
             request(200, age)
-        self.load(node, "outages", rule | {"window": "10s", "keep_firing_for": "10s"}, **group)
+        self.load(node, "outages", rule | {"window": "20s", "keep_firing_for": "20s"}, **group)
         self.until(lambda: request(500) or self.keys("trigger") and self.sent("json"))
         redact(node, end=str(time.time_ns()), **redaction).checked("the redaction")
         self.until(firing, equals={MASKED_ROUTE})
@@ -401,7 +401,9 @@ class ResultTest(RewriteTest):
         self.assertEqual(self.keys("resolve"), set())
         self.until(lambda: request(200) or self.keys("resolve"), equals=self.keys("trigger"))
         self.assertEqual(len(self.keys("trigger")), 1)
-        self.until(lambda: [len(self.endpoint.bodies(r)) for r in ("chat", "json")], equals=[2, 2])
+        self.until(lambda: len(self.endpoint.bodies("chat")), equals=2)
+        # A webhook may also be told that the incident's members have changed.
+        self.until(lambda: self.endpoint.bodies("json")[-1]["status"], equals="resolved")
         self.assertEqual(len(set(re.findall(r"fingerprint\W+(\w{16})", self.sent("json")))), 1)
         self.assertIn("over after", self.endpoint.bodies("chat")[1]["text"])
 
@@ -410,9 +412,7 @@ class ResultTest(RewriteTest):
 
     def test_an_unusual_alert_continues_when_a_pattern_masks_its_route(self) -> None:
         rule = OUTCOMES | {"unusual": True}
-        # The search for the pattern's texts has to end before the next evaluation.
-        group = {"interval": "8s"}
-        self.check_outage_continues(rule, group, expression=r"path=/customers/(\w+)")
+        self.check_outage_continues(rule, {}, expression=r"path=/customers/(\w+)")
 
     def test_text_that_only_annotations_have_is_erased(self) -> None:
         node = self.start()

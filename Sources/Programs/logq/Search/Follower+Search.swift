@@ -17,7 +17,8 @@ extension Follower {
         let range = try times.range(notesEnd: false)
         var printer = try shown.printer(forward: true, zone: times.zone)
         server.warn(PlainSearch.warnings(for: text))
-        let logQL = try QueryText.logQL(text, fields: shown.chosenFields, client: try server.client())
+        let logQL = try QueryText.logQL(
+            text, fields: shown.chosenFields, client: try server.client())
         server.warn(QueryText.serviceNotes(text, in: range, server: server))
         let follower = Follower(
             query: logQL, start: count == 0 ? WallClock.system.now() : range.start,

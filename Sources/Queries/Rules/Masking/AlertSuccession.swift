@@ -8,11 +8,13 @@ import LogModel
 struct AlertSuccession {
     /// One for each pending redaction, and one for all together.
     private let masks: [TextMask]
+    private let replacements: Set<String>
     private let externalLabels: Labels
 
     init(_ redactors: [Redactor], externalLabels: Labels) {
         masks =
             redactors.map { TextMask([$0]) } + (redactors.count > 1 ? [TextMask(redactors)] : [])
+        replacements = Set(redactors.map { String(decoding: $0.mask.text, as: UTF8.self) })
         self.externalLabels = externalLabels
     }
 
@@ -30,11 +32,14 @@ struct AlertSuccession {
             bySeries[alert.series] = alert
             for form in maskedForms(of: alert.series) { byMaskedSeries[form] = alert }
         }
-        return new.compactMap { sample in
+        let found = Set(samples.map(\.labels))
+        let vanished = alerts.filter { $0.missingSince == nil && !found.contains($0.series) }
+        return new.compactMap { sample -> (RuleSample, Alert)? in
             let alert =
                 byMaskedSeries[sample.labels]
                 ?? maskedForms(of: sample.labels).lazy.compactMap { bySeries[$0] }.first
-            return alert.map { (sample, $0) }
+            let old = alert ?? vanished.first { resembles(sample.labels, $0.series) }
+            return old.map { (sample, $0) }
         }
     }
 
@@ -47,7 +52,23 @@ struct AlertSuccession {
 
     /// Whether the series is what a redaction has made of the alert's.
     func isMasked(_ series: Labels, of alert: Alert) -> Bool {
-        maskedForms(of: alert.series).contains(series)
+        maskedForms(of: alert.series).contains(series) || resembles(series, alert.series)
+    }
+
+    /// Whether a series is another with masks in its values. A pattern may match only within a
+    /// line, and its texts are not known before the search for them has ended.
+    private func resembles(_ series: Labels, _ original: Labels) -> Bool {
+        guard series != original, series.pairs.count == original.pairs.count else { return false }
+        return series.pairs.allSatisfy { label in
+            guard let value = original[label.name] else { return false }
+            if value == label.value { return true }
+            return replacements.contains { replacement in
+                let parts = label.value.split(
+                    separator: replacement, omittingEmptySubsequences: false)
+                return parts.count > 1 && value.hasPrefix(parts[0])
+                    && value.hasSuffix(parts[parts.count - 1])
+            }
+        }
     }
 
     /// Returns an alert with the labels of a new one and the state of an old one.

@@ -93,8 +93,9 @@ class AlertsPageTest(SharingTest):
         client = User(server, tenant="a")
         load(client, {"alert": "A", "expr": "vector(1)", "labels": {"note": 'a&b="c" #+\\ ü'}, "annotations": {"summary": "two\nlines"}})
         self.until(lambda: len(received()), equals=1)
-        link = parse_qs(urlsplit(received()[0]["silenceURL"]).fragment)
-        self.assertEqual((link["page"], link["org"]), (["alerts"], ["a"]))
+        route = urlsplit(urlsplit(received()[0]["silenceURL"]).fragment)
+        link = parse_qs(route.query)
+        self.assertEqual((route.path, link["org"]), ("/alerts", ["a"]))
         self.assertEqual(client.get(SIGYN + "alerts/count")["firing"], 1)
         client.send("POST", SIGYN + "silences", {"matchers": link["silence"][0], "duration": "1h", "comment": "known"}).checked(
             "the silence"

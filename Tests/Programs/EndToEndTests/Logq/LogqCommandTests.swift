@@ -35,7 +35,9 @@ extension EndToEnd {
 
         @Test(arguments: ["labels", "series", "stats", "patterns", "detected-fields", "compare"])
         func `a listing passes on the server's warnings`(command: String) throws {
-            let call = try LogqCall([command, #"{app="a"}"#], answers: [#"{"warnings":["a node is missing"]}"#])
+            let comparison = #""data":{"lines":0,"baseLines":0,"sampled":false,"changes":[],"spikes":[]},"#
+            let answer = #"{"status":"success",\#(command == "compare" ? comparison : "")"warnings":["a node is missing"]}"#
+            let call = try LogqCall([command, #"{app="a"}"#], answers: [answer])
             #expect(call.error.contains("logq: a node is missing\n"), "\(call.error)")
         }
 

@@ -6,7 +6,9 @@ public enum SecretKeyName {
         "com", "edu", "gov", "au", "br", "ch", "cn", "de", "fr", "jp", "nl", "pl", "ru", "se", "uk",
     ]
     /// These count only at the end of a name.
-    private static let finalDomains: Set<Substring> = ["org", "net", "eu", "io", "ai", "co", "me"]
+    private static let finalDomains: Set<Substring> = ["org", "net", "eu"]
+    /// These also end short ordinary names, as in `disk_read_io`, so they need a longer one.
+    private static let wordLikeDomains: Set<Substring> = ["io", "ai", "co", "me"]
     /// No token or card number is shorter.
     private static let tokenBytesMin = 13
 
@@ -24,10 +26,10 @@ public enum SecretKeyName {
     /// Whether the name has a token or a URL, or ends in an address. Receivers route by names such as
     /// `eks_amazonaws_com_nodegroup`, so a domain within a name is not enough for them.
     static func isEvident(_ name: String) -> Bool {
-        if let last = possibleDomains(in: name).last,
-            domains.contains(last) || finalDomains.contains(last)
-        {
-            return true
+        let endings = possibleDomains(in: name)
+        if let last = endings.last {
+            if domains.contains(last) || finalDomains.contains(last) { return true }
+            if endings.count > 1 && wordLikeDomains.contains(last) { return true }
         }
         // `://` has become three underscores, and a URL may have a password.
         if name.dropFirst().contains("___") { return true }

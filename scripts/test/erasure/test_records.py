@@ -75,7 +75,7 @@ class RecordTest(StoreTest):
         self.sigyn("catalog rebuild", **cluster)
         self.sigyn("backup backup", **cluster)
         other = self.variables("b", True)
-        self.sigyn("restore backup", "restored", **other)
+        self.sigyn("restore backup --trust-backup", "restored", **other)
         self.sigyn("catalog export", "exported", **other)
         self.check_complete("exported", "b")
 

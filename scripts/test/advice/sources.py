@@ -35,7 +35,6 @@ EXEMPT = {
     "add one with `logq receivers add": "it needs the user's webhook; monitoring.test_stored_receivers runs the commands",
     "Test it: logq receivers test": "monitoring.test_stored_receivers runs the printed command",
     "was NOT copied; repeat it with `logq redact`": "only the user has the text; manual.test_deletion runs the command",
-    "the response has no request ID": "no Sigyn server responds so; the command changes nothing",
     "run `logq delete cancel ": "erasure.test_pending runs the command of a notification",
     "`logq usage age-rules` shows what they will change": "erasure.test_rewrites runs the command on waiting rules",
     "`sigyn setup-link`": "sharing.test_accounts and test_account_recovery run it in each of these states",

@@ -28,6 +28,12 @@ public struct SeededRandom: RandomNumberGenerator, Sendable {
         return (0..<UInt64(used)).map { first &+ $0 }
     }
 
+    /// Returns `count` seeds in a thorough run, and otherwise the first `byDefault`. It is for a test
+    /// in which one seed already covers many cases.
+    public static func seeds(_ count: Int, byDefault: Int) -> [UInt64] {
+        Array(1...UInt64(isThorough ? count : byDefault))
+    }
+
     /// True once in `n` times.
     public mutating func oneIn(_ n: Int) -> Bool {
         Int.random(in: 0..<n, using: &self) == 0

@@ -19,7 +19,7 @@ public struct StrictJSON {
     }
 
     private mutating func skipSpace() {
-        while at < bytes.count, [0x20, 0x0A, 0x0D, 0x09].contains(bytes[at]) { at += 1 }
+        while at < bytes.count, bytes[at] <= 0x20, [0x20, 0x0A, 0x0D, 0x09].contains(bytes[at]) { at += 1 }
     }
 
     /// The next byte that is no space.
@@ -75,7 +75,7 @@ public struct StrictJSON {
             case UInt8(ascii: "\""):
                 guard let valid = String(validating: text, as: UTF8.self) else { throw fail("a string is no UTF-8") }
                 return valid
-            case 0..<0x20: throw fail("a control character in a string")
+            case _ where byte < 0x20: throw fail("a control character in a string")
             case UInt8(ascii: "\\"): text += try escape()
             default: text.append(byte)
             }

@@ -74,7 +74,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             uses: [
                 "APIClient", "APIParameters", "ArgumentParser", "BuildInfo", "Delivery", "HTTPServer", "HTTPTransport", "LogCatalog",
                 "LogEngine", "LogModel", "LogQL", "LogRetention", "LogSegments", "LokiAPI", "LokiImport", "ObjectStores", "ServerConfig",
-                "ServerSupport", "SigynServer", "StoreAdmin", "StoreTools", "TenantData", "YAMLInput", "Yams",
+                "ServerSupport", "SigynAPI", "SigynServer", "StoreAdmin", "StoreTools", "TenantData", "YAMLInput", "Yams",
             ]),
         program(
             "logq", .cold,
@@ -126,7 +126,7 @@ let folders: KeyValuePairs<String, [Target]> = [
             "Ruler", .cold,
             uses: [
                 "AWS", "BuildInfo", "Delivery", "Documents", "HTTPTransport", "JSONCoding", "LogCatalog", "LogEngine", "LogModel", "LogQL",
-                "Logging", "LokiAPI", "ObjectStores", "Rules", "ServerConfig", "ServerSupport", "WorkScheduling",
+                "Logging", "LokiAPI", "ObjectStores", "Rules", "ServerConfig", "ServerSupport", "SigynAPI", "WorkScheduling",
             ]),
         module("Documents", .cold, uses: ["JSONCoding", "LogCatalog", "LogModel", "LogQL", "Logging", "LokiAPI", "ServerSupport"]),
         module(
@@ -166,7 +166,7 @@ let folders: KeyValuePairs<String, [Target]> = [
         module(
             "ErrorResponses", .warm,
             uses: ["LineReading", "LogAnalysis", "LogEngine", "LogModel", "LogQL", "LokiAPI", "PlainSearch", "SigynAPI"]),
-        module("IngestRules", .warm, uses: ["LineReading", "LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI"]),
+        module("IngestRules", .warm, uses: ["LineReading", "LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "SigynAPI"]),
         module(
             "Rules", .warm,
             uses: [

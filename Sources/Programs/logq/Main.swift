@@ -1,3 +1,4 @@
+import APIClient
 import ArgumentParser
 import BuildInfo
 import Glibc
@@ -48,8 +49,9 @@ enum Main {
             try command.run()
         } catch let nothing as NothingFound {
             exit(nothing.status)
-        } catch let failure as CommandFailure {
-            StandardError.print("logq: \(failure.sentence)\(hints.first { failure.sentence.contains($0.key) }?.value ?? "")")
+        } catch let failure where failure is CommandFailure || failure is LokiClientError {
+            let sentence = "\(failure)"
+            StandardError.print("logq: \(sentence)\(hints.first { sentence.contains($0.key) }?.value ?? "")")
             exit(2)
         } catch {
             // Help and version are no failures.

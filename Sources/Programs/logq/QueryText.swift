@@ -11,10 +11,10 @@ enum QueryText {
     /// Returns it as LogQL, for a server.
     ///
     /// - Parameter fields: have to be among the labels of the lines.
-    static func logQL(_ text: String, fields: [String] = [], client: LokiClient) throws(CommandFailure) -> String {
+    static func logQL(_ text: String, fields: [String] = [], client: LokiClient) throws -> String {
         guard PlainSearch.isPlain(text) else { return fields.isEmpty ? text : PlainSearch.extractingFields(from: text) }
         do { return try client.translate(text, fields: fields) } catch {
-            guard error.kind == .refused(status: 404) else { throw CommandFailure(sentence: error.message) }
+            guard error.kind == .refused(status: 404) else { throw error }
             throw CommandFailure(sentence: "the server has no plain search, so the query needs a selector such as {app=\"shop\"}: \(error)")
         }
     }
@@ -45,13 +45,9 @@ enum QueryText {
     }
 
     /// Whether the text is the name of a service.
-    static func isService(_ text: String, in range: TimeRange, client: LokiClient) throws(CommandFailure) -> Bool {
+    static func isService(_ text: String, in range: TimeRange, client: LokiClient) throws -> Bool {
         guard !text.isEmpty, !text.contains(where: " {=:".contains) else { return false }
-        do {
-            return try client.labelValues("service_name", start: range.start, end: range.end).contains(text)
-        } catch {
-            throw CommandFailure(sentence: error.message)
-        }
+        return try client.labelValues("service_name", start: range.start, end: range.end).contains(text)
     }
 
     static func isMetric(_ text: String) -> Bool {
@@ -64,7 +60,7 @@ enum QueryText {
     }
 
     /// Returns the stream selector for a search such as `service=shop`; a selector stays as it is.
-    static func selector(_ text: String, client: LokiClient) throws(CommandFailure) -> String {
+    static func selector(_ text: String, client: LokiClient) throws -> String {
         guard PlainSearch.isPlain(text), !text.isEmpty else { return text }
         let selector = try logQL(text, client: client)
         guard log(selector)?.stages.isEmpty == true else {

@@ -48,7 +48,7 @@ struct TimeOptions: ParsableArguments {
         } else if notesEnd, range.end < end,
             (try? TimeArguments.time(since, flag: "--since", zone: zone)) != nil
         {
-            let midnight = zone.seconds(Int(range.end / .nanosecondsPerSecond))
+            let midnight = zone.seconds(of: range.end)
             Notes.print([
                 "--since \(since) is that day alone, and ends at \(midnight): for later lines too, use --from"
             ])

@@ -3,6 +3,7 @@ import LogModel
 import LogQL
 import LokiAPI
 import Rules
+import SigynAPI
 
 /// Who is notified of an alert, and which alerts reach no receiver.
 extension Ruler {
@@ -17,19 +18,14 @@ extension Ruler {
     /// The body of `GET /sigyn/api/v1/receivers/route`.
     ///
     /// - Parameter text: an alert's labels, as `{alertname="OrderErrors", severity="page"}`.
-    public func routeJSON(labels text: String, tenant: String) throws(APIError) -> [UInt8] {
+    public func routeList(labels text: String, tenant: String) throws(APIError) -> RouteList {
         let labels = try Self.alertLabels(text)
         let routes = notifier.routes(of: tenant)
         let names = routes.receivers(of: labels)
         let receivers = notifier.senders.map(\.channel.receiver).filter { receiver in
             names.contains(receiver.name) && Relabeling.apply(receiver.relabeling, to: routes.outgoing(labels)) != nil
         }
-        var object = JSONObject()
-        object.objects("receivers", receivers) { receiver, object in
-            object.string("name", receiver.name)
-            object.string("type", receiver.kind.title)
-        }
-        return object.closed
+        return RouteList(receivers.map { ($0.name, $0.kind.title) })
     }
 
     /// Returns the labels of the firing alerts that no receiver takes, except silenced ones.

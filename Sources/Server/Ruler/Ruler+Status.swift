@@ -2,34 +2,37 @@ import Delivery
 import LogModel
 import LokiAPI
 import Rules
+import SigynAPI
 import Synchronization
 
 /// What the ruler reports of itself.
 extension Ruler {
     /// The body of `GET /sigyn/api/v1/receivers`. Notifications are counted from the groups' state, which all nodes share.
-    public func receiversJSON(_ view: RuleView) -> [UInt8] {
+    public func receiverList(_ view: RuleView) -> ReceiverList {
         let tenant = view.tenant
         let groups = states(of: tenant, includesRemoved: true).filter { view.shows($0.run) }
         let outboxes = groups.map(\.outbox) + (view.showsAll ? selfAlerts.reports(of: tenant).map(\.outbox) : [])
-        var object = JSONObject()
-        object.objects("receivers", notifier.channels.filter { $0.receiver.isFor(tenant) }) { channel, object in
+        var list = ReceiverList()
+        for channel in notifier.channels where channel.receiver.isFor(tenant) {
             let name = channel.receiver.name
             let error = channel.status.failure(of: tenant)?.reason ?? outboxes.lazy.compactMap { $0.errors[name] }.first
-            object.string("name", name)
-            object.string("kind", channel.receiver.kind.title)
-            object.string("health", error == nil ? "ok" : "err")
+            var row = ReceiverList.Row()
+            row.name = name
+            row.kind = channel.receiver.kind.title
+            row.health = error == nil ? "ok" : "err"
             // A receiver's error may quote any alert of the tenant.
-            object.string("lastError", error.map { view.showsAll ? $0 : "the last request has failed" } ?? "")
-            if channel.receiver.kind.takesAlerts { object.int("waiting", outboxes.reduce(0) { $0 + $1.count(for: name) }) }
-            if let selector = channel.receiver.route.selector { object.string("matchers", selector) }
-            if let names = channel.receiver.groupBy { object.strings("groupBy", names) }
-            if channel.receiver.route.isDefault { object.bool("default", true) }
-            if channel.receiver.isStored { object.bool("stored", true) }
+            if let error { row.lastError = view.showsAll ? error : "the last request has failed" }
+            if channel.receiver.kind.takesAlerts { row.waiting = outboxes.reduce(0) { $0 + $1.count(for: name) } }
+            row.matchers = channel.receiver.route.selector
+            row.groupBy = channel.receiver.groupBy
+            row.default = channel.receiver.route.isDefault
+            row.stored = channel.receiver.isStored
+            list.receivers.append(row)
         }
         let unrouted = unrouted(alertStates(of: tenant).flatMap(\.allAlerts).filter(view.shows), tenant: tenant, at: notifier.now)
-        if !unrouted.isEmpty { object.objects("unrouted", unrouted) { $1.labels("labels", $0) } }
-        if !notifier.isCurrent { object.bool("reloadFailed", true) }
-        return object.closed
+        list.unrouted = unrouted.map { ReceiverList.Alert(labels: Dictionary($0.pairs.map { ($0.name, $0.value) }) { $1 }) }
+        list.reloadFailed = !notifier.isCurrent
+        return list
     }
 
     /// - Parameter showsTenant: whether the reader may know the receivers of a tenant.

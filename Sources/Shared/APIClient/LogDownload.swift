@@ -87,16 +87,11 @@ public struct LogDownload {
     private static let notLines = LokiClientError(.badAnswer, "expected log lines, but the query returns numbers")
 
     private mutating func nextByCursor() throws(LokiClientError) -> [LogRow] {
-        var form = FormValues()
-        form.append("query", query)
-        form.append("start", TimeText.parameter(for: range.start))
-        form.append("end", TimeText.parameter(for: range.end))
-        form.append("direction", direction.rawValue)
+        var form = FormValues(query, in: range, ["direction": direction.rawValue])
         if min(left, batch) < .max { form.append("limit", "\(min(left, batch))") }
         if keepsPartialResults { form.append("progress", "true") }
         if let cursor { form.append("cursor", cursor.description) }
-        let body = try client.call(
-            .post, "/sigyn/api/v1/export", body: Array(form.encoded.utf8), contentType: "application/x-www-form-urlencoded")
+        let body = try client.post("/sigyn/api/v1/export", form)
         let response: ExportResponse
         do { response = try ExportResponse.decode(body) } catch { throw client.badAnswer(error) }
         add(response.status.warnings, bytes: response.status.bytes, seconds: response.status.seconds)

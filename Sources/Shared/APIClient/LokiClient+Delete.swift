@@ -73,20 +73,16 @@ extension LokiClient {
     public func createDelete(_ query: String, in range: TimeRange, maxInterval: String? = nil) throws(LokiClientError) -> String? {
         if let response = try exact("/sigyn/api/v1/delete", query, range) { return response.headers[Self.idHeader] }
         // Loki's route includes its end, and reads a number only if it has ten digits.
-        var form = FormValues()
-        form.append("query", query)
-        form.append("start", TimeText.rfc3339(max(0, range.start)))
-        form.append("end", TimeText.rfc3339(range.end.saturatingSubtract(1)))
-        if let maxInterval { form.append("max_interval", maxInterval) }
+        let form: FormValues = [
+            "query": query, "start": TimeText.rfc3339(max(0, range.start)), "end": TimeText.rfc3339(range.end.saturatingSubtract(1)),
+            "max_interval": maxInterval,
+        ]
         return try exchange(.post, "/loki/api/v1/delete?" + form.encoded).headers[Self.idHeader]
     }
 
     /// Returns nil if the server lacks the route.
     private func exact(_ path: String, _ query: String, _ range: TimeRange) throws(LokiClientError) -> HTTPResponse? {
-        var form = FormValues()
-        form.append("query", query)
-        form.append("start", TimeText.parameter(for: range.start))
-        form.append("end", TimeText.parameter(for: range.end))
+        let form = FormValues(query, in: range)
         do throws(LokiClientError) {
             return try exchange(.post, path, body: Array(form.encoded.utf8), contentType: "application/x-www-form-urlencoded")
         } catch {
@@ -103,9 +99,7 @@ extension LokiClient {
 
     /// - Parameter force: also one of which a part is done.
     public func cancelDelete(_ id: String, force: Bool) throws(LokiClientError) {
-        var form = FormValues()
-        form.append("request_id", id)
-        form.append("force", force ? "true" : "false")
-        _ = try call(.delete, "/loki/api/v1/delete?" + form.encoded)
+        let form: FormValues = ["request_id": id, "force": "\(force)"]
+        try delete("/loki/api/v1/delete?" + form.encoded)
     }
 }

@@ -11,11 +11,10 @@ extension LokiClient {
     ///   - byLabels: one row for each label name, instead of label sets.
     ///   - step: nanoseconds between points.
     public func volume(
-        _ selector: String, start: Timestamp, end: Timestamp, limit: Int, targetLabels: [String] = [], byLabels: Bool = false,
+        _ selector: String, in range: TimeRange, limit: Int, targetLabels: [String] = [], byLabels: Bool = false,
         step: Int64? = nil
     ) throws(LokiClientError) -> QueryAnswer {
-        var form = Self.form(selector, start, end)
-        form.append("limit", "\(limit)")
+        var form = FormValues(selector, in: range, ["limit": "\(limit)"])
         if !targetLabels.isEmpty { form.append("targetLabels", targetLabels.joined(separator: ",")) }
         if byLabels { form.append("aggregateBy", "labels") }
         if let step { form.append("step", "\(step / 1_000_000)ms") }
@@ -25,9 +24,9 @@ extension LokiClient {
 
     /// Patterns of the headlines that match, as the server orders them. Loki accepts only a selector, and mines whole lines.
     public func patterns(
-        _ selector: String, start: Timestamp, end: Timestamp, step: Int64? = nil, ofHeadlines: Bool = true
+        _ selector: String, in range: TimeRange, step: Int64? = nil, ofHeadlines: Bool = true
     ) throws(LokiClientError) -> (patterns: [DrilldownResponses.Pattern], sampledLines: Int?) {
-        var form = Self.form(selector, start, end)
+        var form = FormValues(selector, in: range)
         if let step { form.append("step", "\(step / 1_000_000)ms") }
         let isSelector = selector.last { !$0.isWhitespace } == "}"
         if ofHeadlines { form.append("headlines", "true") }
@@ -51,20 +50,19 @@ extension LokiClient {
     ///   - lineLimit: lines that are looked at.
     ///   - limit: most fields.
     public func detectedFields(
-        _ query: String, start: Timestamp, end: Timestamp, lineLimit: Int, limit: Int
+        _ query: String, in range: TimeRange, lineLimit: Int, limit: Int
     ) throws(LokiClientError) -> [DrilldownResponses.Field] {
-        let body = try listing("/loki/api/v1/detected_fields", Self.form(query, start, end, lineLimit, limit))
-        let found: DrilldownListing = try decode(body)
+        let form = FormValues(query, in: range, ["line_limit": "\(lineLimit)", "limit": "\(limit)"])
+        let found: DrilldownListing = try decode(listing("/loki/api/v1/detected_fields", form))
         return (found.fields ?? []).map { DrilldownResponses.Field($0) }
     }
 
     /// Values of one of them.
     public func detectedFieldValues(
-        _ name: String, _ query: String, start: Timestamp, end: Timestamp, lineLimit: Int, limit: Int
+        _ name: String, _ query: String, in range: TimeRange, lineLimit: Int, limit: Int
     ) throws(LokiClientError) -> [String] {
-        let body = try listing(
-            "/loki/api/v1/detected_field/\(URLEscape.escaped(name))/values", Self.form(query, start, end, lineLimit, limit))
-        let found: DrilldownListing = try decode(body)
+        let form = FormValues(query, in: range, ["line_limit": "\(lineLimit)", "limit": "\(limit)"])
+        let found: DrilldownListing = try decode(listing("/loki/api/v1/detected_field/\(URLEscape.escaped(name))/values", form))
         return found.values ?? []
     }
 
@@ -74,26 +72,12 @@ extension LokiClient {
     ///   - base: the others; nil: lines of the same query.
     ///   - baseStart: when the others are of another time than the server chooses, which is the time before, or the same time for another query.
     public func compare(
-        _ query: String, start: Timestamp, end: Timestamp, base: String? = nil, baseStart: Timestamp? = nil, baseEnd: Timestamp? = nil,
-        limit: Int
+        _ query: String, in range: TimeRange, base: String? = nil, baseStart: Timestamp? = nil, baseEnd: Timestamp? = nil, limit: Int
     ) throws(LokiClientError) -> ChangeReport.Comparison {
-        var form = Self.form(query, start, end, nil, limit)
-        if let base { form.append("base_query", base) }
+        var form = FormValues(query, in: range, ["limit": "\(limit)", "base_query": base])
         if let baseStart { form.append("base_start", "\(baseStart)") }
         if let baseEnd { form.append("base_end", "\(baseEnd)") }
         let report: ChangeReport = try decode(listing("/loki/api/v1/compare", form))
         return report.data
-    }
-
-    private static func form(
-        _ query: String, _ start: Timestamp, _ end: Timestamp, _ lineLimit: Int? = nil, _ limit: Int? = nil
-    ) -> FormValues {
-        var form = FormValues()
-        form.append("query", query)
-        form.append("start", TimeText.parameter(for: start))
-        form.append("end", TimeText.parameter(for: end))
-        if let lineLimit { form.append("line_limit", "\(lineLimit)") }
-        if let limit { form.append("limit", "\(limit)") }
-        return form
     }
 }

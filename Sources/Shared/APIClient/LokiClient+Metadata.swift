@@ -40,11 +40,7 @@ extension LokiClient {
 
     /// How much the streams of a selector hold.
     public func totals(_ selector: String, start: Timestamp, end: Timestamp) throws(LokiClientError) -> IndexTotals {
-        var form = FormValues()
-        form.append("query", selector)
-        form.append("start", TimeText.parameter(for: start))
-        form.append("end", TimeText.parameter(for: end))
-        let body = try listing("/loki/api/v1/index/stats", form)
+        let body = try listing("/loki/api/v1/index/stats", FormValues(selector, in: TimeRange(start: start, end: end)))
         do { return try IndexTotals.decode(body) } catch { throw badAnswer(error) }
     }
 

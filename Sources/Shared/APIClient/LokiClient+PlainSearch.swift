@@ -14,8 +14,7 @@ extension LokiClient {
     ///
     /// - Parameter fields: are extracted from the lines too.
     public func translate(_ text: String, fields: [String]) throws(LokiClientError) -> String {
-        var form = FormValues()
-        form.append("query", text)
+        var form: FormValues = ["query": text]
         if !fields.isEmpty { form.append("fields", fields.joined(separator: ",")) }
         let response: Translation = try decode(post(Self.translatePath, form))
         return response.query
@@ -25,11 +24,7 @@ extension LokiClient {
     public func diagnose(
         _ text: String, in range: TimeRange
     ) throws(LokiClientError) -> SearchDiagnosis? {
-        var form = FormValues()
-        form.append("query", text)
-        form.append("start", TimeText.parameter(for: range.start))
-        form.append("end", TimeText.parameter(for: range.end))
-        form.append("diagnose", "true")
+        let form = FormValues(text, in: range, ["diagnose": "true"])
         let response: Translation = try decode(post(Self.translatePath, form))
         return response.diagnosis
     }

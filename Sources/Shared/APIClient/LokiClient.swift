@@ -78,7 +78,7 @@ public final class LokiClient {
 
     /// - Parameter json: the body of a push.
     public func push(json: [UInt8]) throws(LokiClientError) {
-        _ = try call(.post, "/loki/api/v1/push", body: json, contentType: "application/json")
+        _ = try post("/loki/api/v1/push", json: json)
     }
 
     /// A query over a range of time: log lines, or a metric on the grid of `step`.
@@ -90,22 +90,14 @@ public final class LokiClient {
         _ query: String, start: Timestamp, end: Timestamp, limit: Int = 100, direction: Direction = .backward, step: Int64? = nil,
         categorizeLabels: Bool = false
     ) throws(LokiClientError) -> QueryAnswer {
-        var form = FormValues()
-        form.append("query", query)
-        form.append("start", TimeText.parameter(for: start))
-        form.append("end", TimeText.parameter(for: end))
-        form.append("limit", "\(limit)")
-        form.append("direction", direction.rawValue)
+        var form = FormValues(query, in: TimeRange(start: start, end: end), ["limit": "\(limit)", "direction": direction.rawValue])
         if let step { form.append("step", "\(step / 1_000_000)ms") }
         return try queryAnswer("/loki/api/v1/query_range", form, categorizeLabels)
     }
 
     /// A metric query at one time.
     public func query(_ query: String, time: Timestamp) throws(LokiClientError) -> QueryAnswer {
-        var form = FormValues()
-        form.append("query", query)
-        form.append("time", TimeText.parameter(for: time))
-        return try queryAnswer("/loki/api/v1/query", form, false)
+        try queryAnswer("/loki/api/v1/query", ["query": query, "time": TimeText.parameter(for: time)], false)
     }
 
     /// Names of stream labels.
@@ -127,10 +119,19 @@ public final class LokiClient {
         try call(.post, path, body: Array(form.encoded.utf8), contentType: "application/x-www-form-urlencoded")
     }
 
-    /// Any DELETE of the API.
-    public func delete(_ path: String) throws(LokiClientError) {
-        _ = try call(.delete, path)
+    /// Any POST of JSON.
+    public func post(_ path: String, json: [UInt8]) throws(LokiClientError) -> [UInt8] {
+        try call(.post, path, body: json, contentType: "application/json")
     }
+
+    /// Any PUT of JSON.
+    public func put(_ path: String, json: [UInt8]) throws(LokiClientError) -> [UInt8] {
+        try call(.put, path, body: json, contentType: "application/json")
+    }
+
+    /// Any DELETE of the API.
+    @discardableResult
+    public func delete(_ path: String) throws(LokiClientError) -> [UInt8] { try call(.delete, path) }
 
     // MARK: the wire
 
@@ -166,10 +167,7 @@ public final class LokiClient {
     }
 
     private func names(_ path: String, _ start: Timestamp, _ end: Timestamp) throws(LokiClientError) -> [String] {
-        var form = FormValues()
-        form.append("start", TimeText.parameter(for: start))
-        form.append("end", TimeText.parameter(for: end))
-        let body = try listing(path, form)
+        let body = try listing(path, FormValues(nil, in: TimeRange(start: start, end: end)))
         do { return try Self.names(body) } catch { throw badAnswer(error) }
     }
 
@@ -187,6 +185,11 @@ public final class LokiClient {
     /// Decodes the body of a response.
     public func decode<Response: APIResponse>(_ body: [UInt8]) throws(LokiClientError) -> Response {
         do { return try Response(json: body) } catch { throw badAnswer(error) }
+    }
+
+    /// Parses a response whose members are passed on as they are, in their order.
+    public func json(_ body: [UInt8]) throws(LokiClientError) -> JSONValue {
+        do { return try JSONValue(parsing: body) } catch { throw badAnswer(error) }
     }
 
     func badAnswer(_ error: some Error) -> LokiClientError {

@@ -54,11 +54,7 @@ extension LokiClient {
     public func tail(_ query: String, start: Timestamp, limit: Int, delaySeconds: Int = 0, history: TailParameters.History = .recent)
         throws(LokiClientError) -> TailStream
     {
-        var form = FormValues()
-        form.append("query", query)
-        form.append("start", TimeText.parameter(for: start))
-        form.append("limit", "\(limit)")
-        form.append("history", history.rawValue)
+        var form: FormValues = ["query": query, "start": TimeText.parameter(for: start), "limit": "\(limit)", "history": history.rawValue]
         if delaySeconds > 0 { form.append("delay_for", "\(delaySeconds)") }
         let headers = try currentHeaders()
         let url = address.revealed

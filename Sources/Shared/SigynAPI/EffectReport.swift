@@ -7,6 +7,7 @@ public struct EffectReport: APIResponse {
         public var timestamp = WireTime(0)
         /// `removed` or `masked`.
         public var change = ""
+        /// A masked line is shown as it would become.
         public var line = ""
 
         public init() {}
@@ -14,8 +15,10 @@ public struct EffectReport: APIResponse {
 
     public var removedLines = 0
     public var maskedLines = 0
+    /// The size of lines and metadata, before compression.
     public var savedBytes = 0
-    public var complete = false
+    /// False if more lines are affected than have been counted.
+    public var complete = true
     /// Whether a pending redaction masks text that is therefore not counted.
     @OmitEmpty public var hidden = false
     public var examples: [Example] = []
@@ -38,16 +41,13 @@ public struct AgeRuleList: APIResponse {
 
 /// The response of `/sigyn/api/v1/redact`.
 public struct RedactionReceipt: APIResponse {
-    private enum CodingKeys: String, CodingKey {
-        case id = "request_id"
-        case notes
-    }
+    public static let keys = JSONCoder.Keys.snakeCase
 
-    public var id: String
-    public var notes: [String]
+    public let requestId: String
+    public let notes: [String]
 
     public init(id: String, notes: [String]) {
-        self.id = id
+        requestId = id
         self.notes = notes
     }
 }

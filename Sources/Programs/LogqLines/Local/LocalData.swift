@@ -132,11 +132,6 @@ package struct LocalData {
         limits.series = 0
         limits.timeout = 0
         let engine = QueryEngine(threads: 1, limits: limits)
-        let outcome = Waiting.result { [spool] () -> Result<Value, CommandFailure> in
-            do { return .success(try await work(engine, spool)) } catch {
-                return .failure(CommandFailure(local: error))
-            }
-        }
-        return try outcome.get()
+        return try Waiting.result { [spool] in try await work(engine, spool) }
     }
 }

@@ -54,6 +54,9 @@ package struct TimeOutput: Sendable {
         return text(overflow ? (time < 0 ? .min : .max) : nanoseconds, digits: 0)
     }
 
+    /// The same for a timestamp, without its fraction.
+    package func seconds(of time: Timestamp) -> String { seconds(Int(time / .nanosecondsPerSecond)) }
+
     /// Characters of ``milliseconds(_:)``.
     func millisecondsWidth(_ times: some Sequence<Timestamp>) -> Int { times.map { milliseconds($0).count }.max() ?? 0 }
 

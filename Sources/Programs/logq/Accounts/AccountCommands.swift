@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// What differs between `logq users` and `logq tokens`.
 protocol AccountKind: SendableMetatype {
@@ -18,7 +19,7 @@ protocol AccountKind: SendableMetatype {
 
     associatedtype Terms: TermOptions
 
-    static func printSecret(in response: JSONValue, _ server: ServerOptions) throws
+    static func printSecret(in response: AccountReport, _ server: ServerOptions) throws
 }
 
 extension AccountKind {
@@ -29,8 +30,12 @@ extension AccountKind {
         ]
     }
 
+    /// The entries stay JSON, because `list` prints their members and `set` sends them back.
     static func entries(_ server: ServerOptions) throws -> [JSONValue] {
-        try server.json("/sigyn/api/v1/\(noun)s")["\(noun)s"]?.array ?? []
+        let client = try server.client()
+        defer { server.warn(client.listingWarnings) }
+        let response = try client.json(client.listing("/sigyn/api/v1/\(noun)s", [:]))
+        return response["\(noun)s"]?.array ?? []
     }
 
     static func path(_ name: String) throws(CommandFailure) -> String {
@@ -43,20 +48,30 @@ extension AccountKind {
             throw CommandFailure(
                 sentence: "invalid name: expected one from `logq \(noun)s list`, not a secret")
         }
-        return "\(noun)s/" + URLEscape.escaped(name)
+        return "/sigyn/api/v1/\(noun)s/" + URLEscape.escaped(name)
     }
 }
 
 extension ServerOptions {
+    enum AccountChange {
+        case post([(name: String, value: JSONValue)])
+        case put([(name: String, value: JSONValue)])
+        case remove
+    }
+
     /// Sends a change, and prints its warnings.
     @discardableResult
-    func changeAccount(_ path: String, _ change: LokiClient.AccountChange) throws -> JSONValue {
+    func changeAccount(_ path: String, _ change: AccountChange) throws -> AccountReport {
         let client = try client()
-        let response = try answered { () throws(LokiClientError) in
-            try client.changeAccount(path, change)
-        }
-        warn(response["warnings"]?.array?.compactMap(\.string) ?? [])
-        return response
+        let body =
+            switch change {
+            case .post(let members): try client.post(path, json: JSONValue.members(members).bytes)
+            case .put(let members): try client.put(path, json: JSONValue.members(members).bytes)
+            case .remove: try client.delete(path)
+            }
+        let report: AccountReport = try client.decode(body.isEmpty ? Array("{}".utf8) : body)
+        warn(report.warnings)
+        return report
     }
 }
 
@@ -100,7 +115,7 @@ struct AddAccount<Kind: AccountKind>: ParsableCommand {
 
     func run() throws {
         let grant = options.grant(over: .members([("role", .text(Kind.defaultRole))]))
-        let request = JSONValue.members(grant + terms.members)
+        let request = grant + terms.members
         try Kind.printSecret(in: server.changeAccount(Kind.path(name), .post(request)), server)
     }
 }
@@ -126,8 +141,7 @@ struct SetAccount<Kind: AccountKind>: ParsableCommand {
         else { throw CommandFailure(sentence: "there is no \(Kind.noun) `\(name)`") }
         // The server rejects the edit if somebody changes the entry in between.
         let revision = entry["revision"].map { [(name: "revision", value: $0)] } ?? []
-        let request = JSONValue.members(options.grant(over: entry) + terms.members + revision)
-        try server.changeAccount(path, .put(request))
+        try server.changeAccount(path, .put(options.grant(over: entry) + terms.members + revision))
     }
 }
 

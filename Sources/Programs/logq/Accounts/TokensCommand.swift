@@ -1,7 +1,7 @@
-import APIClient
 import ArgumentParser
 import LogModel
 import LogqLines
+import SigynAPI
 
 /// `logq tokens add grafana --role viewer`
 struct TokensCommand: ParsableCommand, AccountKind {
@@ -23,12 +23,12 @@ struct TokensCommand: ParsableCommand, AccountKind {
 
     typealias Terms = TokenTermOptions
 
-    static func printSecret(in response: JSONValue, _ server: ServerOptions) throws {
-        guard let token = response["token"]?.string else {
+    static func printSecret(in response: AccountReport, _ server: ServerOptions) throws {
+        guard let token = response.token else {
             throw CommandFailure(sentence: "the server has returned no token")
         }
         server.warn(["copy the token now: it is not shown again"])
-        if let end = response["expires"]?.string { server.warn(["the token expires at \(end)"]) }
+        if let end = response.expires { server.warn(["the token expires at \(end)"]) }
         var out = OutputBuffer()
         out.write(line: token)
         out.flush()
@@ -50,9 +50,9 @@ struct TokensCommand: ParsableCommand, AccountKind {
         @OptionGroup var server: ServerOptions
 
         func run() throws {
-            let request = JSONValue.members([("overlap", .text(overlap))] + expiry.members)
+            let request = [(name: "overlap", value: JSONValue.text(overlap))] + expiry.members
             let response = try server.changeAccount(path(name) + "/rotate", .post(request))
-            let note = response["overlap_until"]?.string.map {
+            let note = response.overlapUntil.map {
                 "the old secret works until \($0); `logq tokens end-overlap` revokes it now"
             }
             server.warn([note ?? "the old secret is revoked"])

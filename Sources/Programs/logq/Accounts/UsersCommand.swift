@@ -2,6 +2,7 @@ import APIClient
 import ArgumentParser
 import LogModel
 import LogqLines
+import SigynAPI
 
 /// `logq users add ann`
 struct UsersCommand: ParsableCommand, AccountKind {
@@ -21,12 +22,12 @@ struct UsersCommand: ParsableCommand, AccountKind {
 
     typealias Terms = ExpiryOptions
 
-    static func printSecret(in response: JSONValue, _ server: ServerOptions) throws {
-        guard let fragment = response["link"]?.string, let name = response["name"]?.string else {
+    static func printSecret(in response: AccountReport, _ server: ServerOptions) throws {
+        guard let fragment = response.link, let name = response.name else {
             throw CommandFailure(sentence: "the server has returned no link")
         }
         var base = PageLink.base(try server.settings())
-        if isLoopback(base) { base = response["server_url"]?.string ?? base }
+        if isLoopback(base) { base = response.serverUrl ?? base }
         server.warn(["send this link to \(name), who chooses a password there within 7 days"])
         if isLoopback(base) {
             server.warn(["on another machine, replace \(base) with the server's URL there"])
@@ -48,7 +49,7 @@ struct UsersCommand: ParsableCommand, AccountKind {
         @Argument(help: "Name of the user.") var name: String
         @OptionGroup var server: ServerOptions
 
-        func run() throws { try server.changeAccount(path(name) + "/disable", .post(.members([]))) }
+        func run() throws { try server.changeAccount(path(name) + "/disable", .post([])) }
     }
 
     struct Enable: ParsableCommand {
@@ -58,7 +59,7 @@ struct UsersCommand: ParsableCommand, AccountKind {
         @Argument(help: "Name of the user.") var name: String
         @OptionGroup var server: ServerOptions
 
-        func run() throws { try server.changeAccount(path(name) + "/enable", .post(.members([]))) }
+        func run() throws { try server.changeAccount(path(name) + "/enable", .post([])) }
     }
 
     struct Reset: ParsableCommand {
@@ -70,7 +71,7 @@ struct UsersCommand: ParsableCommand, AccountKind {
         @OptionGroup var server: ServerOptions
 
         func run() throws {
-            let response = try server.changeAccount(path(name) + "/reset", .post(.members([])))
+            let response = try server.changeAccount(path(name) + "/reset", .post([]))
             try printSecret(in: response, server)
         }
     }
@@ -101,11 +102,14 @@ struct UsersCommand: ParsableCommand, AccountKind {
             var server = server
             // With --username, it also authenticates the request.
             server.password = current
-            let response = try server.changeAccount("password", .post(request))
+            let client = try server.client()
+            let response: SignOnToken = try client.decode(
+                client.post("/sigyn/api/v1/password", json: request.bytes))
+            server.warn(response.warnings)
             guard ServerSettings.identities.allSatisfy({ settings[$0] == nil }),
-                let file = LoginFile(address: try server.client().address)
+                let file = LoginFile(address: client.address)
             else { return }
-            try file.store(PasswordLogin.login(in: response))
+            try file.store(Login(expecting: response))
         }
     }
 }

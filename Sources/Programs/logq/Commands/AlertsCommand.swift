@@ -1,6 +1,7 @@
 import ArgumentParser
 import LogModel
 import LogqLines
+import SigynAPI
 
 /// `logq alerts`, `logq alerts --rules`, `logq alerts --history --since 7d`
 struct AlertsCommand: ParsableCommand {
@@ -30,14 +31,15 @@ struct AlertsCommand: ParsableCommand {
         let figures = try Figures(table, times.zone)
         let listing: Table
         if history {
-            let found = try AlertListing.history(server.client(), in: times.range(), limit: limit, zone: figures.zone)
+            let found = try AlertList.history(server.client(), in: times.range(), limit: limit, zone: figures.zone)
             listing = found.table
-            server.warn(AlertListing.warnings(try ServerStatus.optional("/sigyn/api/v1/alerts/count", server.client()) ?? .null))
+            let counts: AlertList? = try server.client().getIfAllowed("/sigyn/api/v1/alerts/count")
+            server.warn(counts?.warnings ?? [])
             server.warn(found.warnings + (listing.rows.count == limit ? ["only the newest \(limit) rows are shown: raise --limit"] : []))
         } else {
-            let overview = try server.json("/sigyn/api/v1/alerts")
-            listing = rules ? AlertListing.rules(overview) : AlertListing.alerts(overview, zone: figures.zone)
-            server.warn(AlertListing.warnings(overview))
+            let list: AlertList = try server.get("/sigyn/api/v1/alerts")
+            listing = rules ? list.ruleTable : list.alertTable(zone: figures.zone)
+            server.warn(list.warnings)
         }
         try table.print(listing.names, listing.rows.map { $0.map { figures.text($0) } })
     }

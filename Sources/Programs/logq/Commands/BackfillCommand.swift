@@ -40,11 +40,7 @@ struct BackfillCommand: ParsableCommand {
                 for rule in group.rules where rule.kind == .record && !rule.isPaused {
                     var backfill = Backfill(rule, of: group, tenant: tenant, namespace: namespace, interval: interval, query: source.query)
                     if replace { backfill.revision = Int(WallClock.system.now() / .nanosecondsPerSecond) }
-                    let counts = try Waiting.result { [range, backfill] () -> Result<Backfill.Counts, CommandFailure> in
-                        do { return .success(try await backfill.run(over: range, store: source.push)) } catch {
-                            return .failure(error as? CommandFailure ?? CommandFailure(sentence: "\(error)"))
-                        }
-                    }.get()
+                    let counts = try Waiting.result { [range, backfill] in try await backfill.run(over: range, store: source.push) }
                     rows.append([rule.name, "\(counts.stored)", "\(counts.existing)"])
                 }
             }

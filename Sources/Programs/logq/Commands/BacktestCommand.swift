@@ -5,6 +5,7 @@ import LogQL
 import LogqLines
 import LokiAPI
 import Rules
+import SigynAPI
 import Synchronization
 
 /// `logq rules backtest orders.yaml --since 7d`
@@ -39,22 +40,18 @@ struct BacktestCommand: ParsableCommand {
         for (namespace, groups) in try RuleFiles.wanted(files) {
             for group in groups {
                 let backtest = Backtest(group, tenant: tenant, namespace: namespace, interval: interval, query: source.query)
-                let found = try Waiting.result { [range] () -> Result<[Backtest.Episode], CommandFailure> in
-                    do { return .success(try await backtest.run(over: range)) } catch {
-                        return .failure(error as? CommandFailure ?? CommandFailure(sentence: "\(error)"))
-                    }
-                }.get()
+                let found = try Waiting.result { [range] in try await backtest.run(over: range) }
                 episodes += found
                 notes += source.warnings(ofSearchRulesIn: group, over: range)
                 quiet += group.rules.filter { rule in rule.kind == .alert && !found.contains { $0.rule == rule.name } }.map(\.name)
             }
         }
-        func shown(_ time: Timestamp) -> String { output.seconds(Int(time / .nanosecondsPerSecond)) }
-        let rows = episodes.sorted { $0.start < $1.start }.map { episode in
+        let rows = episodes.sorted { $0.start < $1.start }.map { episode -> [String] in
             let seconds = ((episode.end ?? range.end) - episode.start) / .nanosecondsPerSecond
             let values = [episode.lowest, episode.highest].map { episode.error == nil ? GoNumber.general($0) : "" }
             let labels = Labels(episode.labels.pairs.filter { $0.name != "alertname" })
-            return [episode.rule, episode.error == nil ? "firing" : "failing", shown(episode.start), episode.end.map(shown) ?? ""]
+            let end = episode.end.map(output.seconds(of:)) ?? ""
+            return [episode.rule, episode.error == nil ? "firing" : "failing", output.seconds(of: episode.start), end]
                 + [DurationText.prometheus(seconds * .nanosecondsPerSecond)] + values + [episode.error ?? "\(labels)"]
         }
         Table(names: ["rule", "state", "start", "end", "duration", "min", "max", "labels"], rows: rows).print(as: table.output)
@@ -63,6 +60,10 @@ struct BacktestCommand: ParsableCommand {
             throw CommandFailure(sentence: "rule \(failed.rule) would have failed")
         }
         if rows.isEmpty { throw NothingFound() }
+    }
+
+    private struct Preview: APIResponse {
+        let warnings: [String]?
     }
 
     /// The stored logs.
@@ -80,17 +81,12 @@ struct BacktestCommand: ParsableCommand {
             for rule in group.rules where rule.condition != nil {
                 var single = group
                 single.rules = [rule]
-                var form = FormValues()
-                form.append("group", single.yaml)
-                form.append("preview", "check")
-                form.append("start", RFC3339.shortestText(range.start))
-                form.append("end", RFC3339.shortestText(range.end))
+                let form = FormValues(nil, in: range, ["group": single.yaml, "preview": "check"])
                 do throws(LokiClientError) {
-                    let preview = try client.withLock { client throws(LokiClientError) in
-                        try client.json(client.post("/sigyn/api/v1/backtest", form))
+                    let preview = try client.withLock { client throws(LokiClientError) -> Preview in
+                        try client.decode(client.post("/sigyn/api/v1/backtest", form))
                     }
-                    let warnings = preview["warnings"]?.array?.compactMap(\.string)
-                    notes += (warnings ?? ["this server cannot check its fields"]).map { "\(rule.name): \($0)" }
+                    notes += (preview.warnings ?? ["this server cannot check its fields"]).map { "\(rule.name): \($0)" }
                 } catch {
                     notes.append("\(rule.name): cannot check its fields: \(error.message)")
                 }
@@ -120,7 +116,7 @@ struct BacktestCommand: ParsableCommand {
             } catch {
                 // Fewer steps may be within the server's limits.
                 let mayBeTooLarge = count > 1 && [.timedOut, .refused(status: 504), .refused(status: 429)].contains(error.kind)
-                guard error.kind == .refused(status: 400) || mayBeTooLarge else { throw CommandFailure(sentence: error.message) }
+                guard error.kind == .refused(status: 400) || mayBeTooLarge else { throw error }
                 return .failed(error.message)
             }
             warnings.withLock { $0.formUnion(response.warnings) }

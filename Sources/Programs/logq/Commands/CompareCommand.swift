@@ -49,10 +49,8 @@ struct CompareCommand: ParsableCommand {
         server.warn(QueryText.serviceNotes(query, in: range, server: server))
         let query = try QueryText.logQL(query, client: client)
         let others = try others.map { try QueryText.logQL($0, client: client) }
-        let found = try answered { () throws(LokiClientError) in
-            try client.compare(
-                query, start: range.start, end: range.end, base: others, baseStart: baseStart, baseEnd: baseEnd, limit: limit)
-        }
+        let found = try client.compare(
+            query, in: range, base: others, baseStart: baseStart, baseEnd: baseEnd, limit: limit)
         var out = OutputBuffer()
         switch output {
         case .jsonl:
@@ -108,7 +106,7 @@ struct CompareCommand: ParsableCommand {
     }
 
     private static func history(_ change: ChangeReport.Change, _ zone: TimeOutput) -> String {
-        let start = change.start.map { "  since \(zone.seconds(Int($0.nanoseconds / .nanosecondsPerSecond)))" } ?? ""
+        let start = change.start.map { "  since \(zone.seconds(of: $0.nanoseconds))" } ?? ""
         return start + (change.earlierCount > 0 ? "  (happened before: \(plural(change.earlierCount, "line")))" : "")
             + (change.term.map { "  \($0)" } ?? "")
     }

@@ -20,7 +20,7 @@ struct DeleteListCommand: ParsableCommand {
     func run() throws {
         let time = try zone.output()
         let client = try server.client()
-        let requests = try answered { () throws(LokiClientError) in try client.deleteRequests() }
+        let requests = try client.deleteRequests()
         let names = ["id", "status", "created", "start", "end", "query"]
         let rows = requests.map { request in
             [request.id, request.status] + [request.created, request.start, request.end].map { time.seconds($0) } + [request.query]
@@ -42,6 +42,6 @@ struct DeleteCancelCommand: ParsableCommand {
 
     func run() throws {
         let client = try server.client()
-        try answered { () throws(LokiClientError) in try client.cancelDelete(id, force: force) }
+        try client.cancelDelete(id, force: force)
     }
 }

@@ -45,19 +45,19 @@ struct DeleteCreateCommand: ParsableCommand {
             for sentence in summary + ["dry run: nothing is deleted"] { StandardError.print("logq: \(sentence)") }
             return
         }
-        let id = try answered { [range] () throws(LokiClientError) in try client.createDelete(query, in: range, maxInterval: maxInterval) }
+        let id = try client.createDelete(query, in: range, maxInterval: maxInterval)
         server.warn(summary)
         if let id { OutputBuffer.print(id + "\n") }
     }
 
     /// Returns the count, or why there is none. That fails only a dry run: a corrupt segment must not keep lines from being hidden.
-    private func countLines(in range: TimeRange, _ client: LokiClient) throws(CommandFailure) -> (DeleteCount?, problems: [String]) {
+    private func countLines(in range: TimeRange, _ client: LokiClient) throws -> (DeleteCount?, problems: [String]) {
         do throws(LokiClientError) {
             if let count = try client.countDelete(query, in: range) { return (count, []) }
             if dryRun { return (try countByDownload(in: range, client), []) }
             return (nil, ["this server does not count the lines of a delete request; --dry-run counts them with a query"])
         } catch {
-            if dryRun { throw CommandFailure(sentence: error.message) }
+            if dryRun { throw error }
             return (nil, ["cannot count the lines: \(error.message)"])
         }
     }
@@ -76,7 +76,7 @@ struct DeleteCreateCommand: ParsableCommand {
     private func summary(_ range: TimeRange, _ count: DeleteCount?) throws(CommandFailure) -> [String] {
         let zone = try times.zone.output()
         func text(_ time: Timestamp) -> String {
-            time % .nanosecondsPerSecond == 0 ? zone.seconds(Int(time / .nanosecondsPerSecond)) : zone.nanoseconds(time)
+            time % .nanosecondsPerSecond == 0 ? zone.seconds(of: time) : zone.nanoseconds(time)
         }
         let lines = count.map { plural($0.lines, "matching line") } ?? "matching lines"
         var sentences = ["\(lines) from \(range.start == .min ? "the beginning" : text(range.start)) to \(text(range.end)) (exclusive)"]

@@ -38,60 +38,28 @@ struct DetectedFieldsCommand: ParsableCommand {
         server.warn(QueryText.serviceNotes(self.query, in: range, server: server))
         let logQL = try QueryText.logQL(self.query, client: client)
         let query = QueryText.withFields(logQL, typed: self.query)
-        var out = OutputBuffer()
         let count: Int
         if let field {
-            let values = try answered { () throws(LokiClientError) in
-                try client.detectedFieldValues(field, query, start: range.start, end: range.end, lineLimit: lineLimit, limit: limit)
-            }
+            let values = try client.detectedFieldValues(field, query, in: range, lineLimit: lineLimit, limit: limit)
             count = values.count
+            var out = OutputBuffer()
             for value in values { out.write(line: value) }
+            out.flush()
         } else {
-            var fields = try answered { () throws(LokiClientError) in
-                try client.detectedFields(query, start: range.start, end: range.end, lineLimit: lineLimit, limit: limit)
-            }.sorted { $0.label < $1.label }
+            var fields = try client.detectedFields(query, in: range, lineLimit: lineLimit, limit: limit).sorted { $0.label < $1.label }
             // The added parser is named only where no other finds the field.
             for index in fields.indices where query != logQL && fields[index].parsers != ["autoparse"] {
                 fields[index].parsers?.removeAll { $0 == "autoparse" }
             }
             count = fields.count
-            write(fields, &out)
+            // A field comes from the parsers that find it, or from the metadata of the entry.
+            let rows = fields.map { [$0.label, $0.type, "\($0.cardinality)", $0.parsers?.joined(separator: ",") ?? "metadata"] }
+            let names = ["field", "type", output == .table ? "values" : "cardinality", "source"]
+            Table(names: names, rows: rows, countColumn: 2).print(as: output)
         }
-        out.flush()
         server.warn(client.listingWarnings)
         server.warn(ofLimit: limit, rows: count)
         if count > 0 { server.warn(["sampled up to \(lineLimit) of the newest lines: --line-limit changes that"]) }
         if count == 0 { throw NothingFound() }
-    }
-
-    /// Where a field comes from: the parsers that find it, or metadata of the entry.
-    private func source(_ field: DrilldownResponses.Field) -> String { field.parsers?.joined(separator: ",") ?? "metadata" }
-
-    private func write(_ fields: [DrilldownResponses.Field], _ out: inout OutputBuffer) {
-        switch output {
-        case .jsonl:
-            for field in fields {
-                var object = JSONObject(escaping: .terminal)
-                object.string("field", field.label)
-                object.string("type", field.type)
-                object.int("cardinality", field.cardinality)
-                object.string("source", source(field))
-                out.write(line: object)
-            }
-        case .csv:
-            if !fields.isEmpty { out.write(CSVRow.text(["field", "type", "cardinality", "source"])) }
-            for field in fields { out.write(CSVRow.text([field.label, field.type, "\(field.cardinality)", source(field)])) }
-        case .table:
-            if fields.isEmpty { return }
-            let nameWidth = max(5, fields.map(\.label.count).max() ?? 0)
-            let typeWidth = max(4, fields.map(\.type.count).max() ?? 0)
-            out.write(Columns.left("FIELD", nameWidth) + "  " + Columns.left("TYPE", typeWidth) + "  VALUES  SOURCE\n")
-            for field in fields {
-                let text =
-                    Columns.left(field.label, nameWidth) + "  " + Columns.left(field.type, typeWidth)
-                    + Columns.right("\(field.cardinality)", 8) + "  " + source(field)
-                out.write(line: text)
-            }
-        }
     }
 }

@@ -25,10 +25,10 @@ struct ErrorsCommand: ParsableCommand {
     var operands: [String] = []
 
     @Option(help: "List only these groups [open: neither resolved nor muted].")
-    var state: ErrorGroups.State?
+    var state: ErrorRequest.State?
 
     @Option(help: "Order: by state, last seen, first seen or count [priority].")
-    var sort: ErrorGroups.Order?
+    var sort: ErrorRequest.Order?
 
     @Option(help: ArgumentHelp("Maximum groups.", valueName: "n"))
     var limit = 100
@@ -108,10 +108,9 @@ struct ErrorsCommand: ParsableCommand {
             if queries.isEmpty { return }
         }
         let state = state ?? (figures.isExact || areTerms ? .all : .open)
-        let sort: ErrorGroups.Order? = sort ?? (figures.isExact ? nil : .priority)
+        let sort: ErrorRequest.Order? = sort ?? (figures.isExact ? nil : .priority)
         let groups = try queries.flatMap {
-            try list(
-                ErrorGroups.Request(query: $0, range: range, state: state, order: sort), source)
+            try list(ErrorRequest(query: $0, range: range, state: state, order: sort), source)
         }
         let layout = figures.isExact ? ListedError.records : ListedError.overview
         let listed = layout(groups, figures.zone)
@@ -131,19 +130,18 @@ struct ErrorsCommand: ParsableCommand {
                 missing.append(term)
                 continue
             }
-            server.warn(report.warnings)
+            server.warn(report.details.warnings)
             report.print(zone: zone)
         }
         return missing
     }
 
-    private func list(_ request: ErrorGroups.Request, _ source: ErrorSource) throws -> [ListedError]
-    {
+    private func list(_ request: ErrorRequest, _ source: ErrorSource) throws -> [ListedError] {
         server.warn(PlainSearch.warnings(for: request.query))
         var groups: [ListedError] = []
-        var page: ErrorGroups
+        var page: ErrorList
         repeat {
-            let count = min(limit - groups.count, ErrorGroups.limitMax)
+            let count = min(limit - groups.count, ErrorRequest.limitMax)
             page = try source.groups(request, offset: groups.count, limit: count)
             groups += page.groups
         } while !page.groups.isEmpty && groups.count < min(limit, page.total)
@@ -151,8 +149,11 @@ struct ErrorsCommand: ParsableCommand {
         if groups.count < page.total {
             warnings.append("only \(groups.count) of \(page.total) groups are shown: raise --limit")
         }
-        if state == nil, let closed = page.closed {
-            warnings.append("\(closed) not shown: add --state all")
+        let closed = ["resolved", "muted"].compactMap { name in
+            page.counts[name].flatMap { $0 > 0 ? "\($0) \(name)" : nil }
+        }
+        if state == nil && request.state == .open && !closed.isEmpty {
+            warnings.append("\(closed.joined(separator: " and ")) not shown: add --state all")
         }
         server.warn(warnings)
         return groups
@@ -168,14 +169,12 @@ struct ErrorsCommand: ParsableCommand {
         for change in changes {
             let path = "/sigyn/api/v1/errors/" + change.route
             for term in change.terms {
-                var form = FormValues()
-                form.append("group", term)
-                try answered { () throws(LokiClientError) in
-                    if change.isUndo { return try client.delete(path + "?" + form.encoded) }
-                    _ = try client.post(path, form)
-                }
-                let request = ErrorGroups.Request(query: term, range: range)
-                if try ErrorGroups(request, offset: 0, limit: 1, client: client).total == 0 {
+                let form: FormValues = ["group": term]
+                _ =
+                    try change.isUndo
+                    ? client.delete(path + "?" + form.encoded) : client.post(path, form)
+                let request = ErrorRequest(query: term, range: range)
+                if try request.page(offset: 0, limit: 1, client: client).total == 0 {
                     server.warn([
                         "\(term) is \(change.result), but no line in the time range has it: check the term"
                     ])

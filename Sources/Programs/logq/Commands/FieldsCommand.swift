@@ -56,7 +56,7 @@ struct FieldsCommand: ParsableCommand {
         try table.print(["field", "lines", "values", "examples"], cells)
     }
 
-    private func sample(_ text: String) throws(CommandFailure) -> [LogRow] {
+    private func sample(_ text: String) throws -> [LogRow] {
         let range = try times.range()
         let client = try server.client()
         let isService = try QueryText.isService(text, in: range, client: client)
@@ -67,7 +67,7 @@ struct FieldsCommand: ParsableCommand {
             limit: lineLimit,
             batch: 1000, direction: .backward, paging: QueryText.paging(logQL))
         var rows: [LogRow] = []
-        while let more = try answered({ () throws(LokiClientError) in try download.next() }) {
+        while let more = try download.next() {
             rows += more
         }
         server.warn(download.warnings)

@@ -28,7 +28,7 @@ struct InstantQueryCommand: ParsableCommand {
     func run() throws {
         let time = try now.map { text in try TimeArguments.time(text, flag: "--now", zone: try zone.output()) } ?? WallClock.system.now()
         let client = try server.client(explains: explain)
-        let answer = try answered { () throws(LokiClientError) in try client.query(query, time: time) }
+        let answer = try client.query(query, time: time)
         if explain { return try server.printPlan(of: answer) }
         server.warn(answer.warnings)
         var printer = try shown.printer(forward: true, zone: zone)

@@ -17,10 +17,9 @@ struct LabelsCommand: ParsableCommand {
     func run() throws {
         let range = try times.range()
         let client = try server.client()
-        let names = try answered { () throws(LokiClientError) in
-            if let name { return try client.labelValues(name, start: range.start, end: range.end) }
-            return try client.labels(start: range.start, end: range.end)
-        }
+        let names =
+            try name.map { try client.labelValues($0, start: range.start, end: range.end) }
+            ?? client.labels(start: range.start, end: range.end)
         var out = OutputBuffer()
         for name in names { out.write(line: name) }
         out.flush()

@@ -48,9 +48,7 @@ struct LoginCommand: ParsableCommand {
         let login = try signIn(api, settings, link: link?.secret)
         api.client.authorization = { ServerHeaders.renamed(Authorization.bearer(login.token.revealed), settings) }
         // A user without a role is told now, and no login is stored.
-        let session = try answered { () throws(LokiClientError) -> SessionReport in
-            try api.client.decode(api.client.get("/sigyn/api/v1/session"))
-        }
+        let session: SessionReport = try api.client.decode(api.client.get("/sigyn/api/v1/session"))
         try file.store(login)
         StandardError.print("Signed in to \(api.client.address) as \(session.name ?? "an unnamed user").")
         var later = server
@@ -62,39 +60,34 @@ struct LoginCommand: ParsableCommand {
     private func signIn(_ api: SignOnAPI, _ settings: ServerSettings.Source, link: String?) throws -> Login {
         let passwords = PasswordLogin(api: api, settings: settings)
         if let link { return try passwords.redeem(link: link) }
-        if try flow == .auto && (server.username != nil || answered(api.hasOnlyPasswords)) { return try passwords.signIn() }
+        if try flow == .auto && (server.username != nil || api.hasOnlyPasswords()) { return try passwords.signIn() }
         return try signInByCode(api) ?? signInByRedirect(api)
     }
 
     /// Returns nil if the browser flow should be used.
-    private func signInByCode(_ api: SignOnAPI) throws(CommandFailure) -> Login? {
+    private func signInByCode(_ api: SignOnAPI) throws -> Login? {
         if flow == .browser { return nil }
         let device: DeviceFlow
         do { device = try DeviceFlow(api) } catch {
             // The provider has no device flow, or not for this client.
             if flow == .auto && error.kind == .refused(status: 400) { return nil }
-            throw CommandFailure(sentence: error.message)
+            throw error
         }
-        return try answered { () throws(LokiClientError) in try device.run(show: show) }
+        return try device.run(show: show)
     }
 
     private func signInByRedirect(_ api: SignOnAPI) throws -> Login {
         let redirect = try LoopbackRedirect(redirectUrl)
-        let (url, state, verifier) = try answered { () throws(LokiClientError) in
-            let started = try api.post("authorize", ["redirect_uri": redirect.url])
-            return (try api.text("url", in: started), try api.text("state", in: started), try api.text("verifier", in: started))
-        }
-        show(url)
-        guard let parameters = redirect.wait(state: state, timeout: Self.browserTimeout) else {
+        let started: SignOnRedirect = try api.post("authorize", ["redirect_uri": redirect.url])
+        show(started.url)
+        guard let parameters = redirect.wait(state: started.state, timeout: Self.browserTimeout) else {
             throw CommandFailure(sentence: "cannot sign in: no browser has returned to \(redirect.url)")
         }
         guard let code = parameters["code"] else {
             let cause = [parameters["error"] ?? "no code", parameters["error_description"]].compactMap(\.self).joined(separator: ": ")
             throw CommandFailure(sentence: "the identity provider rejected the sign-in: \(cause)")
         }
-        return try answered { () throws(LokiClientError) in
-            try api.redeem(["code": code, "verifier": verifier, "redirect_uri": redirect.url])
-        }
+        return try api.redeem(["code": code, "verifier": started.verifier, "redirect_uri": redirect.url])
     }
 
     private func show(_ url: String) {
@@ -117,21 +110,19 @@ struct LogoutCommand: ParsableCommand {
             server.warn(["no login is stored for \(api.client.address)"])
             throw NothingFound()
         }
-        let login = try answered { () throws(LokiClientError) in
-            try file.withLock { () throws(LokiClientError) in
-                let login = try file.read()
-                try file.remove()
-                return login
-            }
+        let login = try file.withLock { () throws(LokiClientError) in
+            let login = try file.read()
+            try file.remove()
+            return login
         }
         if let session = login?.token.revealed, session.hasPrefix(PasswordLogin.tokenPrefix) {
-            do { _ = try api.post("sign-out", ["token": session]) } catch {
+            do { _ = try api.post("sign-out", ["token": session]) as SignOutReport } catch {
                 throw CommandFailure(sentence: "the login is removed, but its session is not revoked: \(error.message)")
             }
         }
         guard let token = login?.refreshToken, !token.isEmpty else { return }
         var problem: String?
-        do { problem = try api.post("sign-out", ["refresh_token": token.revealed])["warnings"]?[0]?.string } catch {
+        do { problem = try (api.post("sign-out", ["refresh_token": token.revealed]) as SignOutReport).warnings.first } catch {
             problem = "cannot revoke the refresh token: \(error.message)"
         }
         if let problem { throw CommandFailure(sentence: "the login is removed, but \(problem)") }

@@ -31,35 +31,16 @@ struct PatternsCommand: ParsableCommand {
         server.warn(PlainSearch.warnings(for: selector))
         server.warn(QueryText.serviceNotes(selector, in: range, server: server))
         let query = try QueryText.logQL(selector, client: client)
-        let (found, sampledLines) = try answered { () throws(LokiClientError) in
-            try client.patterns(query, start: range.start, end: range.end, step: step, ofHeadlines: output == .table)
-        }
+        let (found, sampledLines) = try client.patterns(query, in: range, step: step, ofHeadlines: output == .table)
         let rows = found.map { (count: $0.counts.reduce(0, &+), level: $0.level, text: $0.text, pattern: $0) }
             .sorted { ($1.count, $0.text, $0.level) < ($0.count, $1.text, $1.level) }
-        var out = OutputBuffer()
-        switch output {
-        case .jsonl:
-            for row in rows {
-                var object = JSONObject(escaping: .terminal)
-                object.int("count", row.count)
-                object.string("level", row.level)
-                object.string("pattern", row.text)
-                if let filter = row.pattern.filter(among: found) { object.string("filter", filter) }
-                out.write(line: object)
-            }
-        case .csv:
-            if !rows.isEmpty { out.write(CSVRow.text(["count", "level", "pattern"])) }
-            for row in rows { out.write(CSVRow.text(["\(row.count)", row.level, row.text])) }
-        case .table:
-            let width = max(5, rows.map { "\($0.count)".count }.max() ?? 0)
-            let levelWidth = max(5, rows.map(\.level.count).max() ?? 0)
-            if !rows.isEmpty { out.write(Columns.right("COUNT", width) + "  " + Columns.left("LEVEL", levelWidth) + "  PATTERN\n") }
-            for row in rows {
-                out.write(Columns.right("\(row.count)", width) + "  ")
-                out.write(line: Columns.left(row.level.isEmpty ? "-" : row.level, levelWidth) + "  " + row.text)
-            }
+        let cells = rows.map { row -> [String] in
+            let level = output == .table && row.level.isEmpty ? "-" : row.level
+            let filter = output == .jsonl ? row.pattern.filter(among: found) : nil
+            return ["\(row.count)", level, row.text] + (filter.map { [$0] } ?? [])
         }
-        out.flush()
+        let names = ["count", "level", "pattern"] + (output == .jsonl ? ["filter"] : [])
+        Table(names: names, rows: cells, countColumn: 0).print(as: output)
         server.warn(client.listingWarnings)
         if let sampledLines { server.warn(["counts are estimated from a sample of \(sampledLines) lines"]) }
         if rows.isEmpty { throw NothingFound() }

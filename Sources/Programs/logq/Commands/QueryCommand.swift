@@ -172,19 +172,15 @@ struct QueryCommand: ParsableCommand {
     private func printPlan(in range: TimeRange?, step: Int64?) throws {
         guard let range else { throw CommandFailure(sentence: "--explain needs a server: remove --stdin") }
         let client = try server.client(explains: true)
-        let answer = try answered { () throws(LokiClientError) in
-            try client.queryRange(
-                query, start: range.start, end: range.end, limit: min(lineLimit ?? batch, batch), direction: direction, step: step)
-        }
+        let answer = try client.queryRange(
+            query, start: range.start, end: range.end, limit: min(lineLimit ?? batch, batch), direction: direction, step: step)
         try server.printPlan(of: answer)
     }
 
     private func printNumbers(_ range: TimeRange, step: Int64?, _ printer: inout ResultPrinter) throws -> QueryCost {
         let step = step ?? (printer.drawsRanges ? TextChart.step(for: range, columns: printer.terminal.columns) : nil)
         let client = try server.client()
-        let answer = try answered { () throws(LokiClientError) in
-            try client.queryRange(query, start: range.start, end: range.end, step: step)
-        }
+        let answer = try client.queryRange(query, start: range.start, end: range.end, step: step)
         server.warn(answer.warnings)
         try printer.print(answer.result)
         return QueryCost(answer)
@@ -209,7 +205,7 @@ struct QueryCommand: ParsableCommand {
         var progress = Progress(limit: lineLimit, quiet: server.quiet, time: printer.time)
         defer { progress.clear() }
         var (count, warned, collected) = (0, 0, [LogRow]())
-        while count < lineLimit ?? .max, let rows = try answered({ () throws(LokiClientError) in try download.next() }) {
+        while count < lineLimit ?? .max, let rows = try download.next() {
             progress.clear()
             server.warn(Array(download.warnings[exchange(&warned, with: download.warnings.count)...]))
             let shown = Array(rows.prefix((lineLimit ?? .max) - count))
@@ -239,7 +235,7 @@ struct QueryCommand: ParsableCommand {
         let pieces = try TimePieces.cut(range, length: length, direction: direction)
         let settings = try server.settings()
         let (query, direction, batch, limit, wanted) = (query, direction, batch, lineLimit, wanted)
-        let work = OrderedWork(count: pieces.count, workers: parallel) { (index) throws(CommandFailure) -> PieceDownload in
+        let work = OrderedWork(count: pieces.count, workers: parallel) { (index) throws -> PieceDownload in
             let client = try ServerSettings.client(settings)
             return PieceDownload(LogDownload(client, query: query, range: pieces[index], limit: wanted, batch: batch, direction: direction))
         }

@@ -1,9 +1,12 @@
 import APIClient
 import ArgumentParser
 import LogModel
+import LokiAPI
 
 /// The subcommands that need an administrator.
 extension ReceiversCommand {
+    private static let adminPath = "/sigyn/api/v1/admin/receivers"
+
     struct Add: ParsableCommand {
         enum Kind: String, CaseIterable, ExpressibleByArgument {
             case slack, discord, mattermost, teams, pagerduty, email, webhook, heartbeat
@@ -55,10 +58,10 @@ extension ReceiversCommand {
                 request.append((key, .text(try address ?? ReceiverOptions.secret(prompt))))
             }
             request += try options.patch()
-            let entry = try answered { () throws(LokiClientError) in
-                try client.addReceiver(name ?? kind.rawValue, .members(request))
-            }
-            report("Added", entry)
+            let body = JSONValue.members(request).bytes
+            report(
+                "Added",
+                try client.json(client.post(entryPath(of: name ?? kind.rawValue), json: body)))
         }
     }
 
@@ -79,10 +82,8 @@ extension ReceiversCommand {
             if patch.isEmpty {
                 throw ValidationError("expected --matchers, --set, --ask, --unset or --body-file")
             }
-            let entry = try answered { () throws(LokiClientError) in
-                try client.changeReceiver(name, .members(patch))
-            }
-            report("Changed", entry)
+            let body = JSONValue.members(patch).bytes
+            report("Changed", try client.json(client.put(entryPath(of: name), json: body)))
         }
     }
 
@@ -97,8 +98,7 @@ extension ReceiversCommand {
         @OptionGroup var server: ServerOptions
 
         func run() throws {
-            let client = try server.client()
-            try answered { () throws(LokiClientError) in try client.removeReceiver(name) }
+            try server.client().delete(entryPath(of: name))
             print("Removed \(name).")
         }
     }
@@ -112,7 +112,9 @@ extension ReceiversCommand {
         @OptionGroup var server: ServerOptions
 
         func run() throws {
-            let rows = try answered(server.client().receiverEntries).map { entry -> [String] in
+            let client = try server.client()
+            let entries = try client.json(client.get(adminPath))["receivers"]?.array ?? []
+            let rows = entries.map { entry -> [String] in
                 func text(_ key: String) -> String { entry[key]?.string ?? "" }
                 let shown = (entry["settings"]?.object ?? []).map { name, value in
                     "\(name)=\(value.string ?? value.text)"
@@ -127,6 +129,10 @@ extension ReceiversCommand {
             if rows.isEmpty { server.warn([noReceiver]) }
             try table.print(["name", "kind", "source", "address", "settings", "error"], rows)
         }
+    }
+
+    private static func entryPath(of name: String) -> String {
+        adminPath + "/" + URLEscape.escaped(name)
     }
 
     private static func report(_ verb: String, _ entry: JSONValue) {

@@ -3,6 +3,7 @@ import ArgumentParser
 import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// `logq receivers list`, `logq receivers test chat`
 struct ReceiversCommand: ParsableCommand {
@@ -10,6 +11,7 @@ struct ReceiversCommand: ParsableCommand {
         commandName: "receivers", abstract: "Add, list and test the receivers of alerts and recorded series.",
         subcommands: [Add.self, Change.self, Remove.self, Test.self, List.self, Show.self, Route.self, Unrouted.self])
 
+    private static let path = "/sigyn/api/v1/receivers"
     static let noReceiver = "there is no receiver: add one with `logq receivers add slack`, or in Admin"
     private static let routingRemedy = "add one with `logq receivers add`, or use `logq receivers change NAME --set default=true`"
 
@@ -23,11 +25,13 @@ struct ReceiversCommand: ParsableCommand {
         @OptionGroup var server: ServerOptions
 
         func run() throws {
-            let rows = try answered(server.client().receivers).map { receiver in
-                let cells = ["name", "kind", "health", "waiting", "lastError", "matchers", "default"].map {
-                    receiver[$0].map { $0.string ?? $0.text } ?? ""
-                }
-                return cells + [source(isStored: receiver["stored"] != nil)]
+            let list: ReceiverList = try server.get(path)
+            let rows = list.receivers.map { row -> [String] in
+                let waiting = row.waiting.map { "\($0)" } ?? ""
+                let isDefault = row.default ? "true" : ""
+                return [
+                    row.name, row.kind, row.health, waiting, row.lastError, row.matchers ?? "", isDefault, source(isStored: row.stored),
+                ]
             }
             if rows.isEmpty { server.warn([noReceiver]) }
             try table.print(["name", "kind", "health", "waiting", "error", "matchers", "default", "source"], rows)
@@ -44,11 +48,8 @@ struct ReceiversCommand: ParsableCommand {
         @OptionGroup var server: ServerOptions
 
         func run() throws {
-            let client = try server.client()
-            var form = FormValues()
-            form.append("labels", labels)
-            let response = try answered { () throws(LokiClientError) in try client.json(client.get("/sigyn/api/v1/receivers/route", form)) }
-            let rows = (response["receivers"]?.array ?? []).map { receiver in ["name", "type"].map { receiver[$0]?.string ?? "" } }
+            let list: RouteList = try server.get(path + "/route", ["labels": labels])
+            let rows = list.receivers.map { [$0.name, $0.type] }
             if rows.isEmpty { server.warn(["no receiver takes this alert: " + routingRemedy]) }
             try table.print(["name", "kind"], rows)
         }
@@ -61,12 +62,9 @@ struct ReceiversCommand: ParsableCommand {
         @OptionGroup var server: ServerOptions
 
         func run() throws {
-            let client = try server.client()
-            let response = try answered { () throws(LokiClientError) in try client.json(client.get("/sigyn/api/v1/receivers")) }
-            let alerts = (response["unrouted"]?.array ?? []).map { alert in
-                Labels((alert["labels"]?.object ?? []).map { Label($0.name, $0.value.string ?? "") })
-            }
-            if response["receivers"] == .array([]) { server.warn([noReceiver]) }
+            let list: ReceiverList = try server.get(path)
+            let alerts = list.unrouted.map { alert in Labels(alert.labels.map { Label($0.key, $0.value) }) }
+            if list.receivers.isEmpty { server.warn([noReceiver]) }
             if !alerts.isEmpty { server.warn(["no receiver takes these alerts: " + routingRemedy]) }
             try table.print(["labels"], alerts.map { [$0.description] })
         }
@@ -85,12 +83,12 @@ struct ReceiversCommand: ParsableCommand {
 
         func run() throws {
             let client = try server.client()
-            let names = try name.map { [$0] } ?? answered(client.receivers).compactMap { $0["name"]?.string }
+            let names = try name.map { [$0] } ?? (server.get(path) as ReceiverList).receivers.map(\.name)
             if names.isEmpty { throw CommandFailure(sentence: noReceiver) }
             var failures: [String] = []
             for name in names {
                 do throws(LokiClientError) {
-                    try client.testReceiver(name)
+                    _ = try client.post("\(path)/\(URLEscape.escaped(name))/test", [:])
                     print("\(name) has accepted the test notification")
                 } catch {
                     failures.append(error.message)

@@ -53,9 +53,7 @@ struct RedactCommand: ParsableCommand {
     func run() throws {
         let form = try form()
         let client = try server.client()
-        let preview = try answered { () throws(LokiClientError) -> EffectReport in
-            try client.decode(client.post(Self.path + "/preview", form))
-        }
+        let preview: EffectReport = try client.decode(client.post(Self.path + "/preview", form))
         let summary = preview.summary
         let notes = preview.notes ?? []
         if !allTime && times.from == nil && times.since == nil {
@@ -65,11 +63,9 @@ struct RedactCommand: ParsableCommand {
             OutputBuffer.print(summary.joined(separator: "\n") + "\n")
             return server.warn(notes + ["dry run: nothing is changed"])
         }
-        let receipt = try answered { () throws(LokiClientError) -> RedactionReceipt in
-            try client.decode(client.post(Self.path, form))
-        }
+        let receipt: RedactionReceipt = try client.decode(client.post(Self.path, form))
         server.warn(notes + [summary[0]])
-        OutputBuffer.print(receipt.id + "\n")
+        OutputBuffer.print(receipt.requestId + "\n")
     }
 
     private func form() throws(CommandFailure) -> FormValues {
@@ -79,15 +75,10 @@ struct RedactCommand: ParsableCommand {
         guard texts.count <= 1 else {
             throw CommandFailure(sentence: "--text takes one line: make a request for each secret")
         }
-        let parameters: [(String, String?)] = [
-            ("selector", query), ("text", texts.first), ("expression", expression),
-            ("presets", presets),
-            ("replacement", replacement), ("keep_labels", keepLabels ? "true" : nil),
+        let parameters: FormValues = [
+            "selector": query, "text": texts.first, "expression": expression, "presets": presets,
+            "replacement": replacement, "keep_labels": keepLabels ? "true" : nil,
         ]
-        var form = FormValues()
-        for case (let name, let value?) in parameters { form.append(name, value) }
-        form.append("start", TimeText.parameter(for: range.start))
-        form.append("end", TimeText.parameter(for: range.end))
-        return form
+        return FormValues(nil, in: range, parameters)
     }
 }

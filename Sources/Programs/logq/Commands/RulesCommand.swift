@@ -77,10 +77,9 @@ struct RulesTestCommand: ParsableCommand {
                 for name in file.rules { groups += try RuleFiles.groups(name.hasPrefix("/") ? name : folder + name).flatMap(\.groups) }
                 let run = RuleTestRun(file, groups)
                 for test in file.tests {
-                    let outcome: Result<[String], RuleMistake> = Waiting.result {
-                        do throws(RuleMistake) { return .success(try await run.failures(of: test)) } catch { return .failure(error) }
+                    let failures: [String] = try Waiting.result {
+                        do { return try await run.failures(of: test) } catch { throw CommandFailure(sentence: "\(path): \(error)") }
                     }
-                    let failures = try outcome.get()
                     out.write("\(failures.isEmpty ? "ok    " : "FAILED") \(path): \(test.name)\n")
                     for failure in failures { out.write("       \(failure)\n") }
                     failed += failures.isEmpty ? 0 : 1
@@ -105,7 +104,7 @@ struct RulesListCommand: ParsableCommand {
         let known: RuleFiles.Namespaces
         do { known = try RuleFiles.known(client) } catch {
             // Loki may have groups that are invalid here; its own text lets the user correct them.
-            guard yaml, let text = try answered({ () throws(LokiClientError) in try client.ruleGroups() }) else { throw error }
+            guard yaml, let text = try client.ruleGroups() else { throw error }
             OutputBuffer.print(String(decoding: text, as: UTF8.self))
             throw error
         }
@@ -182,6 +181,6 @@ struct RulesDeleteCommand: ParsableCommand {
 
     func run() throws {
         let client = try server.client()
-        try answered { () throws(LokiClientError) in try client.deleteRules(namespace: namespace, group: group) }
+        try client.deleteRules(namespace: namespace, group: group)
     }
 }

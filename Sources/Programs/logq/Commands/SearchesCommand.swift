@@ -1,8 +1,19 @@
 import ArgumentParser
-import LogModel
+import SigynAPI
 
 /// `logq searches`
 struct SearchesCommand: ParsableCommand {
+    private struct SearchList: APIResponse {
+        let searches: [Search]
+    }
+
+    private struct Search: Codable {
+        let name: String
+        let author: String?
+        let view: [String: String]
+        let query: String
+    }
+
     static let configuration = CommandConfiguration(commandName: "searches", abstract: "List the saved searches of the tenant.")
 
     @OptionGroup var table: TableOptions
@@ -11,8 +22,8 @@ struct SearchesCommand: ParsableCommand {
 
     func run() throws {
         let figures = try Figures(table, zone)
-        let searches = try server.json("/sigyn/api/v1/searches")["searches"]?.array ?? []
-        let rows = searches.map { [$0["name"], $0["author"], $0["view"]?["range"], $0["query"]].map { figures.text($0?.string) } }
+        let list: SearchList = try server.get("/sigyn/api/v1/searches")
+        let rows = list.searches.map { [$0.name, $0.author, $0.view["range"], $0.query].map(figures.text) }
         try table.print(["name", "author", "range", "query"], rows)
     }
 }

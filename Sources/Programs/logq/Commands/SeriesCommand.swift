@@ -20,9 +20,7 @@ struct SeriesCommand: ParsableCommand {
     func run() throws {
         let range = try times.range()
         let client = try server.client()
-        let series = try answered { () throws(LokiClientError) in
-            try client.series(selectors, start: range.start, end: range.end)
-        }.sorted()
+        let series = try client.series(selectors, start: range.start, end: range.end).sorted()
         var out = OutputBuffer()
         let terminal = Terminal()
         if analyzeLabels {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import LogModel
 import LogqLines
+import SigynAPI
 
 /// `logq services --since 7d`
 struct ServicesCommand: ParsableCommand {
@@ -18,31 +19,25 @@ struct ServicesCommand: ParsableCommand {
         else { return try printVolumes(figures) }
         server.warn(list.warnings + times.defaultRangeNotes)
         let absent = figures.isExact ? "" : "-"
-        func text(_ name: String) -> (JSONValue) -> String {
-            { ($0[name]?.string ?? "").isEmpty ? absent : figures.text($0[name]?.string) }
-        }
-        func number(_ name: String, _ format: @escaping (Double) -> String) -> (JSONValue) -> String
-        {
-            { row in row[name].flatMap { Double($0.text) }.map(format) ?? absent }
-        }
-        let bytes = { (row: JSONValue) in figures.bytes(Int(row["bytes"]?.integer ?? 0)) }
+        func text(_ text: String) -> String { text.isEmpty ? absent : figures.text(text) }
         // Released scripts expect the name of the service and its bytes in the first columns.
-        let first: [(String, (JSONValue) -> String)] =
-            figures.isExact
-            ? [("service", text("service")), ("bytes", bytes), ("name", text("name"))]
-            : [("service", text("name"))]
-        let figuresOfHealth: [(String, (JSONValue) -> String)] = [
-            ("environment", text("environment")), ("state", text("state")),
-            ("requests", { "\($0["outcomes"]?.integer ?? 0)" }),
-            ("failure_rate", number("failureRate") { figures.share($0) }),
-            ("p95", number("p95", figures.duration)), ("version", text("version")),
-            ("new_errors", { "\($0["newErrors"]?.integer ?? 0)" }),
-            ("last_line", { figures.time($0["lastLine"]?.integer) }),
-        ]
-        var columns = first + figuresOfHealth
-        if !figures.isExact { columns.append(("bytes", bytes)) }
-        columns.append(("reason", { figures.text($0["reason"]?.string) }))
-        try table.print(columns.map(\.0), list.rows.map { row in columns.map { $0.1(row) } })
+        var names = figures.isExact ? ["service", "bytes", "name"] : ["service"]
+        names += ["environment", "state", "requests", "failure_rate", "p95", "version"]
+        names +=
+            ["new_errors", "last_line"] + (figures.isExact ? ["reason"] : ["bytes", "reason"])
+        let rows = list.services.map { row -> [String] in
+            let bytes = figures.bytes(row.bytes ?? 0)
+            let health: [String] = [
+                text(row.environment), text(row.state), "\(row.outcomes)",
+                row.failureRate.map { figures.share($0) } ?? absent,
+                row.p95.map(figures.duration) ?? absent, text(row.version), "\(row.newErrors)",
+                figures.time(row.lastLine?.nanoseconds),
+            ]
+            let reason = figures.text(row.reason)
+            guard figures.isExact else { return [text(row.name)] + health + [bytes, reason] }
+            return [text(row.service), bytes, text(row.name)] + health + [reason]
+        }
+        try table.print(names, rows)
     }
 
     private func printVolumes(_ figures: Figures) throws {

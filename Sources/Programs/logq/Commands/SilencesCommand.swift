@@ -12,6 +12,16 @@ struct SilencesCommand: ParsableCommand {
         discussion: "An alert that still fires when its silence ends is sent then. Alertmanagers have silences of their own.",
         subcommands: [Add.self, List.self, Expire.self])
 
+    private static let path = "/sigyn/api/v1/silences"
+
+    private struct Request: APIResponse {
+        let matchers: String
+        let duration: String
+        let comment: String
+        let createdBy: String
+        let startsAt: String?
+    }
+
     struct Add: ParsableCommand {
         static let configuration = CommandConfiguration(commandName: "add", abstract: "Add a silence, and print its id.")
 
@@ -37,16 +47,18 @@ struct SilencesCommand: ParsableCommand {
         func run() throws {
             _ = try TimeArguments.duration(duration, flag: "--for")
             let client = try server.client()
-            // The server fills in the name that it has authenticated.
-            let isAuthenticated = try author == nil && ServerStatus.session(client)?.name != nil
-            var members = [
-                ("matchers", selector), ("duration", duration), ("comment", comment),
-                ("createdBy", author ?? (isAuthenticated ? nil : Environment.value("USER")) ?? ""),
-            ]
-            if let from {
-                members.append(("startsAt", TimeText.rfc3339(try TimeArguments.time(from, flag: "--from", zone: zone.output()))))
+            var createdBy = author
+            if createdBy == nil {
+                let session: SessionReport? = try client.getIfAllowed("/sigyn/api/v1/session")
+                // The server fills in the name that it has authenticated.
+                if session?.name == nil { createdBy = Environment.value("USER") }
             }
-            print(try answered { () throws(LokiClientError) in try client.addSilence(.members(members.map { ($0, .text($1)) })) })
+            let start = try from.map { try TimeArguments.time($0, flag: "--from", zone: zone.output()) }
+            let request = Request(
+                matchers: selector, duration: duration, comment: comment, createdBy: createdBy ?? "",
+                startsAt: start.map { TimeText.rfc3339($0) })
+            let receipt: SilenceReceipt = try client.decode(client.post(path, json: request.json()))
+            print(receipt.silenceID)
         }
     }
 
@@ -61,21 +73,18 @@ struct SilencesCommand: ParsableCommand {
         @OptionGroup var server: ServerOptions
 
         func run() throws {
-            let (client, output) = (try server.client(), try zone.output())
-            if try ServerStatus.optional("/sigyn/api/v1/silences", client)?["restricted"] == .boolean(true) {
-                server.warn(["the credential is restricted: silences that also apply to other streams are not listed"])
-            }
-            let rows = try answered(client.silences).compactMap { silence -> [String]? in
-                func text(_ name: String) -> String { silence[name]?.string ?? "" }
-                func time(_ name: String) -> String {
-                    TimeText.rfc3339(text(name)).map { output.seconds(Int($0 / .nanosecondsPerSecond)) } ?? ""
+            let output = try zone.output()
+            let list: SilenceList = try server.get(path)
+            if list.restricted { server.warn(["the credential is restricted: silences that also apply to other streams are not listed"]) }
+            let rows = list.silences.filter { expired || $0.status.state != "expired" }.map { silence -> [String] in
+                let times = [silence.startsAt, silence.endsAt].map { (text: String) in TimeText.rfc3339(text).map(output.seconds(of:)) ?? ""
                 }
-                let (state, alerts) = (silence["status"]?["state"]?.string ?? "", silence["matchingAlerts"]?.text ?? "")
-                if state == "expired" && !expired { return nil }
-                let selector = text("selector") + (silence["restricted"] == .boolean(true) ? " in its author's streams" : "")
-                let isClaimed = !text("author").isEmpty && text("author") != text("createdBy")
-                let author = text("createdBy") + (isClaimed ? " (\(text("author")))" : "")
-                return [text("id"), state, time("startsAt"), time("endsAt"), alerts, selector, author, text("comment")]
+                let selector = silence.selector + (silence.restricted ? " in its author's streams" : "")
+                var author = silence.createdBy
+                if let name = silence.author, name != author { author += " (\(name))" }
+                return [
+                    silence.id, silence.status.state, times[0], times[1], "\(silence.matchingAlerts)", selector, author, silence.comment,
+                ]
             }
             try table.print(["id", "state", "start", "end", "alerts", "selector", "author", "comment"], rows)
         }
@@ -91,7 +100,7 @@ struct SilencesCommand: ParsableCommand {
 
         func run() throws {
             let client = try server.client()
-            for id in ids { try answered { () throws(LokiClientError) in try client.expireSilence(id) } }
+            for id in ids { try client.delete(path + "/" + URLEscape.escaped(id)) }
         }
     }
 }

@@ -25,7 +25,7 @@ struct StatsCommand: ParsableCommand {
         let range = try times.range()
         let client = try server.client()
         let selector = try QueryText.selector(selector, client: client)
-        let totals = try answered { () throws(LokiClientError) in try client.totals(selector, start: range.start, end: range.end) }
+        let totals = try client.totals(selector, start: range.start, end: range.end)
         let rows = [("streams", totals.streams), ("chunks", totals.chunks), ("entries", totals.entries), ("bytes", totals.bytes)]
         var out = OutputBuffer()
         switch output {

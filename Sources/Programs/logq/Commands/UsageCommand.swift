@@ -1,3 +1,4 @@
+import APIClient
 import ArgumentParser
 import LogModel
 import LogqLines
@@ -38,7 +39,7 @@ struct UsageCommand: ParsableCommand {
 
         func run() throws {
             let figures = try Figures(table, times.zone)
-            let usage: UsageReport = try server.get(path, times.parameters(standard: "30d") + [("by", by), ("limit", "\(limit)")])
+            let usage: UsageReport = try server.get(path, times.added(to: ["by": by, "limit": "\(limit)"], standard: "30d"))
             let keyNames = ["tenant"] + (by.map { [valueColumn($0)] } ?? [])
             func key(_ row: UsageReport.Row) -> [String] { [figures.text(row.tenant)] + (by == nil ? [] : [value(row.value, figures)]) }
             if let others = usage.other?.rows, daily || figures.isExact {
@@ -115,8 +116,8 @@ struct UsageCommand: ParsableCommand {
 
         func run() throws {
             let figures = try Figures(table, times.zone)
-            let parameters: [(String, String?)] = [("by", by), ("value", service), ("services", "\(services)"), ("limit", "\(limit)")]
-            let usage: UsagePatterns = try server.get(path + "/patterns", times.parameters(standard: "24h") + parameters)
+            let form: FormValues = ["by": by, "value": service, "services": "\(services)", "limit": "\(limit)"]
+            let usage: UsagePatterns = try server.get(path + "/patterns", times.added(to: form, standard: "24h"))
             var rows: [[String]] = []
             for service in usage.services {
                 for pattern in service.patterns {
@@ -148,7 +149,7 @@ struct UsageCommand: ParsableCommand {
 
         func run() throws {
             let figures = try Figures(table, zone)
-            let found: UnqueriedServices = try server.get(path + "/unqueried", [("by", by), ("days", "\(days)"), ("limit", "\(limit)")])
+            let found: UnqueriedServices = try server.get(path + "/unqueried", ["by": by, "days": "\(days)", "limit": "\(limit)"])
             let since = found.trackedSince.nanoseconds
             if UTCDay.number(WallClock.system.now()) - UTCDay.number(since) < days {
                 server.warn(["queries have been tracked only since \(figures.time(since))"])
@@ -211,9 +212,9 @@ struct UsageRange: ParsableArguments {
     @OptionGroup var zone: TimezoneOptions
 
     /// Without any of the options, the server chooses the range.
-    func parameters(standard: String) throws(CommandFailure) -> [(name: String, value: String?)] {
-        if since == nil && from == nil && to == nil { return [] }
+    func added(to form: FormValues, standard: String) throws(CommandFailure) -> FormValues {
+        if since == nil && from == nil && to == nil { return form }
         let range = try TimeArguments.range(from: from, to: to, since: since ?? standard, now: WallClock.system.now(), zone: zone.output())
-        return [("start", RFC3339.shortestText(range.start)), ("end", RFC3339.shortestText(range.end))]
+        return FormValues(nil, in: range, form)
     }
 }

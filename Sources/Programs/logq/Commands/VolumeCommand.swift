@@ -56,10 +56,8 @@ struct VolumeOptions: ParsableArguments {
         let client = try server.client()
         let selector = try QueryText.selector(selector, client: client)
         let names = targetLabels?.split(separator: ",").map(String.init) ?? []
-        let answer = try answered { () throws(LokiClientError) in
-            try client.volume(
-                selector, start: range.start, end: range.end, limit: limit, targetLabels: names, byLabels: aggregateByLabels, step: step)
-        }
+        let answer = try client.volume(
+            selector, in: range, limit: limit, targetLabels: names, byLabels: aggregateByLabels, step: step)
         server.warn(answer.warnings)
         var printer = try shown.printer(forward: true, zone: times.zone)
         // The answer of one moment is in the server's order, the largest first.

@@ -20,15 +20,13 @@ struct Follower {
     let delaySeconds: Int
     let server: ServerOptions
 
-    func run(_ printer: inout ResultPrinter) throws(CommandFailure) -> Never {
+    func run(_ printer: inout ResultPrinter) throws -> Never {
         guard limit > 0 else { throw CommandFailure(sentence: "--limit expects a number above 0, not \(limit)") }
         guard (0...5).contains(delaySeconds) else {
             throw CommandFailure(sentence: "--delay-for expects 0 to 5 seconds, not \(delaySeconds)")
         }
         let client = try server.client()
-        var tail = try answered { () throws(LokiClientError) in
-            try client.tail(query, start: start, limit: limit, delaySeconds: delaySeconds)
-        }
+        var tail = try client.tail(query, start: start, limit: limit, delaySeconds: delaySeconds)
         var progress = TailProgress()
         // After a break: how many more lines from before its end would fill the history of a server that limits it.
         var missed: (left: Int, before: Timestamp)?
@@ -70,7 +68,7 @@ struct Follower {
         }
     }
 
-    private func connectAgain(_ client: LokiClient, from start: Timestamp) throws(CommandFailure) -> (tail: TailStream, limit: Int) {
+    private func connectAgain(_ client: LokiClient, from start: Timestamp) throws -> (tail: TailStream, limit: Int) {
         var (limit, attempts) = (Self.missedMax, 0)
         while true {
             do throws(LokiClientError) {
@@ -82,7 +80,7 @@ struct Follower {
                     continue
                 }
                 attempts += 1
-                guard error.isTransient, attempts < Self.attemptsMax else { throw CommandFailure(sentence: error.message) }
+                guard error.isTransient, attempts < Self.attemptsMax else { throw error }
                 usleep(UInt32(min(100_000 << attempts, 8_000_000)))
             }
         }

@@ -1,5 +1,4 @@
 import APIClient
-import LogqLines
 import LokiAPI
 
 /// The lines of one piece of time, in memory until it is its turn to be printed.
@@ -8,11 +7,11 @@ struct PieceDownload: Sendable {
     var warnings: [String] = []
     var statistics = QueryCost()
     /// Why it is not whole: the rows before are good, and printed first.
-    var failure: CommandFailure?
+    var failure: LokiClientError?
 
     init(_ download: LogDownload) {
         var download = download
-        do { while let more = try download.next() { rows += more } } catch { failure = CommandFailure(sentence: error.message) }
+        do { while let more = try download.next() { rows += more } } catch { failure = error }
         (warnings, statistics) = (download.warnings, QueryCost(download))
     }
 }

@@ -17,9 +17,7 @@ extension LoginFile {
         try read { StandardError.print("logq: " + $0) }
     }
 
-    func store(_ login: Login) throws(CommandFailure) {
-        try answered { () throws(LokiClientError) in
-            try withLock { () throws(LokiClientError) in try write(login) }
-        }
+    func store(_ login: Login) throws {
+        try withLock { () throws(LokiClientError) in try write(login) }
     }
 }

@@ -1,10 +1,21 @@
 import APIClient
-import LogModel
 import LogqLines
 import LokiAPI
+import SigynAPI
 
 /// Signs in with a password, or chooses one through a setup link or an invitation.
 struct PasswordLogin {
+    private struct Link: APIResponse {
+        /// Nil unless the link is an invitation.
+        let user: String?
+        let warnings: [String]
+    }
+
+    private struct Request: APIResponse {
+        let user: String
+        let password: String
+    }
+
     /// Begins the token of such a login.
     static let tokenPrefix = "sigyn_session_"
 
@@ -20,41 +31,28 @@ struct PasswordLogin {
         return (String(parts[0]), String(parts[1]))
     }
 
-    static func login(in response: JSONValue) throws(CommandFailure) -> Login {
-        guard let login = Login(response: response, now: WallClock.system.now()) else {
-            throw CommandFailure(sentence: "the server has returned no session")
-        }
-        return login
-    }
-
-    func signIn() throws(CommandFailure) -> Login {
+    func signIn() throws -> Login {
         let name = try userName()
         let password = settings["password"]?.text ?? PasswordPrompt.read("Password")
-        return try answered { () throws(LokiClientError) in
-            try api.redeem(["username": name, "password": password])
-        }
+        return try api.redeem(["username": name, "password": password])
     }
 
-    func redeem(link secret: String) throws(CommandFailure) -> Login {
+    func redeem(link secret: String) throws -> Login {
         let client = api.client
         client.authorization = { [settings] in
             ServerHeaders.renamed(Authorization.bearer(secret), settings)
         }
-        let link = try answered { () throws(LokiClientError) in
-            try client.json(client.get("/sigyn/api/v1/setup"))
-        }
-        for warning in link["warnings"]?.array ?? [] { StandardError.print(warning.string ?? "") }
-        let name = if let invited = link["user"]?.string { invited } else { try userName() }
+        let path = "/sigyn/api/v1/setup"
+        let link: Link = try client.decode(client.get(path))
+        for warning in link.warnings { StandardError.print(warning) }
+        let name = try link.user ?? userName()
         let password = settings["password"]?.text ?? PasswordPrompt.readNew()
-        let request = JSONValue.members([("user", .text(name)), ("password", .text(password))])
-        let response = try answered { () throws(LokiClientError) in
-            try client.changeAccount("setup", .post(request))
+        let request = try Request(user: name, password: password).json()
+        let response: SignOnToken = try client.decode(client.post(path, json: request))
+        for warning in response.warnings where !link.warnings.contains(warning) {
+            StandardError.print(warning)
         }
-        let known = link["warnings"]?.array ?? []
-        for warning in response["warnings"]?.array ?? [] where !known.contains(warning) {
-            StandardError.print(warning.string ?? "")
-        }
-        return try Self.login(in: response)
+        return try Login(expecting: response)
     }
 
     private func userName() throws(CommandFailure) -> String {

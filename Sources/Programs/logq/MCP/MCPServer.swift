@@ -129,7 +129,7 @@ struct MCPServer: Sendable {
     private func call(_ tool: Tool, _ arguments: JSONValue, id: JSONValue) -> JSONValue {
         var result: ToolResult
         var isError = false
-        do throws(CommandFailure) {
+        do {
             // A new client each time reads a token file that has been rotated.
             let client = try server.client()
             client.isCancelled = { [calls] in calls.isCancelled(id) }
@@ -137,7 +137,7 @@ struct MCPServer: Sendable {
             result.warn(client.listingWarnings)
         } catch {
             result = ToolResult()
-            result.set("error", text: error.sentence)
+            result.set("error", text: "\(error)")
             isError = true
         }
         let content = JSONValue.members([("type", .text("text")), ("text", .text(result.text))])

@@ -2,6 +2,7 @@ import APIClient
 import LogModel
 import LogqLines
 import Rules
+import SigynAPI
 
 extension Tool {
     static let alerts = Tool(
@@ -12,16 +13,16 @@ extension Tool {
             """,
         parameters: Parameter.times + [Parameter("limit", .count(1...200, standard: 30), "Maximum rows of each list.")], run: runAlerts)
 
-    private static func runAlerts(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runAlerts(_ call: ToolCall) throws -> ToolResult {
         let range = try call.range()
         let limit = call.count("limit")
-        let overview = try answered { () throws(LokiClientError) in try call.client.json(call.client.get("/sigyn/api/v1/alerts")) }
-        let history = try AlertListing.history(call.client, in: range, limit: limit + 1, zone: call.zone)
+        let list: AlertList = try call.client.decode(call.client.get("/sigyn/api/v1/alerts"))
+        let history = try AlertList.history(call.client, in: range, limit: limit + 1, zone: call.zone)
         var result = call.result(for: range)
-        result.warn(AlertListing.warnings(overview) + history.warnings)
-        result.set("alerts", rows: AlertListing.alerts(overview, zone: call.zone).objects, limit: limit, remedy: "raise `limit`")
+        result.warn(list.warnings + history.warnings)
+        result.set("alerts", rows: list.alertTable(zone: call.zone).objects, limit: limit, remedy: "raise `limit`")
         result.set("history", rows: history.table.objects, limit: limit, isComplete: false, remedy: "raise `limit`, or narrow the range")
-        result.set("rules", rows: AlertListing.rules(overview).objects, limit: limit, remedy: "raise `limit`")
+        result.set("rules", rows: list.ruleTable.objects, limit: limit, remedy: "raise `limit`")
         return result
     }
 }

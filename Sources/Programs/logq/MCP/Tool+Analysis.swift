@@ -47,14 +47,14 @@ extension Tool {
             Parameter("limit", .count(1...50, standard: 10), "Maximum changes."),
         ], run: runCompare)
 
-    private static func runMetric(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runMetric(_ call: ToolCall) throws -> ToolResult {
         let range = try call.range()
         let query = call.text("query") ?? ""
         guard QueryText.log(query) == nil else { throw CommandFailure(sentence: "expected a metric query: for lines, use `search`") }
         guard let stepText = call.text("step") else {
             let length = range.end.saturatingSubtract(range.start)
             let filled = Query.fillingVariables(in: query, step: length, range: length)
-            let answer = try answered { () throws(LokiClientError) in try call.client.query(filled, time: range.end) }
+            let answer = try call.client.query(filled, time: range.end)
             var result = ToolResult()
             result.set("time", call.time(range.end))
             add(answer, limit: call.count("limit"), to: &result) { ("value", $0.values.first.map(JSONValue.sample) ?? .null) }
@@ -65,9 +65,7 @@ extension Tool {
         let isRaised = steps.returned > asked
         // The lines after the last whole step must be in a value too.
         let end = isRaised ? range.end.saturatingAdd(steps.evaluated - 1) : range.end
-        let answer = try answered { () throws(LokiClientError) in
-            try call.client.queryRange(steps.query, start: range.start, end: end, step: steps.evaluated)
-        }
+        let answer = try call.client.queryRange(steps.query, start: range.start, end: end, step: steps.evaluated)
         var result = call.result(for: range)
         result.set("step", .text(DurationText.prometheus(steps.returned)))
         let fine = DurationText.prometheus(steps.evaluated)
@@ -105,12 +103,10 @@ extension Tool {
         result.set("series", rows: rows, limit: limit, remedy: "none has a larger value; aggregate further, or raise `limit`")
     }
 
-    private static func runPatterns(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runPatterns(_ call: ToolCall) throws -> ToolResult {
         let range = try call.range()
         let query = try call.logQL()
-        let (found, sampledLines) = try answered { () throws(LokiClientError) in
-            try call.client.patterns(query, start: range.start, end: range.end)
-        }
+        let (found, sampledLines) = try call.client.patterns(query, in: range)
         let counted = found.map { (count: $0.counts.reduce(0, &+), pattern: $0) }.sorted { $0.count > $1.count }
         let rows = counted.map { count, pattern in
             var members: [(name: String, value: JSONValue)] = [
@@ -128,7 +124,7 @@ extension Tool {
         return result
     }
 
-    private static func runCompare(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runCompare(_ call: ToolCall) throws -> ToolResult {
         let range = try call.range()
         let limit = call.count("limit")
         let baseStart = try call.time("baseline_from")
@@ -136,10 +132,8 @@ extension Tool {
         if baseStart == nil && baseEnd != nil { throw CommandFailure(sentence: "`baseline_to` needs `baseline_from` too") }
         let query = try call.logQL()
         let base = call.text("baseline_query") == nil ? nil : try call.logQL("baseline_query")
-        let found = try answered { () throws(LokiClientError) in
-            try call.client.compare(
-                query, start: range.start, end: range.end, base: base, baseStart: baseStart, baseEnd: baseEnd, limit: limit + 1)
-        }
+        let found = try call.client.compare(
+            query, in: range, base: base, baseStart: baseStart, baseEnd: baseEnd, limit: limit + 1)
         var result = call.result(for: range, logQL: query)
         result.set("lines", .count(found.lines))
         var baseTime: [(name: String, value: JSONValue)] = []

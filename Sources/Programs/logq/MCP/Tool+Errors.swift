@@ -16,12 +16,12 @@ extension Tool {
             Parameter("offset", .count(0...1_000_000, standard: 0), "Groups to skip."),
         ], run: runErrors)
 
-    private static func runErrors(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runErrors(_ call: ToolCall) throws -> ToolResult {
         let range = try call.range()
         let limit = call.count("limit")
-        let request = ErrorGroups.Request(query: call.text("query") ?? "", range: range)
-        let found = try ErrorGroups(
-            request, offset: call.count("offset"), limit: limit + 1, client: call.client)
+        let request = ErrorRequest(query: call.text("query") ?? "", range: range)
+        let found = try request.page(
+            offset: call.count("offset"), limit: limit + 1, client: call.client)
         let table = ListedError.records(found.groups, zone: call.zone)
         var result = call.result(for: range)
         result.set("total", .count(found.total))

@@ -36,7 +36,7 @@ extension Tool {
             Parameter("after", .count(0...100, standard: 10), "Lines after it."), lineBytes,
         ], run: runContext)
 
-    private static func runSearch(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runSearch(_ call: ToolCall) throws -> ToolResult {
         let range = try call.range()
         let listing = PlainSearch.listing(for: call.text("query") ?? "")
         let fields = call.texts("fields").isEmpty ? listing.columns : call.texts("fields")
@@ -49,7 +49,7 @@ extension Tool {
             direction: listing.isOldestFirst ?? call.flag("oldest_first") ? .forward : .backward,
             after: try cursor("cursor", call), paging: paging)
         var rows: [LogRow] = []
-        while let more = try answered({ () throws(LokiClientError) in try download.next() }) { rows += more }
+        while let more = try download.next() { rows += more }
 
         var result = call.result(for: range, logQL: query)
         result.warn(download.warnings)
@@ -89,7 +89,7 @@ extension Tool {
         return cursor
     }
 
-    private static func runContext(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runContext(_ call: ToolCall) throws -> ToolResult {
         let match = try line(call)
         let neighbors = ContextLines(call.client, before: call.count("before"), after: call.count("after"))
         let (older, newer) = try neighbors.around(match)
@@ -118,13 +118,13 @@ extension Tool {
         return result
     }
 
-    private static func line(_ call: ToolCall) throws(CommandFailure) -> LogRow {
+    private static func line(_ call: ToolCall) throws -> LogRow {
         guard let stream = call.text("stream"), QueryText.log(stream)?.stages == [], let id = try cursor("id", call) else {
             throw CommandFailure(sentence: "invalid arguments: expected a selector from `streams`, and the `id` of a line")
         }
         let instant = TimeRange(start: id.time, end: id.time.saturatingAdd(1))
         var download = LogDownload(call.client, query: stream, range: instant, limit: nil, batch: 1000, direction: .forward)
-        while let rows = try answered({ () throws(LokiClientError) in try download.next() }) {
+        while let rows = try download.next() {
             if let row = rows.first(where: { $0.entry.id == id.id }) { return row }
         }
         throw CommandFailure(sentence: "there is no such line in this stream: search again, without stages that change stream labels")

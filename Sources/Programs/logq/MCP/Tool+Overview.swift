@@ -3,6 +3,7 @@ import LogModel
 import LogqLines
 import LokiAPI
 import PlainSearch
+import SigynAPI
 
 /// The tools that tell what there is to search for.
 extension Tool {
@@ -33,7 +34,7 @@ extension Tool {
             Parameter("limit", .count(1...200, standard: 50), "Maximum fields or values."),
         ], run: runFields)
 
-    private static func runStatus(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runStatus(_ call: ToolCall) throws -> ToolResult {
         let range = try call.range()
         let status = try ServerStatus(in: range, zone: call.zone, client: call.client)
         var result = call.result(for: range)
@@ -42,7 +43,7 @@ extension Tool {
         return result
     }
 
-    private static func runServices(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runServices(_ call: ToolCall) throws -> ToolResult {
         let range = try call.range()
         let limit = call.count("limit")
         let volumes = try ServiceVolumes(in: range, limit: limit + 1, client: call.client)
@@ -53,35 +54,31 @@ extension Tool {
         let list = try ServiceList.read(in: range, client: call.client)
         result.warn(list?.warnings ?? ["this server does not report the state of services, so only bytes are listed"])
         let rows =
-            list?.rows.map { summary(of: $0, zone: call.zone) }
+            list?.services.map { summary(of: $0, zone: call.zone) }
             ?? volumes.services.map { JSONValue.members([("name", .shortened($0.name)), ("bytes", .sample($0.bytes))]) }
         result.set("services", rows: rows, limit: limit, isComplete: false, remedy: "raise `limit`")
         return result
     }
 
     /// Leaves out what a row lacks.
-    private static func summary(of row: JSONValue, zone: TimeOutput) -> JSONValue {
-        let keys = [
-            ("name", "service"), ("bytes", "bytes"), ("environment", "environment"), ("state", "state"), ("reason", "reason"),
-            ("requests", "outcomes"), ("failure_rate", "failureRate"), ("p95", "p95"), ("version", "version"),
-            ("new_errors", "newErrors"), ("search", "search"),
+    private static func summary(of row: ServiceList.Row, zone: TimeOutput) -> JSONValue {
+        func text(_ text: String) -> JSONValue? { text.isEmpty ? nil : .shortened(text) }
+        let members: KeyValuePairs<String, JSONValue?> = [
+            "name": text(row.service), "bytes": row.bytes.map(JSONValue.count), "environment": text(row.environment),
+            "state": text(row.state), "reason": text(row.reason), "requests": JSONValue.count(row.outcomes),
+            "failure_rate": row.failureRate.map(JSONValue.sample), "p95": row.p95.map(JSONValue.sample), "version": text(row.version),
+            "new_errors": JSONValue.count(row.newErrors), "search": text(row.search),
+            "last_line": row.lastLine.map { JSONValue.text(zone.seconds(of: $0.nanoseconds)) },
         ]
-        var members = keys.compactMap { name, key -> (name: String, value: JSONValue)? in
-            guard let value = row[key], value != .null, value.string != "" else { return nil }
-            return (name, value.string.map { .shortened($0) } ?? value)
-        }
-        if let time = row["lastLine"]?.integer { members.append(("last_line", .text(zone.seconds(Int(time / .nanosecondsPerSecond))))) }
-        return .members(members)
+        return .members(members.compactMap { name, value in value.map { (name, $0) } })
     }
 
-    private static func runFields(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runFields(_ call: ToolCall) throws -> ToolResult {
         let range = try call.range()
         if let field = call.text("field") { return try countValues(of: field, in: range, call) }
         let limit = call.count("limit")
         let query = QueryText.withFields(try call.logQL(), typed: call.text("query") ?? "")
-        let fields = try answered { () throws(LokiClientError) in
-            try call.client.detectedFields(query, start: range.start, end: range.end, lineLimit: sampledLines, limit: limit + 1)
-        }
+        let fields = try call.client.detectedFields(query, in: range, lineLimit: sampledLines, limit: limit + 1)
         let rows = fields.sorted { $0.label < $1.label }.map { field in
             JSONValue.members([
                 ("name", .name(field.label, keys: field.jsonPath)), ("type", .text(field.type)), ("values", .count(field.cardinality)),
@@ -94,7 +91,7 @@ extension Tool {
         return result
     }
 
-    private static func countValues(of field: String, in range: TimeRange, _ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func countValues(of field: String, in range: TimeRange, _ call: ToolCall) throws -> ToolResult {
         let limit = call.count("limit")
         let resolved = FieldName(field, hasServiceNames: true)
         let name = resolved.label
@@ -105,7 +102,7 @@ extension Tool {
         let counts = "count_over_time(\(lines)\n| drop __error__, __error_details__ | \(name)!=\"\" [\(length)ms])"
         let query = "topk(\(limit + 1), sum by (\(name)) (\(counts)))"
         // A metric's range includes its end, and a search's does not.
-        let answer = try answered { () throws(LokiClientError) in try call.client.query(query, time: range.end - 1) }
+        let answer = try call.client.query(query, time: range.end - 1)
         let rows = answer.samples.sorted { $0.value > $1.value }.map {
             JSONValue.members([("value", .value($0.labels[name] ?? "", of: name)), ("lines", .sample($0.value))])
         }

@@ -18,7 +18,7 @@ extension Tool {
 
     private static let statsPointsMax = 120
 
-    private static func runStats(_ call: ToolCall) throws(CommandFailure) -> ToolResult {
+    private static func runStats(_ call: ToolCall) throws -> ToolResult {
         let range = try call.range()
         let query = call.text("query") ?? ""
         let response = try StatsResponse(query, in: range, step: nil, zone: call.zone, client: call.client)

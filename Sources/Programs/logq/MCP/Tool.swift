@@ -28,7 +28,7 @@ struct Tool: Sendable {
     let name: String
     let summary: String
     let parameters: [Parameter]
-    let run: @Sendable (ToolCall) throws(CommandFailure) -> ToolResult
+    let run: @Sendable (ToolCall) throws -> ToolResult
 
     /// As `tools/list` has it.
     var definition: JSONValue {

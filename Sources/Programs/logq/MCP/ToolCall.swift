@@ -71,7 +71,7 @@ struct ToolCall {
     }
 
     /// Returns a query argument as LogQL.
-    func logQL(_ name: String = "query", fields: [String] = []) throws(CommandFailure) -> String {
+    func logQL(_ name: String = "query", fields: [String] = []) throws -> String {
         try QueryText.logQL(text(name) ?? "", fields: fields, client: client)
     }
 
@@ -88,7 +88,7 @@ struct ToolCall {
 
     /// Without digits that are zero.
     func time(_ time: Timestamp) -> JSONValue {
-        if time % .nanosecondsPerSecond == 0 { return .text(zone.seconds(Int(time / .nanosecondsPerSecond))) }
+        if time % .nanosecondsPerSecond == 0 { return .text(zone.seconds(of: time)) }
         return .text(time % .nanosecondsPerMillisecond == 0 ? zone.milliseconds(time) : zone.nanoseconds(time))
     }
 }

@@ -10,35 +10,27 @@ struct ErrorReport {
     private static let valuesMax = 5
     private static let nameWidth = 14
 
-    private let details: ErrorGroupReport
-    private let trace: ErrorTrace
+    let details: ErrorGroupReport
+    let trace: ErrorTrace
 
     /// Returns nil if no stored line has the error, or the server is too old.
-    init?(_ term: String, in range: TimeRange, client: LokiClient) throws(CommandFailure) {
-        var form = FormValues()
-        form.append("group", term)
-        do throws(LokiClientError) {
-            trace = try client.decode(client.get("/sigyn/api/v1/errors/occurrence", form))
-            form.append("start", RFC3339.shortestText(range.start))
-            form.append("end", RFC3339.shortestText(range.end))
-            details = try client.decode(client.get("/sigyn/api/v1/errors/group", form))
-        } catch {
-            if error.kind == .refused(status: 404) { return nil }
-            throw CommandFailure(sentence: error.message)
-        }
+    static func read(_ term: String, in range: TimeRange, client: LokiClient) throws -> ErrorReport?
+    {
+        let path = "/sigyn/api/v1/errors/"
+        let form: FormValues = ["group": term]
+        guard
+            let trace: ErrorTrace = try client.decode(
+                unless: [404], client.get(path + "occurrence", form)),
+            let details: ErrorGroupReport = try client.decode(
+                unless: [404], client.get(path + "group", FormValues(nil, in: range, form)))
+        else { return nil }
+        return ErrorReport(details: details, trace: trace)
     }
-
-    init(local found: (details: ErrorGroupReport, trace: ErrorTrace)) {
-        details = found.details
-        trace = found.trace
-    }
-
-    var warnings: [String] { details.warnings }
 
     func print(zone: TimeOutput) {
         let group = details.group
         func seen(_ time: WireTime, _ version: String) -> String {
-            ListedError.text(time, zone) + (version.isEmpty ? "" : " in \(version)")
+            zone.seconds(of: time.nanoseconds) + (version.isEmpty ? "" : " in \(version)")
         }
         var facts = [
             ("place", group.place), ("term", group.term), ("state", group.shownState),

@@ -13,25 +13,23 @@ enum ErrorSource {
         self = .files(try LocalData(Self.local(query, input), keepsOnlyErrors: true), input)
     }
 
-    func groups(
-        _ request: ErrorGroups.Request, offset: Int, limit: Int
-    ) throws(CommandFailure) -> ErrorGroups {
+    func groups(_ request: ErrorRequest, offset: Int, limit: Int) throws -> ErrorList {
         switch self {
-        case .server(let client):
-            return try ErrorGroups(request, offset: offset, limit: limit, client: client)
+        case .server(let client): try request.page(offset: offset, limit: limit, client: client)
         case .files(let data, let input):
-            let list = try data.errors(
+            try data.errors(
                 of: Self.local(request.query, input), state: request.state.rawValue,
                 order: request.order?.rawValue, page: offset..<offset + limit)
-            return ErrorGroups(list, for: request)
         }
     }
 
-    func report(_ term: String, in range: TimeRange) throws(CommandFailure) -> ErrorReport? {
+    func report(_ term: String, in range: TimeRange) throws -> ErrorReport? {
         switch self {
-        case .server(let client): try ErrorReport(term, in: range, client: client)
+        case .server(let client): try ErrorReport.read(term, in: range, client: client)
         case .files(let data, _):
-            try ErrorTerm(parsing: term).flatMap(data.report).map(ErrorReport.init(local:))
+            try ErrorTerm(parsing: term).flatMap(data.report).map {
+                ErrorReport(details: $0.details, trace: $0.trace)
+            }
         }
     }
 

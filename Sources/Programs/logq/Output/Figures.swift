@@ -48,7 +48,7 @@ struct Figures {
     /// A time in Unix nanoseconds, or `absent` in a table.
     func time(_ time: Timestamp?, absent: String = "-") -> String {
         guard let time else { return isExact ? "" : absent }
-        return zone.seconds(Int(time / .nanosecondsPerSecond))
+        return zone.seconds(of: time)
     }
 
     private static func tenths(_ value: Double) -> String { "\((value * 10).rounded() / 10)" }

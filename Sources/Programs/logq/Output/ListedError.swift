@@ -1,4 +1,3 @@
-import LogModel
 import LogqLines
 import SigynAPI
 
@@ -7,10 +6,6 @@ extension ListedError {
     private static let headlineWidthMax = 100
 
     var shownState: String { muted ? "muted" : state }
-
-    static func text(_ time: WireTime, _ zone: TimeOutput) -> String {
-        zone.seconds(Int(time.nanoseconds / .nanosecondsPerSecond))
-    }
 
     /// The table for programs. Its first eight columns are released.
     static func records(_ groups: [ListedError], zone: TimeOutput) -> Table {
@@ -43,6 +38,9 @@ extension ListedError {
     }
 
     private func history(_ zone: TimeOutput) -> [String] {
-        [Self.text(firstSeen, zone), firstVersion, Self.text(lastSeen, zone)]
+        [
+            zone.seconds(of: firstSeen.nanoseconds), firstVersion,
+            zone.seconds(of: lastSeen.nanoseconds),
+        ]
     }
 }

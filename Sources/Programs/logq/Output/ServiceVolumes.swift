@@ -15,16 +15,12 @@ struct ServiceVolumes {
     let services: [(name: String, bytes: Double)]
     let warnings: [String]
 
-    init(in range: TimeRange, limit: Int = limitMax, client: LokiClient) throws(CommandFailure) {
-        labels = try answered { () throws(LokiClientError) in
-            try client.labels(start: range.start, end: range.end)
-        }
+    init(in range: TimeRange, limit: Int = limitMax, client: LokiClient) throws {
+        labels = try client.labels(start: range.start, end: range.end)
         let label = PlainSearch.serviceLabel(among: labels)
-        let volumes = try answered { () throws(LokiClientError) in
-            try client.volume(
-                "{\(label)=~\".+\"}", start: range.start, end: range.end, limit: limit,
-                targetLabels: [label])
-        }
+        let volumes = try client.volume(
+            "{\(label)=~\".+\"}", in: range, limit: limit,
+            targetLabels: [label])
         self.label = label
         services = volumes.samples.map { ($0.labels[label] ?? "", $0.value) }
         warnings = volumes.warnings

@@ -35,7 +35,7 @@ struct StatsPrinter {
     private func texts(of row: StatsResponse.Row) -> [String] {
         guard let time = row.time else { return row.group }
         let isWhole = (response.step ?? 0) % .nanosecondsPerSecond == 0
-        return [isWhole ? printer.time.seconds(Int(time / .nanosecondsPerSecond)) : printer.time.milliseconds(time)] + row.group
+        return [isWhole ? printer.time.seconds(of: time) : printer.time.milliseconds(time)] + row.group
     }
 
     private mutating func printCSV() {

@@ -45,17 +45,12 @@ struct StatsResponse {
 
     var isEmpty: Bool { lineCount == 0 || totals.isEmpty }
 
-    init(_ query: String, in range: TimeRange, step: Int64?, zone: TimeOutput? = nil, client: LokiClient) throws(CommandFailure) {
-        var form = FormValues()
-        form.append("query", query)
-        form.append("start", RFC3339.shortestText(range.start))
-        form.append("end", RFC3339.shortestText(range.end))
+    init(_ query: String, in range: TimeRange, step: Int64?, zone: TimeOutput? = nil, client: LokiClient) throws {
+        var form = FormValues(query, in: range)
         if let step { form.append("step", DurationText.go(step)) }
         if let name = zone?.zoneName, !name.isEmpty { form.append("timezone", name) }
-        let report: StatsReport
-        do throws(LokiClientError) { report = try client.decode(client.post("/sigyn/api/v1/stats", form)) } catch {
-            let isMissing = error.kind == .refused(status: 404)
-            throw CommandFailure(sentence: isMissing ? "cannot run `stats`: it needs a Sigyn server" : error.message)
+        guard let report: StatsReport = try client.decode(unless: [404], client.post("/sigyn/api/v1/stats", form)) else {
+            throw CommandFailure(sentence: "cannot run `stats`: it needs a Sigyn server")
         }
         let width = report.measures.count
         guard report.rows.allSatisfy({ $0.values.count == width && $0.points.allSatisfy { $0.count == width + 1 } }),

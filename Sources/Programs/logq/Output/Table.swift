@@ -13,6 +13,8 @@ struct Table {
 
     var names: [String]
     var rows: [[String]]
+    /// The index of a column of integers. A table aligns it right, and JSON has it as a number.
+    var countColumn: Int?
 
     /// Prints nothing if there are no rows.
     func print(as format: Format) {
@@ -21,7 +23,9 @@ struct Table {
         case .jsonl:
             for row in rows {
                 var object = JSONObject(escaping: .terminal)
-                for (name, value) in zip(names, row) { object.string(name, value) }
+                for (index, (name, value)) in zip(names, row).enumerated() {
+                    if index == countColumn { object.raw(name, Array(value.utf8)) } else { object.string(name, value) }
+                }
                 out.write(line: object)
             }
         case .csv:
@@ -31,7 +35,8 @@ struct Table {
             let all = rows.isEmpty ? [] : [names.map { $0.uppercased() }] + rows
             let widths = names.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
             for row in all {
-                let cells = row.indices.map { $0 == row.count - 1 ? row[$0] : Columns.left(row[$0], widths[$0]) }
+                var cells = row.indices.map { $0 == row.count - 1 ? row[$0] : Columns.left(row[$0], widths[$0]) }
+                if let countColumn { cells[countColumn] = Columns.right(row[countColumn], widths[countColumn]) }
                 out.write(line: cells.joined(separator: "  "))
             }
         }

@@ -56,8 +56,8 @@ enum RuleFiles {
         return wanted
     }
 
-    static func known(_ client: LokiClient) throws(CommandFailure) -> Namespaces {
-        guard let yaml = try answered({ () throws(LokiClientError) in try client.ruleGroups() }) else { return [] }
+    static func known(_ client: LokiClient) throws -> Namespaces {
+        guard let yaml = try client.ruleGroups() else { return [] }
         do throws(RuleMistake) { return try RuleGroupReader().listing(yaml) } catch {
             throw CommandFailure(sentence: "\(client.address) returned invalid rules: \(error)")
         }
@@ -95,16 +95,16 @@ struct RuleChanges {
     }
 
     /// Says each change when it is made.
-    func apply(_ client: LokiClient) throws(CommandFailure) {
+    func apply(_ client: LokiClient) throws {
         var out = OutputBuffer()
         for change in put {
             let yaml = change.group.yaml(withSearches: true)
-            try answered { () throws(LokiClientError) in try client.setRuleGroup(yaml, namespace: change.namespace) }
+            try client.setRuleGroup(yaml, namespace: change.namespace)
             out.write("\(change.isNew ? "+" : "~") \(change.namespace)/\(change.group.name)\n")
             out.flush()
         }
         for change in deleted {
-            try answered { () throws(LokiClientError) in try client.deleteRules(namespace: change.namespace, group: change.group) }
+            try client.deleteRules(namespace: change.namespace, group: change.group)
             out.write("- \(change.namespace)/\(change.group)\n")
             out.flush()
         }

@@ -7,7 +7,7 @@ extension Follower {
     static func run(
         _ text: String, recent: LineCount?, delaySeconds: Int = 0, times: TimeOptions,
         shown: OutputOptions, server: ServerOptions
-    ) throws(CommandFailure) -> Never {
+    ) throws -> Never {
         let listing = PlainSearch.listing(for: text)
         var shown = shown
         shown.apply(listing)

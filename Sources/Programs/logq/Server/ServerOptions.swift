@@ -80,7 +80,7 @@ struct ServerOptions: ParsableArguments {
     /// The names of the connection flags on the command line.
     var givenFlags: [String] { (flags.keys.sorted() + (profile == nil ? [] : ["profile"])).map { "--" + $0 } }
 
-    func client(explains: Bool = false) throws(CommandFailure) -> LokiClient {
+    func client(explains: Bool = false) throws -> LokiClient {
         try ServerSettings.client(try settings(), headers: explains ? ["\(QueryAnswer.explainHeader): 1"] : [])
     }
 
@@ -130,9 +130,4 @@ struct ServerOptions: ParsableArguments {
         for (key, text) in given { source[key] = text.map { ServerSettings.Value(text: $0, place: "--" + key) } }
         return source
     }
-}
-
-/// What a call answers; its error becomes the sentence the user reads.
-func answered<Answer>(_ call: () throws(LokiClientError) -> Answer) throws(CommandFailure) -> Answer {
-    do { return try call() } catch { throw CommandFailure(sentence: error.message) }
 }

@@ -52,7 +52,7 @@ enum ServerSettings {
 
     /// - Parameter usesLogin: a stored login is used if the settings have no credential.
     /// - Throws: ``CommandFailure`` naming the place of what cannot be used.
-    static func client(_ settings: Source, headers extra: [String] = [], usesLogin: Bool = true) throws(CommandFailure) -> LokiClient {
+    static func client(_ settings: Source, headers extra: [String] = [], usesLogin: Bool = true) throws -> LokiClient {
         let headers = try ServerHeaders.lines(settings) + extra
         var transport = Transport()
         transport.caFile = try file("ca-cert", settings)
@@ -65,11 +65,9 @@ enum ServerSettings {
             baseSeconds: Double(try duration("min-backoff", settings) ?? 500_000_000) / 1e9,
             capSeconds: Double(try duration("max-backoff", settings) ?? 5_000_000_000) / 1e9)
         let timeout = try duration("timeout", settings) ?? 60_000_000_000
-        let client = try answered { () throws(LokiClientError) in
-            try LokiClient(
-                settings["addr"]?.text ?? "http://127.0.0.1:3100", tenant: settings["org-id"]?.text, headers: headers,
-                timeoutSeconds: Double(timeout) / 1e9, transport: transport, retries: retries)
-        }
+        let client = try LokiClient(
+            settings["addr"]?.text ?? "http://127.0.0.1:3100", tenant: settings["org-id"]?.text, headers: headers,
+            timeoutSeconds: Double(timeout) / 1e9, transport: transport, retries: retries)
         if usesLogin, identities.allSatisfy({ settings[$0] == nil }), let file = LoginFile(address: client.address), file.exists {
             let login = StoredLogin(file: file, api: try SignOnAPI(settings))
             client.authorization = { () throws(LokiClientError) in ServerHeaders.renamed(try login.authorization(), settings) }

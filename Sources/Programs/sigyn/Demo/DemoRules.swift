@@ -1,6 +1,7 @@
 import APIClient
 import LogModel
 import LokiAPI
+import SigynAPI
 
 /// The demo's rules, with the history and the series that they would have stored for its last hour.
 struct DemoRules {
@@ -56,21 +57,17 @@ struct DemoRules {
     }
 
     private func markErrorsAsSeen(in selector: String, before time: Timestamp) throws(LokiClientError) {
-        var question = FormValues()
-        question.append("query", selector)
-        question.append("start", "\(time - 3 * UTCDay.nanoseconds)")
-        question.append("end", "\(time)")
-        question.append("limit", "1000")
-        let groups = try client.json(client.post("/sigyn/api/v1/errors", question))["groups"]?.array ?? []
+        let range = TimeRange(start: time - 3 * UTCDay.nanoseconds, end: time)
+        let list: ErrorList = try client.decode(client.post("/sigyn/api/v1/errors", FormValues(selector, in: range, ["limit": "1000"])))
         var form = FormValues()
-        for term in groups.compactMap({ $0["term"]?.string }) { form.append("group", term) }
-        if !groups.isEmpty { _ = try client.post("/sigyn/api/v1/errors/seen", form) }
+        for group in list.groups { form.append("group", group.term) }
+        if !list.groups.isEmpty { _ = try client.post("/sigyn/api/v1/errors/seen", form) }
     }
 
     /// Returns false if the rule exists.
     private func add(_ rule: JSONValue, name: String, source: JSONValue?) throws(LokiClientError) -> Bool {
-        let known = try client.json(client.get("/sigyn/api/v1/alerts"))["rules"]?.array ?? []
-        if known.contains(where: { $0["namespace"]?.string == Self.namespace && $0["group"]?.string == name }) { return false }
+        let known: AlertList = try client.decode(client.get("/sigyn/api/v1/alerts"))
+        if known.rules.contains(where: { $0.namespace == Self.namespace && $0.group == name }) { return false }
         var form = FormValues()
         form.append("action", "add")
         form.append("namespace", Self.namespace)

@@ -3,10 +3,32 @@ import HTTPTransport
 import LogModel
 import ServerConfig
 import ServerSupport
+import SigynAPI
 import SigynServer
 
 /// Creates the administrator and tokens, with the authority of a user who can write the catalog.
 struct Accounts {
+    /// The response of `users` or `tokens`.
+    private struct Listing: APIResponse {
+        let users: [Entry]?
+        let tokens: [Entry]?
+    }
+
+    private struct Entry: Codable {
+        let name: String
+        let rights: [String]
+        let disabled: Bool?
+        let expired: Bool?
+    }
+
+    /// The body of a new administrator or token.
+    private struct Request: APIResponse {
+        var user: String?
+        var password: String?
+        var role: String?
+        var tenants: [String]?
+    }
+
     private let setup: Setup
     private let config: Config
     /// Has the setup link, and then a session.
@@ -26,11 +48,10 @@ struct Accounts {
     /// Enables authentication. An existing administrator changes only if a password is given.
     mutating func ensureAdministrator(password given: String?) throws {
         let console = setup.console
-        let users = try server.call(.get, "users")["users"]?.array ?? []
-        let administrators = users.filter { user in
-            user["rights"]?.array?.contains(.text("admin")) == true
-                && user["disabled"] != .boolean(true) && user["expired"] != .boolean(true)
-        }.compactMap { $0["name"]?.string }
+        let users = try (server.call(.get, "users") as Listing).users ?? []
+        let administrators = users.filter {
+            $0.rights.contains("admin") && $0.disabled != true && $0.expired != true
+        }.map(\.name)
         let wanted = setup.options.admin
         if given == nil,
             let name = administrators.first(where: { Self.isSame($0, wanted ?? $0) })
@@ -41,7 +62,7 @@ struct Accounts {
         let name =
             try wanted ?? console.ask("Name of the administrator", default: "admin") ?? "admin"
         let exists = administrators.contains { Self.isSame($0, name) }
-        if !exists && users.contains(where: { Self.isSame($0["name"]?.string ?? "", name) }) {
+        if !exists && users.contains(where: { Self.isSame($0.name, name) }) {
             throw CommandFailure(
                 sentence: "the user \(name) is not an active administrator: pass another --admin")
         }
@@ -53,8 +74,7 @@ struct Accounts {
         }
         let chosen = given ?? askForPassword(of: name)
         let password = chosen ?? Self.randomPassword()
-        try adopt(
-            server.call(.post, "setup", [("user", .text(name)), ("password", .text(password))]))
+        try adopt(server.call(.post, "setup", Request(user: name, password: password)))
         console.report("administrator", name)
         if chosen == nil { console.report("password", password) }
     }
@@ -63,9 +83,9 @@ struct Accounts {
         a.lowercased() == b.lowercased()
     }
 
-    private mutating func adopt(_ response: JSONValue) throws {
+    private mutating func adopt(_ response: SignOnToken) throws {
         guard let session = Login(response: response, now: WallClock.system.now()),
-            let user = response["name"]?.string
+            let user = response.name
         else { throw CommandFailure(sentence: "the server has returned no session") }
         login = (user, session)
         server.token = session.token.revealed
@@ -75,7 +95,7 @@ struct Accounts {
     private mutating func continueAsHost() throws {
         let session = try setup.user.acting { try HostAccess(config).newHostSession() }
         // To verify the link, the server reads the catalog, which has the session now.
-        _ = try server.call(.get, "setup")
+        _ = try server.send(.get, "/sigyn/api/v1/setup")
         try revokeCredential()
         server.token = session.revealed
     }
@@ -91,13 +111,12 @@ struct Accounts {
         }
         let name = String("\(name)@\(LocalAddress.machineName)".prefix(64))
         let route = "tokens/" + PercentEncoding.encode(name)
-        let tokens = try server.call(.get, "tokens")["tokens"]?.array ?? []
-        var grant = [("role", JSONValue.text(role))]
-        if config.authEnabled { grant.append(("tenants", .array([.text("*")]))) }
-        let exists = tokens.contains { $0["name"]?.string == name }
-        let entry =
+        let tokens = try (server.call(.get, "tokens") as Listing).tokens ?? []
+        let grant = Request(role: role, tenants: config.authEnabled ? ["*"] : nil)
+        let exists = tokens.contains { $0.name == name }
+        let report: AccountReport =
             try exists ? server.call(.post, route + "/rotate") : server.call(.post, route, grant)
-        guard let token = entry["token"]?.string else {
+        guard let token = report.token else {
             throw CommandFailure(sentence: "the server has returned no token for \(name)")
         }
         return token

@@ -4,6 +4,7 @@ import HTTPTransport
 import LogModel
 import ServerConfig
 import ServerSupport
+import SigynAPI
 import SigynServer
 
 /// The server through which ``Setup`` changes the catalog: the running one, or a temporary one.
@@ -113,11 +114,11 @@ struct LocalServer {
     // MARK: requests
 
     /// Calls a route below /sigyn/api/v1.
-    func call(
-        _ method: HTTPRequest.Method, _ route: String, _ members: [(String, JSONValue)] = []
-    ) throws -> JSONValue {
-        let body = members.isEmpty ? "" : JSONValue.members(members).text
-        return try JSONValue(parsing: send(method, "/sigyn/api/v1/" + route, body: body))
+    func call<Response: APIResponse>(
+        _ method: HTTPRequest.Method, _ route: String, _ request: (any APIResponse)? = nil
+    ) throws -> Response {
+        let body = String(decoding: try request?.json() ?? [], as: UTF8.self)
+        return try Response(json: Array(send(method, "/sigyn/api/v1/" + route, body: body).utf8))
     }
 
     /// Returns the body of a successful response.
@@ -132,11 +133,11 @@ struct LocalServer {
     }
 
     /// Returns the response with the session, or nil if the password is not accepted.
-    func signIn(_ user: String, password: String) throws -> JSONValue? {
+    func signIn(_ user: String, password: String) throws -> SignOnToken? {
         let form =
             "username=\(PercentEncoding.encode(user))&password=\(PercentEncoding.encode(password))"
         let response = try respond(.post, "/sigyn/api/v1/sign-on/token", body: form)
-        return response.status == 200 ? try JSONValue(parsing: response.body) : nil
+        return response.status == 200 ? try SignOnToken(json: response.body) : nil
     }
 
     func signOut(_ secret: String) throws {

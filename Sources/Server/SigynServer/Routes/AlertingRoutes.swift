@@ -8,6 +8,7 @@ import Ruler
 import Rules
 import ServerConfig
 import ServerSupport
+import SigynAPI
 import TenantData
 import WorkScheduling
 
@@ -27,9 +28,7 @@ enum AlertingRoutes {
                 facts.query = silence.selector
                 facts.range = TimeRange(start: silence.startsAt, end: silence.endsAt)
             }
-            var object = JSONObject()
-            object.string("silenceID", silence.id)
-            return json(object.closed)
+            return json(try SilenceReceipt(id: silence.id).json())
         },
         Route("/sigyn/api/v1/silences/*", [.delete], .admin, toChange: .rules) { call in
             let ((ruler, tenant), id) = (try await ruler(call, changesSilences: true), call.name)
@@ -41,11 +40,11 @@ enum AlertingRoutes {
     private static let receivers = [
         Route("/sigyn/api/v1/receivers", [.get], .admin) { call in
             let (ruler, tenant) = try await ruler(call)
-            return json(ruler.receiversJSON(call.ruleView(tenant)))
+            return json(try ruler.receiverList(call.ruleView(tenant)).json())
         },
         Route("/sigyn/api/v1/receivers/route", [.get], .admin) { call in
             let (ruler, tenant) = try await ruler(call)
-            return json(try ruler.routeJSON(labels: try call.form()["labels"] ?? "", tenant: tenant))
+            return json(try ruler.routeList(labels: call.form()["labels"] ?? "", tenant: tenant).json())
         },
         Route("/sigyn/api/v1/receivers/*/test", [.post], .admin, toChange: .rules) { call in
             let ((ruler, tenant), name) = (try await ruler(call), try URLEscape.unescaped(path: call.name[...]))

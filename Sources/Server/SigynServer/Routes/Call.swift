@@ -116,3 +116,14 @@ struct Call: Sendable {
 }
 
 extension Work: ReplyWork {}
+
+extension FormValues {
+    func number(_ name: String, within range: ClosedRange<Int>, default value: Int) throws(APIError) -> Int {
+        guard let text = self[name] else { return value }
+        guard let number = Int(text), range.contains(number) else {
+            let expected = "a number from \(range.lowerBound) to \(range.upperBound)"
+            throw APIError(400, "invalid \(name) \(GoQuote.quoted(text)): expected \(expected)\n")
+        }
+        return number
+    }
+}

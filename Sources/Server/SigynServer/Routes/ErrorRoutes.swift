@@ -66,8 +66,8 @@ enum ErrorRoutes {
         let form = try call.form()
         let services = try call.ready()
         let range = try DetectedLabelsParameters(form, now: services.clock.now()).range
-        let offset = try number("offset", in: form, within: 0...1 << 30, standard: 0)
-        let limit = try number("limit", in: form, within: 1...groupsMax, standard: 50)
+        let offset = try form.number("offset", within: 0...1 << 30, default: 0)
+        let limit = try form.number("limit", within: 1...groupsMax, default: 50)
         let filter = try choice("state", in: form, standard: ErrorListing.Filter.all)
         let order = try choice("sort", in: form, standard: ErrorListing.Order.state)
         let includesEarlier = form["earlier"] == "true"
@@ -151,19 +151,6 @@ enum ErrorRoutes {
             warnings.append("the catalog is unavailable, so resolutions may be missing")
         }
         return (found, warnings)
-    }
-
-    private static func number(
-        _ name: String, in form: FormValues, within range: ClosedRange<Int>, standard: Int
-    ) throws(APIError) -> Int {
-        guard let text = form[name] else { return standard }
-        guard let number = Int(text), range.contains(number) else {
-            throw APIError(
-                400,
-                "invalid \(name) \(GoQuote.quoted(text)): expected \(range.lowerBound) to \(range.upperBound)\n"
-            )
-        }
-        return number
     }
 
     private static func choice<Choice: RawRepresentable<String> & CaseIterable>(

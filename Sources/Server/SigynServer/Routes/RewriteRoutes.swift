@@ -37,10 +37,7 @@ enum RewriteRoutes {
     private static func preview(_ call: Call) async throws -> Reply {
         let redaction = try await redaction(call)
         let demand = RowDemand(redaction.matchers, in: redaction.rewrite.time, .lines)
-        let hasHidden = try call.ready().deletes.hidesUnmaskedEntries(
-            of: call.tenant(), in: redaction.rewrite.time)
-        var report = EffectReport(
-            try await effect(of: redaction.rewrite, demand, call, shares: 1), hasHidden: hasHidden)
+        var report = try await effect(of: redaction.rewrite, demand, call, shares: 1)
         report.notes = try redaction.notes()
         return .json(try report.json())
     }
@@ -72,13 +69,10 @@ enum RewriteRoutes {
     private static func ageRules(_ call: Call) async throws -> Reply {
         let tenant = try call.tenant()
         let all = try call.ready().ageRules.status(of: tenant)
-        let deletes = try call.ready().deletes
         var list = AgeRuleList()
         for (rewrite, isInForce) in all {
             let demand = RowDemand([], in: rewrite.time, .lines)
-            var row = EffectReport(
-                try await effect(of: rewrite, demand, call, shares: all.count),
-                hasHidden: deletes.hidesUnmaskedEntries(of: tenant, in: rewrite.time))
+            var row = try await effect(of: rewrite, demand, call, shares: all.count)
             row.after = DurationText.prometheus(rewrite.age)
             row.rules = rewrite.rules.map(\.name)
             row.status = isInForce ? "active" : "waiting"
@@ -89,12 +83,18 @@ enum RewriteRoutes {
 
     /// - Parameter shares: the number of counts that share the request's time.
     private static func effect(of rewrite: Rewrite, _ demand: RowDemand, _ call: Call, shares: Int)
-        async throws -> RewriteEffect
+        async throws -> EffectReport
     {
+        let hasHidden = try call.ready().deletes.hidesUnmaskedEntries(
+            of: call.tenant(), in: rewrite.time)
         let snapshot = try await snapshot(demand, call)
         let timeout =
             min(countTimeoutMax, (call.work.budget.nanosecondsLeft ?? .max) / 2) / Int64(shares)
-        return try RewriteEffect(of: rewrite, on: snapshot, deadline: .now + .nanoseconds(timeout))
+        var report = try EffectReport(
+            of: rewrite, on: snapshot, deadline: .now + .nanoseconds(timeout))
+        report.hidden = hasHidden
+        if hasHidden { report.complete = false }
+        return report
     }
 
     private static func snapshot(_ demand: RowDemand, _ call: Call) async throws -> any LogSnapshot
@@ -102,23 +102,5 @@ enum RewriteRoutes {
         let scope = call.scope.forAdministration
         return try await call.ready().source.data(in: scope, for: demand, countsAsQueried: false)
             .snapshot
-    }
-}
-
-extension EffectReport {
-    fileprivate init(_ effect: RewriteEffect, hasHidden: Bool) {
-        self.init()
-        removedLines = effect.removedLines
-        maskedLines = effect.maskedLines
-        savedBytes = effect.savedBytes
-        complete = effect.isComplete && !hasHidden
-        hidden = hasHidden
-        examples = effect.examples.map { found in
-            var example = Example()
-            example.timestamp = WireTime(found.time)
-            example.change = found.isRemoved ? "removed" : "masked"
-            example.line = found.line
-            return example
-        }
     }
 }

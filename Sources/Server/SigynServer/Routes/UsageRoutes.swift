@@ -28,7 +28,7 @@ enum UsageRoutes {
     private static func usage(_ call: Call) async throws -> Reply {
         let form = try call.form()
         let label = try label(form)
-        let limit = try number(form, "limit", default: 100, max: rowsMax)
+        let limit = try form.number("limit", within: 1...rowsMax, default: 100)
         let request = try await UsageRequest(call, form: form, days: 30)
         let groups = try await request.groups(by: label, includesAuditLog: true)
         var report = UsageReport()
@@ -70,8 +70,8 @@ enum UsageRoutes {
     private static func patterns(_ call: Call) async throws -> Reply {
         let form = try call.form()
         let label = try label(form) ?? serviceLabel
-        let count = try number(form, "services", default: 10, max: 100)
-        let limit = try number(form, "limit", default: 5, max: 100)
+        let count = try form.number("services", within: 1...100, default: 10)
+        let limit = try form.number("limit", within: 1...100, default: 5)
         let request = try await UsageRequest(call, form: form, days: 2)
         let wanted = form.all("value").first
         let groups = try await request.groups(by: label, includesAuditLog: false).filter { wanted == nil || $0.value == wanted }
@@ -109,8 +109,8 @@ enum UsageRoutes {
     private static func unqueried(_ call: Call) async throws -> Reply {
         let form = try call.form()
         let label = try label(form) ?? serviceLabel
-        let days = try number(form, "days", default: 30, max: QueryHistory.daysKept)
-        let limit = try number(form, "limit", default: 100, max: rowsMax)
+        let days = try form.number("days", within: 1...QueryHistory.daysKept, default: 30)
+        let limit = try form.number("limit", within: 1...rowsMax, default: 100)
         let request = try await UsageRequest(call, form: form, days: days + 1)
         let oldest = request.now - Int64(days) * UTCDay.nanoseconds
         let groups = try await request.groups(by: label, includesAuditLog: false).filter { $0.lastQueried ?? .min < oldest }
@@ -135,14 +135,6 @@ enum UsageRoutes {
             throw APIError(400, "invalid by \(GoQuote.quoted(name)): expected a label name\n")
         }
         return name
-    }
-
-    static func number(_ form: FormValues, _ name: String, default value: Int, max: Int) throws(APIError) -> Int {
-        guard let text = form[name] else { return value }
-        guard let number = Int(text), (1...max).contains(number) else {
-            throw APIError(400, "invalid \(name) \(GoQuote.quoted(text)): expected a number from 1 to \(max)\n")
-        }
-        return number
     }
 }
 

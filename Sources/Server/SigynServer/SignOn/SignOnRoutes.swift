@@ -3,6 +3,7 @@ import HTTPTypes
 import LogModel
 import LokiAPI
 import ServerConfig
+import SigynAPI
 import WorkScheduling
 
 /// The steps by which the web UI and logq sign in and out (docs/reference/single-sign-on.md#api). They need no credential, and read no logs.
@@ -56,22 +57,22 @@ enum SignOnRoutes {
 
     private static func methods(_ call: Call) throws -> Reply {
         let caller = try call.form()["client"].flatMap(OAuthClient.Caller.init) ?? .web
-        return reply {
-            $0.bool("singleSignOn", call.server.access.signOn.client?.serves(caller) ?? false)
-            $0.bool("passwords", call.server.access.hasPasswords)
-            $0.bool("open", !call.server.access.isOn)
-            if call.server.access.awaitsSetup { $0.bool("awaitsSetup", true) }
-        }
+        var methods = SignOnMethods()
+        methods.singleSignOn = call.server.access.signOn.client?.serves(caller) ?? false
+        methods.passwords = call.server.access.hasPasswords
+        methods.open = !call.server.access.isOn
+        methods.awaitsSetup = call.server.access.awaitsSetup
+        return try reply(methods)
     }
 
     private static func authorize(_ step: Step) async throws -> Reply {
-        let (proof, state) = (ProofKey(), ProofKey.randomText())
-        let url = try await step.client.authorizationURL(step.caller, redirect: step.required("redirect_uri"), state: state, proof: proof)
-        return reply {
-            $0.string("url", url)
-            $0.string("state", state)
-            $0.string("verifier", proof.verifier.revealed)
-        }
+        let proof = ProofKey()
+        var started = SignOnRedirect()
+        started.state = ProofKey.randomText()
+        started.verifier = proof.verifier.revealed
+        started.url = try await step.client.authorizationURL(
+            step.caller, redirect: step.required("redirect_uri"), state: started.state, proof: proof)
+        return try reply(started)
     }
 
     private static func device(_ step: Step) async throws -> Reply {
@@ -82,31 +83,31 @@ enum SignOnRoutes {
         guard let url, let deviceCode = response["device_code"]?.string, let userCode = response["user_code"]?.string,
             let expires = response["expires_in"]?.integer
         else { throw ProviderError(description: "the identity provider returned an invalid device authorization") }
-        return reply {
-            $0.string("url", url)
-            $0.string("userCode", userCode)
-            $0.string("deviceCode", deviceCode)
-            $0.string("verifier", proof.verifier.revealed)
-            $0.int("intervalSeconds", Int(response["interval"]?.integer ?? pollSecondsDefault))
-            $0.int("expiresSeconds", Int(expires))
-        }
+        var device = SignOnDevice()
+        device.url = url
+        device.userCode = userCode
+        device.deviceCode = deviceCode
+        device.verifier = proof.verifier.revealed
+        device.intervalSeconds = response["interval"]?.integer ?? pollSecondsDefault
+        device.expiresSeconds = expires
+        return try reply(device)
     }
 
     private static func token(_ step: Step) async throws -> Reply {
         let (grant, nonce) = try grant(step)
+        var response = SignOnToken()
         let tokens: OAuthClient.Tokens
         do { tokens = try await step.client.redeem(grant, nonce: nonce, as: step.caller) } catch let error as ProviderError {
             guard error.code == "authorization_pending" || error.code == "slow_down" else { throw error }
-            return reply(.accepted) { $0.bool("slowDown", error.code == "slow_down") }
+            response.slowDown = error.code == "slow_down"
+            return try reply(response, .accepted)
         }
         let bearer = try await step.signOn.bearerToken(for: tokens)
-        return reply {
-            $0.string("token", bearer.text.revealed)
-            // Relative, because the client's clock may be wrong.
-            $0.int("expiresSeconds", Int((bearer.expires - step.client.clock.now()) / .nanosecondsPerSecond))
-            // A provider that does not rotate refresh tokens returns none.
-            $0.string("refreshToken", tokens.refreshToken.isEmpty ? step.optional("refresh_token") ?? "" : tokens.refreshToken.revealed)
-        }
+        response.token = bearer.text.revealed
+        response.expiresSeconds = (bearer.expires - step.client.clock.now()) / .nanosecondsPerSecond
+        // A provider that does not rotate refresh tokens returns none.
+        response.refreshToken = tokens.refreshToken.isEmpty ? step.optional("refresh_token") ?? "" : tokens.refreshToken.revealed
+        return try reply(response)
     }
 
     /// Only these three grants are passed on: with any other, the client's secret would obtain tokens for strangers.
@@ -122,26 +123,21 @@ enum SignOnRoutes {
     }
 
     private static func signOut(_ step: Step) async throws -> Reply {
-        var (url, warnings): (String?, [String]) = (nil, [])
+        var report = SignOutReport()
         if let redirect = step.optional("redirect_uri") {
-            url = try await step.client.endSessionURL(step.caller, redirect: redirect, token: step.optional("token"))
+            report.url = try await step.client.endSessionURL(step.caller, redirect: redirect, token: step.optional("token"))
         }
         if let token = step.optional("refresh_token") {
             // The session at the provider can still be ended.
             do { try await step.client.revoke(token, as: step.caller) } catch let error as ProviderError {
-                warnings.append("cannot revoke the refresh token: \(error)")
+                report.warnings.append("cannot revoke the refresh token: \(error)")
             }
         }
-        return reply {
-            $0.optional("url", url)
-            $0.strings("warnings", warnings)
-        }
+        return try reply(report)
     }
 
-    private static func reply(_ status: HTTPResponse.Status = .ok, _ members: (inout JSONObject) -> Void) -> Reply {
-        var object = JSONObject()
-        members(&object)
-        var reply = Reply.json(object.closed, status)
+    private static func reply(_ response: some APIResponse, _ status: HTTPResponse.Status = .ok) throws -> Reply {
+        var reply = Reply.json(try response.json(), status)
         reply.headers[.cacheControl] = "no-store"
         return reply
     }

@@ -48,7 +48,7 @@ struct RulePreview {
         query = rule.selector?.query ?? Self.allStreams
         time = try DetectedLabelsParameters(form, now: try call.ready().clock.now().saturatingSubtract(rule.age ?? 0)).range
         let entriesMax = call.scope.limits.maxEntriesLimitPerQuery
-        let asked = try UsageRoutes.number(form, "limit", default: Self.linesDefault, max: Self.linesMax)
+        let asked = try form.number("limit", within: 1...Self.linesMax, default: Self.linesDefault)
         limit = entriesMax > 0 ? min(asked, entriesMax) : asked
     }
 

@@ -7,6 +7,7 @@ import LogRetention
 import LogScan
 import LogSnapshots
 import LogStorage
+import SigynAPI
 
 /// Counts the lines of one ``PendingDestruction``, including the unflushed ones of all nodes.
 struct DestructionCount {
@@ -41,8 +42,8 @@ struct DestructionCount {
         let selections = rewrite.filters.map { RowDemand.Selection($0.query.matchers) }
         let demand = RowDemand(selections: selections, in: item.range, .lines)
         let snapshot = StoreSnapshot(try view(of: item.tenant, demand))
-        let effect = try RewriteEffect(of: rewrite, on: snapshot, deadline: deadline)
-        return estimate(effect.removedLines + effect.maskedLines, isComplete: effect.isComplete)
+        let effect = try EffectReport(of: rewrite, on: snapshot, deadline: deadline)
+        return estimate(effect.removedLines + effect.maskedLines, isComplete: effect.complete)
     }
 
     private func count(_ deletes: [DeleteRequests.Known]) throws -> LineEstimate? {

@@ -1,4 +1,5 @@
 import LogModel
+import SigynAPI
 
 /// The tokens of a user who has signed in.
 public struct Login: Equatable, Sendable {
@@ -15,13 +16,11 @@ public struct Login: Equatable, Sendable {
 
 extension Login {
     /// Reads a response of the server's token route. Returns nil if it has no token.
-    public init?(response: JSONValue, now: Timestamp) {
-        guard let token = response["token"]?.string,
-            let seconds = response["expiresSeconds"]?.integer
-        else { return nil }
+    public init?(response: SignOnToken, now: Timestamp) {
+        guard let token = response.token, let seconds = response.expiresSeconds else { return nil }
         let lifetime = min(max(seconds, 0), Self.lifetimeSecondsMax) * .nanosecondsPerSecond
         self.token = Secret(token)
-        refreshToken = Secret(response["refreshToken"]?.string ?? "")
+        refreshToken = Secret(response.refreshToken ?? "")
         expires = now + lifetime
         refreshAt = expires - min(lifetime / 2, Self.marginMax)
     }

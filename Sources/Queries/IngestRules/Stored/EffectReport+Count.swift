@@ -2,40 +2,26 @@ import LineReading
 import LogEngine
 import LogModel
 import LogScan
+import SigynAPI
 
-/// What a rewrite would do to the stored entries.
-public struct RewriteEffect: Sendable {
-    public struct Example: Sendable {
-        public let time: Timestamp
-        public let isRemoved: Bool
-        /// A masked line is shown as it would become.
-        public let line: String
-    }
-
+extension EffectReport {
     private static let examplesMax = 5
     private static let exampleBytesMax = 4096
 
-    public private(set) var removedLines = 0
-    public private(set) var maskedLines = 0
-    /// Of lines and metadata, before compression.
-    public private(set) var savedBytes = 0
-    public private(set) var examples: [Example] = []
-    /// False if the deadline has ended the count, so that more lines are affected.
-    public private(set) var isComplete = true
-
-    /// Tries the rewrite day by day, the newest first. Blocks.
+    /// Tries the rewrite day by day, the newest first, until the deadline. Blocks.
     public init(
         of rewrite: Rewrite, on snapshot: any LogSnapshot, deadline: ContinuousClock.Instant
     ) throws {
+        self.init()
         for day in snapshot.days(in: rewrite.time) {
-            for (index, filter) in rewrite.filters.enumerated() where isComplete {
+            for (index, filter) in rewrite.filters.enumerated() where complete {
                 let earlier = Array(rewrite.filters[..<index])
                 try filter.forEachEntries(in: snapshot, within: day) { entries in
                     try Budget.forOneBlock {
                         try add(try entries.without(earlier) ?? entries, rewrite)
                     }
-                    isComplete = ContinuousClock.now < deadline
-                    return isComplete
+                    complete = ContinuousClock.now < deadline
+                    return complete
                 }
             }
         }
@@ -50,20 +36,21 @@ public struct RewriteEffect: Sendable {
         savedBytes += before.byteCount - after.byteCount
         for row in changes.masked.sorted().prefix(Self.examplesMax) {
             addExample(
-                row - changes.removed.count { $0 < row }, of: after.columns, isRemoved: false)
+                row - changes.removed.count { $0 < row }, of: after.columns, change: "masked")
         }
         for row in changes.removed.prefix(Self.examplesMax) {
-            addExample(row, of: before.columns, isRemoved: true)
+            addExample(row, of: before.columns, change: "removed")
         }
     }
 
-    private mutating func addExample(_ row: Int, of columns: EntryColumns, isRemoved: Bool) {
-        guard examples.count(where: { $0.isRemoved == isRemoved }) < Self.examplesMax else {
-            return
-        }
+    private mutating func addExample(_ row: Int, of columns: EntryColumns, change: String) {
+        guard examples.count(where: { $0.change == change }) < Self.examplesMax else { return }
         let whole = String(decoding: columns.lines[columns.lineRange(row)], as: UTF8.self)
-        let line = ShortEntry.text(of: whole, bytesMax: Self.exampleBytesMax)
-        examples.append(Example(time: columns.timestamps[row], isRemoved: isRemoved, line: line))
+        var example = Example()
+        example.timestamp = WireTime(columns.timestamps[row])
+        example.change = change
+        example.line = ShortEntry.text(of: whole, bytesMax: Self.exampleBytesMax)
+        examples.append(example)
     }
 }
 

@@ -25,7 +25,7 @@ extension LokiClient {
     /// Patterns of the headlines that match, as the server orders them. Loki accepts only a selector, and mines whole lines.
     public func patterns(
         _ selector: String, in range: TimeRange, step: Int64? = nil, ofHeadlines: Bool = true
-    ) throws(LokiClientError) -> (patterns: [DrilldownResponses.Pattern], sampledLines: Int?) {
+    ) throws(LokiClientError) -> (patterns: [DrilldownListing.Pattern], sampledLines: Int?) {
         var form = FormValues(selector, in: range)
         if let step { form.append("step", "\(step / 1_000_000)ms") }
         let isSelector = selector.last { !$0.isWhitespace } == "}"
@@ -37,11 +37,10 @@ extension LokiClient {
             body = try listing("/loki/api/v1/patterns", form)
         }
         let found: DrilldownListing = try decode(body)
-        let patterns = (found.data ?? []).compactMap { DrilldownResponses.Pattern($0) }
-        guard patterns.count == (found.data ?? []).count else {
+        guard found.data.allSatisfy({ $0.samples.allSatisfy { $0.count == 2 } }) else {
             throw badAnswer(FormatError(.invalid("a sample needs a time and a count"), at: 0))
         }
-        return (patterns, found.sampledLines)
+        return (found.data, found.sampledLines)
     }
 
     /// What fields the newest lines of a query have.
@@ -51,10 +50,10 @@ extension LokiClient {
     ///   - limit: most fields.
     public func detectedFields(
         _ query: String, in range: TimeRange, lineLimit: Int, limit: Int
-    ) throws(LokiClientError) -> [DrilldownResponses.Field] {
+    ) throws(LokiClientError) -> [DrilldownListing.Field] {
         let form = FormValues(query, in: range, ["line_limit": "\(lineLimit)", "limit": "\(limit)"])
         let found: DrilldownListing = try decode(listing("/loki/api/v1/detected_fields", form))
-        return (found.fields ?? []).map { DrilldownResponses.Field($0) }
+        return found.fields
     }
 
     /// Values of one of them.
@@ -63,7 +62,7 @@ extension LokiClient {
     ) throws(LokiClientError) -> [String] {
         let form = FormValues(query, in: range, ["line_limit": "\(lineLimit)", "limit": "\(limit)"])
         let found: DrilldownListing = try decode(listing("/loki/api/v1/detected_field/\(URLEscape.escaped(name))/values", form))
-        return found.values ?? []
+        return found.values
     }
 
     /// What more of a query's lines have than of others.

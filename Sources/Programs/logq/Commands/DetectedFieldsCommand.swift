@@ -2,8 +2,8 @@ import APIClient
 import ArgumentParser
 import LogModel
 import LogqLines
-import LokiAPI
 import PlainSearch
+import SigynAPI
 
 /// `logq detected-fields '{app="shop"}'` and `logq detected-fields '{app="shop"}' status`
 struct DetectedFieldsCommand: ParsableCommand {
@@ -52,8 +52,7 @@ struct DetectedFieldsCommand: ParsableCommand {
                 fields[index].parsers?.removeAll { $0 == "autoparse" }
             }
             count = fields.count
-            // A field comes from the parsers that find it, or from the metadata of the entry.
-            let rows = fields.map { [$0.label, $0.type, "\($0.cardinality)", $0.parsers?.joined(separator: ",") ?? "metadata"] }
+            let rows = fields.map { [$0.label, $0.type, "\($0.cardinality)", $0.source] }
             let names = ["field", "type", output == .table ? "values" : "cardinality", "source"]
             Table(names: names, rows: rows, countColumn: 2).print(as: output)
         }

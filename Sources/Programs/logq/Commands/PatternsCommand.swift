@@ -2,8 +2,8 @@ import APIClient
 import ArgumentParser
 import LogModel
 import LogqLines
-import LokiAPI
 import PlainSearch
+import SigynAPI
 
 /// `logq patterns '{app="shop"}' --since 1h`
 struct PatternsCommand: ParsableCommand {
@@ -32,12 +32,11 @@ struct PatternsCommand: ParsableCommand {
         server.warn(QueryText.serviceNotes(selector, in: range, server: server))
         let query = try QueryText.logQL(selector, client: client)
         let (found, sampledLines) = try client.patterns(query, in: range, step: step, ofHeadlines: output == .table)
-        let rows = found.map { (count: $0.counts.reduce(0, &+), level: $0.level, text: $0.text, pattern: $0) }
-            .sorted { ($1.count, $0.text, $0.level) < ($0.count, $1.text, $1.level) }
+        let rows = found.sorted { ($1.count, $0.pattern, $0.level) < ($0.count, $1.pattern, $1.level) }
         let cells = rows.map { row -> [String] in
             let level = output == .table && row.level.isEmpty ? "-" : row.level
-            let filter = output == .jsonl ? row.pattern.filter(among: found) : nil
-            return ["\(row.count)", level, row.text] + (filter.map { [$0] } ?? [])
+            let filter = output == .jsonl ? row.filter(among: found) : nil
+            return ["\(row.count)", level, row.pattern] + (filter.map { [$0] } ?? [])
         }
         let names = ["count", "level", "pattern"] + (output == .jsonl ? ["filter"] : [])
         Table(names: names, rows: cells, countColumn: 0).print(as: output)

@@ -107,10 +107,10 @@ extension Tool {
         let range = try call.range()
         let query = try call.logQL()
         let (found, sampledLines) = try call.client.patterns(query, in: range)
-        let counted = found.map { (count: $0.counts.reduce(0, &+), pattern: $0) }.sorted { $0.count > $1.count }
-        let rows = counted.map { count, pattern in
+        let rows = found.sorted { $0.count > $1.count }.map { pattern in
             var members: [(name: String, value: JSONValue)] = [
-                ("lines", .count(count)), ("level", .shortened(pattern.level)), ("pattern", .shortened(pattern.text, to: patternBytesMax)),
+                ("lines", .count(pattern.count)), ("level", .shortened(pattern.level)),
+                ("pattern", .shortened(pattern.pattern, to: patternBytesMax)),
             ]
             // A shortened filter would be invalid.
             let filter = pattern.filter(among: found).flatMap { $0.utf8.count <= filterBytesMax ? $0 : nil }

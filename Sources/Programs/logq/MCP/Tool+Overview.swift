@@ -82,7 +82,7 @@ extension Tool {
         let rows = fields.sorted { $0.label < $1.label }.map { field in
             JSONValue.members([
                 ("name", .name(field.label, keys: field.jsonPath)), ("type", .text(field.type)), ("values", .count(field.cardinality)),
-                ("source", .text(field.parsers?.joined(separator: ",") ?? "metadata")),
+                ("source", .text(field.source)),
             ])
         }
         var result = call.result(for: range, logQL: query)

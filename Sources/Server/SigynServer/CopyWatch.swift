@@ -66,6 +66,11 @@ struct CopyWatch: Sendable {
         }
         let probe = OriginalProbe(original, config: config, clock: clock)
         if !rules.isPassive {
+            let marking = isPassive ? original.markingPassive(in: rules) : RuleChange()
+            if !marking.isEmpty {
+                try documents.commitAndReload(marking)
+                return try check()
+            }
             let copy = config.backupWriter(rules: rules)
             let finding = try probe.find(from: copy, isStandingBy: isPassive)
             if finding.isAlive && !original.wasAlive {

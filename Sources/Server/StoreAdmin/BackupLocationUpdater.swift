@@ -17,8 +17,9 @@ public final class BackupLocationUpdater: Sendable {
         /// The last change for which its request has ceased to wait.
         var overdue = 0
         var isStarted = false
-        /// A copy that has seen its original alive may be a test, and so records nothing.
+        /// A copy that has seen its original alive may be a test, and so records only its changes.
         var isStandingIn = false
+        var recordedChanges: [BackupPlace: RecordChange] = [:]
         var recorded: [BackupPlace: Records] = [:]
         var nextHeartbeat: [BackupPlace: Int64] = [:]
         var failures: [BackupPlace: String] = [:]
@@ -57,17 +58,18 @@ public final class BackupLocationUpdater: Sendable {
 
     /// For the response to a change, after ``recordChange()``. Any user may read them.
     public var warnings: [String] {
+        var warnings: [String] = []
         if state.withLock({ $0.isStandingIn }) {
-            return [
-                "this server is a restored copy, so a later restore would lack the change: "
-                    + "run `sigyn activate` if it replaces its original"
-            ]
+            warnings.append(
+                "this server is a restored copy, so its original will lack the change if it "
+                    + "returns: run `sigyn activate` if this copy replaces it")
         }
-        if state.withLock({ $0.failures.isEmpty && $0.overdue <= $0.covered }) { return [] }
-        return [
-            "the change is in effect, but not yet recorded in a backup location, so a restore "
-                + "from there would lack it: the server retries, and logs any failure"
-        ]
+        if state.withLock({ !$0.failures.isEmpty || $0.overdue > $0.covered }) {
+            warnings.append(
+                "the change is in effect, but not yet recorded in a backup location, so a restore "
+                    + "from there would lack it: the server retries, and logs any failure")
+        }
+        return warnings
     }
 
     /// - Parameters:
@@ -112,13 +114,14 @@ public final class BackupLocationUpdater: Sendable {
     private func updateAll() {
         let rules: RuleState
         let places: [BackupPlace]
+        let isStandingIn: Bool
         do {
             rules = try read()
             places = BackupPlace.configured(in: config, and: try BackupPlace.listed(in: rules))
-            let isStandingIn = try Original(in: rules)?.wasAlive == true
+            isStandingIn = try Original(in: rules)?.wasAlive == true
             state.withLock { $0.isStandingIn = isStandingIn }
-            if places.isEmpty || isStandingIn { return }
-            try extendHistory(of: rules)
+            if places.isEmpty { return }
+            if !isStandingIn { try extendHistory(of: rules) }
         } catch {
             return log.warning(
                 "cannot update the backup locations, retrying", metadata: ["error": "\(error)"])
@@ -126,7 +129,10 @@ public final class BackupLocationUpdater: Sendable {
         state.withLock { $0.failures = $0.failures.filter { places.contains($0.key) } }
         for place in places {
             var failure: String?
-            do { try update(place, rules: rules) } catch {
+            do {
+                try isStandingIn
+                    ? recordChanges(in: place, rules: rules) : update(place, rules: rules)
+            } catch {
                 failure = "cannot record revocations in \(place.location): \(error)"
             }
             let previous = state.withLock { exchange(&$0.failures[place], with: failure) }
@@ -149,6 +155,22 @@ public final class BackupLocationUpdater: Sendable {
     private static func recordsToWrite(in rules: RuleState) -> Records {
         let locations = AccessState.locations(in: rules).map { ($0.key, $0) }
         return AccessState.records(in: rules).merging(locations) { $1 }
+    }
+
+    /// Writes what a copy has changed while it stands in.
+    private func recordChanges(in place: BackupPlace, rules: RuleState) throws {
+        guard let original = try Original(in: rules) else { return }
+        let changes = original.standInChanges(in: rules)
+        if state.withLock({ $0.recordedChanges[place] ?? RecordChange() }) == changes { return }
+        let backups = try place.open(config, clock: clock)
+        guard try backups.repository.storeID == original.storeID else {
+            if place != original.place { return }
+            throw StorageError(.unavailable, "it has no backups of this store")
+        }
+        try backups.record(changes, ofStandIn: config.backupWriter(rules: rules))
+        state.withLock { $0.recordedChanges[place] = changes }
+        // Another node may have written later changes meanwhile, which this write has replaced.
+        try recordChanges(in: place, rules: read())
     }
 
     private func update(_ place: BackupPlace, rules: RuleState) throws {

@@ -10,7 +10,7 @@ public struct Original: Codable, Sendable {
     private enum CodingKeys: String, CodingKey {
         case writer = "instance"
         case storeID = "store"
-        case place, restored, wasAlive, sharedStore, accessAsOf, accessChecksums
+        case place, restored, wasAlive, sharedStore, accessAsOf, accessChecksums, passiveChecksums
     }
 
     private struct Checksum: Hashable, Codable {
@@ -35,6 +35,8 @@ public struct Original: Codable, Sendable {
     private var accessAsOf: String
     /// Their checksums, in the order of their keys.
     private var accessChecksums: [Checksum]
+    /// Those of the copy's own users, tokens and receivers when it was last passive.
+    private var passiveChecksums: [Checksum]
 
     init(_ writer: BackupWriter, place: BackupPlace, access: AccessState, restored: Timestamp) {
         self.writer = writer
@@ -43,6 +45,7 @@ public struct Original: Codable, Sendable {
         storeID = access.storeID
         accessAsOf = access.asOf
         accessChecksums = Self.checksums(of: access.records)
+        passiveChecksums = accessChecksums
     }
 
     /// Returns nil for a store that is no copy.
@@ -65,8 +68,32 @@ public struct Original: Codable, Sendable {
     public func markingAlive(in rules: RuleState) -> RuleChange {
         var next = self
         next.wasAlive = true
+        return next.replacingRecord(in: rules)
+    }
+
+    /// Returns the change after which ``standInChanges(in:)`` is empty. What a copy changes beside
+    /// its running original is a test.
+    public func markingPassive(in rules: RuleState) -> RuleChange {
+        var next = self
+        next.passiveChecksums = Self.checksums(of: AccessState.records(in: rules))
+        if next.passiveChecksums == passiveChecksums { return RuleChange() }
+        return next.replacingRecord(in: rules)
+    }
+
+    /// Returns the copy's changes to users, tokens and receivers since it was last passive.
+    func standInChanges(in rules: RuleState) -> RecordChange {
+        let records = AccessState.records(in: rules)
+        var change = RecordChange()
+        for key in Set(Self.checksums(of: records)).symmetricDifference(passiveChecksums).map(\.key)
+        {
+            if let record = records[key] { change.put(record) } else { change.remove(key) }
+        }
+        return change
+    }
+
+    private func replacingRecord(in rules: RuleState) -> RuleChange {
         var change = RuleChange()
-        change.records.put(next.record)
+        change.records.put(record)
         change.expectingRecords[Self.key] = rules.records[Self.key]?.body
         return change
     }

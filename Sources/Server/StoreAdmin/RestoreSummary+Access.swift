@@ -28,6 +28,9 @@ extension RestoreSummary {
                 "to repeat: removals and changes of these since \(inheritance.access.asOf), "
                     + "because no server has recorded them in this location")
         }
+        if !inheritance.standInChanges.isEmpty {
+            lines.append("kept: later changes to them, made on a copy while it stood in")
+        }
         lines.append("dropped: all sessions")
         if !AccessRecords.isClosed(state) {
             let result = staysClosed ? "still requires credentials" : "WILL BE OPEN to every client"

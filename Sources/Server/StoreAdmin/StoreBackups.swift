@@ -14,6 +14,8 @@ import StoreTools
 public struct StoreBackups {
     let config: Config
     let repository: BackupRepository
+    /// The objects of the location.
+    let files: any DeletableStore
     let isInBucket: Bool
     let clock: WallClock
     private let region: String?
@@ -32,6 +34,7 @@ public struct StoreBackups {
         (self.region, self.endpoint) = (region, endpoint)
         isInBucket = Config.Backup.isBucket(location)
         guard isInBucket else {
+            files = DiskStore(disk: SystemDisk(), root: location)
             repository = BackupRepository(directory: location)
             return
         }
@@ -53,7 +56,8 @@ public struct StoreBackups {
                     "\(location) overlaps storage.store: backups need a prefix of their own")
             }
         }
-        repository = BackupRepository(bucket: try S3Store(bucket, options), location: location)
+        files = try S3Store(bucket, options)
+        repository = BackupRepository(bucket: files, location: location)
     }
 
     /// Opens `backup.location`.

@@ -15,6 +15,15 @@ extension StoreRestore {
         var unchangedUntil: String?
         /// Nil if the backup does not name its writer, or if the restore takes its place.
         var original: Original?
+        /// What copies have changed since then, while they stood in.
+        var standInChanges = RecordChange()
+
+        /// Returns the rules with the newest users, tokens and receivers in place of their own.
+        func applied(to rules: RuleState) -> RuleState {
+            var rules = access.applied(to: rules)
+            standInChanges.apply(to: &rules.records)
+            return rules
+        }
     }
 
     /// Reads the backup's location, and `backup.location` if it has backups of the same store.
@@ -25,16 +34,16 @@ extension StoreRestore {
         let predecessor = try findOriginal()
         var found = Inheritance(access: AccessState(of: backup))
         let storeID = found.access.storeID
-        found = try latestAccess(in: backups.repository) ?? found
+        found = try latestAccess(in: backups) ?? found
         var evidence = try Evidence(in: backups.repository)
         for place in BackupPlace.configured(in: config, and: []) where place != backups.place {
             do {
-                let other = try place.open(config, clock: clock).repository
-                guard try storeID != nil && other.storeID == storeID else { continue }
+                let other = try place.open(config, clock: clock)
+                guard try storeID != nil && other.repository.storeID == storeID else { continue }
                 if let later = try latestAccess(in: other), later.access.supersedes(found.access) {
                     found = later
                 }
-                evidence.add(try Evidence(in: other))
+                evidence.add(try Evidence(in: other.repository))
             } catch { warn("cannot look for later revocations in \(place.location): \(error)") }
         }
         if let (writer, isAlive) = predecessor {
@@ -114,23 +123,29 @@ extension StoreRestore {
 
     /// Returns the records of the restored store.
     func restoredRules(_ inheritance: Inheritance) -> RuleState {
-        var rules = inheritance.access.applied(to: restoring.restoredRules(at: clock.now()))
+        var rules = inheritance.applied(to: restoring.restoredRules(at: clock.now()))
         for location in inheritance.access.locations { rules.records[location.key] = location }
         let records = [backups.place.record(at: clock.now()), inheritance.original?.record]
         for case let record? in records { rules.records[record.key] = record }
         return rules
     }
 
-    private func latestAccess(in repository: BackupRepository) throws -> Inheritance? {
-        let backedUp = try repository.backedUpAccess()
-        do {
-            if let recorded = try repository.recordedAccess() {
-                if let backedUp, backedUp.overrides(recorded: recorded) {
-                    return Inheritance(access: backedUp, isRecorded: true)
-                }
-                return Inheritance(access: recorded, isRecorded: true)
+    private func latestAccess(in location: StoreBackups) throws -> Inheritance? {
+        let repository = location.repository
+        var found = try repository.backedUpAccess().map { Inheritance(access: $0) }
+        try skippingDamage(in: repository) {
+            guard let recorded = try repository.recordedAccess() else { return }
+            if found?.access.overrides(recorded: recorded) != true {
+                found = Inheritance(access: recorded)
             }
-        } catch let error as StorageError where error.kind == .corrupt {
+            found?.isRecorded = true
+        }
+        try skippingDamage(in: repository) { found?.standInChanges = try location.standInChanges() }
+        return found
+    }
+
+    private func skippingDamage(in repository: BackupRepository, _ read: () throws -> Void) throws {
+        do { try read() } catch let error as StorageError where error.kind == .corrupt {
             let problem = "\(error) in \(repository.location), so later revocations are unknown"
             guard restoring.skipsDamaged else {
                 throw StorageError(
@@ -138,6 +153,5 @@ extension StoreRestore {
             }
             warn(problem)
         }
-        return backedUp.map { Inheritance(access: $0) }
     }
 }

@@ -100,7 +100,7 @@ public struct StoreRestore {
                 catalog.deletes, in: catalog.segments, cancelPeriod: config.deletes.cancelPeriod)
         }
         let rules =
-            try inheritance?.access.applied(to: backup.snapshot.rules)
+            try inheritance?.applied(to: backup.snapshot.rules)
             ?? SQLiteCatalog.readRules(path: directory + "/catalog.sqlite")
         let summary = RestoreSummary(
             plan: plan, backup: backup.name, mode: mode, target: target,

@@ -38,21 +38,24 @@ class RecordedAccessTests(AccountTest):
         node.start()
         self.assertEqual([status(admin), status(revoked)], [200, 401])
 
-    def test_a_copy_keeps_its_changes_to_itself_and_yields_to_a_recovery(self) -> None:
+    def test_a_copy_records_only_its_changes_as_a_stand_in_and_yields_to_a_recovery(self) -> None:
         original = self.serve(name="original", settings=SHORT_HEARTBEAT)
         self.set_up(original)
         admin = basic(original, "root", PASSWORD)
         self.on_host(original, "backup", "backups")
         revoked = add_token(admin, "revoked")
+        leaked = add_token(admin, "leaked")
         self.shell("sigyn restore backups --data copy")
         copy = self.serve(name="copy")
         test_token = add_token(Client(copy.url, admin.headers), "test")
         lose_disk(original)
         self.await_role(copy, "takes over")
+        remove(Client(copy.url, admin.headers), "tokens/leaked")
         self.assertIn("sigyn activate", self.shell("sigyn backup backups --data copy", 1))
-        self.on_host(original, "restore", "backups")
+        self.assertIn("while it stood in", self.on_host(original, "restore", "backups"))
         original.start()
-        self.assertEqual(status(Client(original.url, test_token.headers)), 401)
+        for token in test_token, leaked:
+            self.assertEqual(status(Client(original.url, token.headers)), 401)
         remove(admin, "tokens/revoked")
         self.await_role(copy, "runs again")
         self.until(lambda: status(Client(copy.url, revoked.headers)), equals=401)

@@ -8,10 +8,10 @@ import pytest
 from accidents.objects import Directory, Objects, Prefix
 from backups.test_access import lose_disk, remove
 from backups.test_recorded_access import SHORT_HEARTBEAT
-from client import SIGYN
+from client import SIGYN, Client
 from node import Node
 from server_process import LOOPBACK
-from sharing.accounts import PASSWORD, AccountTest, add_token, basic, post, status
+from sharing.accounts import OTHER_PASSWORD, PASSWORD, AccountTest, add_token, basic, post, status
 from upgrades.checksummed import edited
 
 REMOVALS = "which users, tokens and receivers were removed"
@@ -67,12 +67,21 @@ class StaleLocationTests(AccountTest):
         admin = basic(copy, "root", PASSWORD)
         response = admin.send("DELETE", SIGYN + "tokens/revoked", report="true")
         self.assert_response(response, 200, "sigyn activate")
+        original.start()
+        self.until(lambda: "runs again" in copy.log.read_text() and copy.is_ready())
+        self.assertIn('"revoked"', self.shell("sigyn restore backups --data other --dry-run"))
 
     def test_a_revocation_that_the_server_could_not_record_has_a_warning(self) -> None:
         admin = self.set_up(self.serve_without_write_access())
         add_token(admin, "revoked")
         post(admin, "users/ann", role="viewer", password=PASSWORD)
-        for path in "tokens/revoked", "users/ann":
+        added = post(admin, "admin/receivers/chat", kind="slack", url=admin.url + "/hook")
+        changed = post(admin, "password", current_password=PASSWORD, password=OTHER_PASSWORD)
+        for warnings in added["warnings"], changed["warnings"]:
+            self.assertIn("not yet recorded", warnings[0])
+        admin = Client(admin.url, {"Authorization": "Bearer " + changed["token"]})
+        paths = "tokens/revoked/previous", "tokens/revoked", "users/ann", "admin/receivers/chat"
+        for path in paths:
             response = admin.send("DELETE", SIGYN + path, report="true")
             self.assert_response(response, 200, "not yet recorded in a backup location")
 

@@ -67,6 +67,8 @@ struct TokensCommand: ParsableCommand, AccountKind {
         @Argument(help: "Name of the token.") var name: String
         @OptionGroup var server: ServerOptions
 
-        func run() throws { try server.changeAccount(path(name) + "/previous", .remove) }
+        func run() throws {
+            try server.changeAccount(path(name) + "/previous?report=true", .remove)
+        }
     }
 }

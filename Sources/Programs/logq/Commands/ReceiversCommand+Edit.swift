@@ -61,7 +61,8 @@ extension ReceiversCommand {
             let body = JSONValue.members(request).bytes
             report(
                 "Added",
-                try client.json(client.post(entryPath(of: name ?? kind.rawValue), json: body)))
+                try client.json(client.post(entryPath(of: name ?? kind.rawValue), json: body)),
+                server)
         }
     }
 
@@ -83,7 +84,7 @@ extension ReceiversCommand {
                 throw ValidationError("expected --matchers, --set, --ask, --unset or --body-file")
             }
             let body = JSONValue.members(patch).bytes
-            report("Changed", try client.json(client.put(entryPath(of: name), json: body)))
+            report("Changed", try client.json(client.put(entryPath(of: name), json: body)), server)
         }
     }
 
@@ -98,7 +99,7 @@ extension ReceiversCommand {
         @OptionGroup var server: ServerOptions
 
         func run() throws {
-            try server.client().delete(entryPath(of: name))
+            try server.changeAccount(entryPath(of: name) + "?report=true", .remove)
             print("Removed \(name).")
         }
     }
@@ -135,7 +136,8 @@ extension ReceiversCommand {
         adminPath + "/" + URLEscape.escaped(name)
     }
 
-    private static func report(_ verb: String, _ entry: JSONValue) {
+    private static func report(_ verb: String, _ entry: JSONValue, _ server: ServerOptions) {
+        server.warn(entry["warnings"]?.array?.compactMap(\.string) ?? [])
         let name = entry["name"]?.string ?? ""
         print("\(verb) \(name), which gets \(routing(of: entry)).")
         if let error = entry["error"]?.string { print("Its last error: \(GoQuote.quoted(error))") }

@@ -90,13 +90,12 @@ struct AccountRoutes {
     }
 
     private func remove(_ call: Call) async throws -> Reply {
-        let wantsReport = try call.form()["report"] == "true"
+        let wantsReport = try call.wantsReport
         let outcome = try await AccountEditor(call, kind, named: call.name).apply { _ in nil }
-        guard wantsReport else { return Reply(.noContent) }
-        if let departure = outcome.departure { return UserRoutes.report(departure, call) }
-        let warnings = call.backupWarnings
-        if warnings.isEmpty { return Reply(.noContent) }
-        return .uncached([("warnings", Grant.texts(warnings))])
+        if wantsReport, let departure = outcome.departure {
+            return UserRoutes.report(departure, call)
+        }
+        return call.removalReply(reporting: wantsReport)
     }
 
     private func grant(_ request: JSONValue, _ call: Call) throws(APIError) -> JSONValue {

@@ -42,8 +42,21 @@ extension Call {
         return .uncached(members + secret + [("warnings", Grant.texts(warnings))])
     }
 
-    /// Not empty if a backup location lacks the latest change of users or tokens.
-    var backupWarnings: [String] { services?.backups.locations.warnings ?? [] }
+    /// Not empty if a backup location, or the original of a copy, lacks the latest change of users,
+    /// tokens or receivers.
+    var backupWarnings: [String] {
+        guard services?.isPassive == true else { return services?.backups.locations.warnings ?? [] }
+        return ["this server is a passive copy, so its original lacks the change"]
+    }
+
+    /// Returns 204 unless the client has asked for a report, and there are warnings.
+    func removalReply(reporting wantsReport: Bool) -> Reply {
+        let warnings = wantsReport ? backupWarnings : []
+        return warnings.isEmpty
+            ? Reply(.noContent) : .uncached([("warnings", Grant.texts(warnings))])
+    }
+
+    var wantsReport: Bool { get throws { try form()["report"] == "true" } }
 
     /// What a first credential would do to the server's clients.
     var closingWarnings: [String] {

@@ -115,7 +115,7 @@ enum PasswordRoutes {
                     + "an administrator. To create one, give a new name to a new setup link")
         }
         let members = try await loginAfterChange(of: user, call) + invitation(of: account, call)
-        return .uncached(members + [("warnings", Grant.texts(warnings))])
+        return .uncached(members + [("warnings", Grant.texts(warnings + call.backupWarnings))])
     }
 
     private static func changePassword(_ call: Call) async throws -> Reply {
@@ -146,7 +146,8 @@ enum PasswordRoutes {
             stored.hash = hash
             stored.isInvited = false
         }
-        return .uncached(try await loginAfterChange(of: user, call) + [("warnings", .array([]))])
+        let members = try await loginAfterChange(of: user, call)
+        return .uncached(members + [("warnings", Grant.texts(call.backupWarnings))])
     }
 
     private static func loginAfterChange(of user: Credential, _ call: Call) async throws(APIError)

@@ -15,8 +15,9 @@ enum TokenRoutes {
     static let all = [
         Route(path + "rotate", [.post], .admin, .open) { try await rotate($0) },
         Route(path + "previous", [.delete], .admin, .open) { call in
+            let wantsReport = try call.wantsReport
             _ = try await AccountEditor(call, .token, named: call.name).update { $0.replaced = [] }
-            return Reply(.noContent)
+            return call.removalReply(reporting: wantsReport)
         },
     ]
 

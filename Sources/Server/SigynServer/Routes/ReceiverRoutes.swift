@@ -17,16 +17,16 @@ enum ReceiverRoutes {
         Route("/sigyn/api/v1/admin/receivers/*", [.post, .put, .delete], .admin, .open) { call in
             let receivers = try ruler(call).receivers
             let body = Array(call.body.readableBytesView)
-            let response: Reply
             switch call.request.method {
-            case .post: response = reply(try await receivers.add(call.name, body), .created)
-            case .put: response = reply(try await receivers.change(call.name, body), .ok)
+            case .post:
+                return await report(try await receivers.add(call.name, body), .created, call)
+            case .put: return await report(try await receivers.change(call.name, body), .ok, call)
             default:
+                let wantsReport = try call.wantsReport
                 try await receivers.remove(call.name)
-                response = Reply(.noContent)
+                await call.services?.backups.locations.recordChange()
+                return call.removalReply(reporting: wantsReport)
             }
-            await call.services?.backups.locations.recordChange()
-            return response
         }
     ]
 
@@ -48,6 +48,17 @@ enum ReceiverRoutes {
             throw APIError(404, "cannot manage receivers: ruler.enable_api is off\n")
         }
         return try call.ready().ruler
+    }
+
+    /// Records a new or changed entry in the backup locations, and returns it with any warnings.
+    private static func report(_ entry: JSONValue, _ status: HTTPResponse.Status, _ call: Call)
+        async -> Reply
+    {
+        await call.services?.backups.locations.recordChange()
+        let warnings = call.backupWarnings
+        var members = entry.object ?? []
+        if !warnings.isEmpty { members.append(("warnings", Grant.texts(warnings))) }
+        return reply(.members(members), status)
     }
 
     private static func reply(_ json: JSONValue, _ status: HTTPResponse.Status) -> Reply {

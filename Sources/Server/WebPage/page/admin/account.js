@@ -4,7 +4,7 @@ import { el, toast } from "../common/dom.js";
 import { kept } from "../common/state.js";
 import { keepSession } from "../shell/session.js";
 import { field, formDialog, input } from "./forms.js";
-import { api, styles } from "./parts.js";
+import { api, noticeWarnings, styles } from "./parts.js";
 
 /** @param {string} label of the first of two fields, which must agree */
 export function newPassword(label) {
@@ -36,6 +36,7 @@ export async function openPassword(user) {
             const login = await api("password", { json: { current_password: current, password } });
             keepSession(login, Boolean(kept.get(sessionName, "")));
             toast("Password changed");
+            noticeWarnings(login);
         },
     });
 }

@@ -74,6 +74,9 @@ export const badge = (text, tone = "") => el("span", { class: `tag ${tone}` }, t
 /** @type {(texts?: string[]) => HTMLElement[]} */
 export const warnings = (texts = []) => texts.map((text) => el("p", { class: "wrong" }, text));
 
+/** @param {{warnings?: string[]} | null} response to a change; its warnings appear above the page */
+export const noticeWarnings = (response) => notice((response?.warnings ?? []).join("\n"));
+
 /** @param {string} text a warning of the server; a name at its start must keep its case */
 export const sentence = (text) => withCode(text.replace(/^the/, "The").replace(/[^.]$/, "$&."));
 

@@ -2,7 +2,7 @@
 // and settings without a field are kept.
 import { el } from "../common/dom.js";
 import { advanced, checkbox, field, formDialog, input, select } from "./forms.js";
-import { api } from "./parts.js";
+import { api, noticeWarnings } from "./parts.js";
 import { kinds, pageMatchers } from "./receiver-kinds.js";
 
 /**
@@ -185,8 +185,9 @@ export function openAddDialog(taken, context) {
         async run(values) {
             const json = { kind: values.kind };
             current.write(values, json);
-            await api(pathOf(values.name.trim()), { json });
+            const added = await api(pathOf(values.name.trim()), { json });
             await context.refresh();
+            noticeWarnings(added);
         },
     });
 }
@@ -199,12 +200,9 @@ export function openEditDialog(entry, context) {
         async run(values) {
             const json = { revision: entry.revision };
             write(values, json);
-            try {
-                await api(pathOf(entry.name), { method: "PUT", json });
-            } finally {
-                // After a conflict, the next edit needs the current revision.
-                await context.refresh();
-            }
+            const change = api(pathOf(entry.name), { method: "PUT", json });
+            // After a conflict, the next edit needs the current revision.
+            noticeWarnings(await change.finally(() => context.refresh()));
         },
     });
 }

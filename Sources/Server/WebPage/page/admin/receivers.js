@@ -2,7 +2,17 @@
 import { el } from "../common/dom.js";
 import { manualLink } from "../common/links.js";
 import { formDialog } from "./forms.js";
-import { action, api, badge, empty, messageOf, section, table, warnings } from "./parts.js";
+import {
+    action,
+    api,
+    badge,
+    empty,
+    messageOf,
+    noticeWarnings,
+    section,
+    table,
+    warnings,
+} from "./parts.js";
 import { openAddDialog, openEditDialog, pathOf, routeOf, routes, textOf } from "./receiver-form.js";
 import { kinds } from "./receiver-kinds.js";
 
@@ -49,8 +59,9 @@ function confirmRemoval(name, context) {
         submit: "Remove receiver",
         isDanger: true,
         async run() {
-            await api(pathOf(name), { method: "DELETE" });
+            const report = await api(`${pathOf(name)}?report=true`, { method: "DELETE" });
             await context.refresh();
+            noticeWarnings(report);
         },
     });
 }

@@ -18,12 +18,13 @@ const endOverlap = {
     title: "End overlap",
     effect: "The old secret stops working now. The new secret keeps working.",
     method: "DELETE",
-    suffix: "/previous",
+    suffix: "/previous?report=true",
 };
 const revoke = {
     title: "Revoke",
     effect: "Everything that uses this token is rejected from now on. Its logs stay.",
     method: "DELETE",
+    suffix: "?report=true",
     isFinal: true,
 };
 

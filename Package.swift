@@ -289,7 +289,9 @@ let folders: KeyValuePairs<String, [Target]> = [
             ],
             exclude: ["Scripts"]),
         tests("LogQLTests", uses: ["LogModel", "LogQL", "TestSupport"]),
-        tests("RulesTests", uses: ["LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "Migrations", "Rules", "TestSupport"]),
+        tests(
+            "RulesTests",
+            uses: ["LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "Migrations", "Rules", "TestSupport"]),
     ],
     "Tests/Storage": [
         tests("LogCatalogTests", uses: ["LogCatalog", "LogModel", "Migrations", "ObjectStores", "TestSupport"], exclude: ["Fixtures"]),

@@ -1,3 +1,4 @@
+import LineRules
 import LogModel
 import Testing
 
@@ -102,6 +103,26 @@ struct TextMaskTests {
         #expect(!masked.labels.has(name) && masked.labels[group.name] == "a")
         #expect(masked.summary == "map[[REDACTED]:550]" && !masked.link.contains(name))
         #expect(masked.fingerprint == notice.fingerprint)
+    }
+
+    @Test(arguments: [
+        ("ivana", "saw ivana at /%2Fivana", "saw ivana at /%2F[REDACTED]a"),
+        ("/ivana", "saw ivana at /%2Fivana", "saw ivana at /%2Fivana"),
+        ("ivana", "saw ivana and ivan", "saw ivana and [REDACTED]"),
+        ("bob", "saw ivana", "saw [REDACTED]a"),
+    ])
+    func `an erasure leaves the words of a label to the search for results`(
+        who: String, summary: String, expected: String
+    ) throws {
+        let erased = ErasedText(
+            id: "", time: .all, knownSince: 0, selector: try LabelMatching([]),
+            names: [Redactor(presets: [], expression: try Regex2("ivan"))])
+        let rule = try CompiledRule(Rule(.alert, "Seen", #"rate({app="a"} | json [1m])"#))
+        let alert = Alert(
+            labels: Labels([Label("who", who)]), annotations: [Label("summary", summary)], value: 1,
+            activeAt: 0)
+        let masked = StateErasure([erased], externalLabels: Labels()).erased(alert, of: rule)
+        #expect(masked.labels == alert.labels && masked.annotation("summary") == expected)
     }
 
     @Test func `what an operator has written stays`() {

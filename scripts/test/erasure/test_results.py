@@ -253,6 +253,42 @@ class ResultTest(RewriteTest):
         self.await_values(node, "path", {"/login", "/admin/users", "/[REDACTED]", "/wombats/new"})
         self.assertNotIn("its lines were erased", self.sent("chat"))
 
+    def test_a_redaction_keeps_the_summary_of_another_customer(self) -> None:
+        node = self.start()
+        self.load(node, "seen", RULES[1])
+        for who in "ivan", "ivana":
+            node.push_line(f"who={who}", app="shop").checked("the push")
+
+        def summaries() -> set[str]:
+            entries = node.entries('{__alert__="Seen", who=~"ivan.*|.+a"}')
+            return {json.loads(entry.line)["summary"] for entry in entries}
+
+        self.until(summaries, equals={"saw ivan", "saw ivana"})
+        redact(node, selector=ALL + ' | logfmt | who="ivan"', text="ivan").checked("the redaction")
+        self.assertEqual(summaries(), {"saw ivana"})
+        self.await_processed(node)
+        node.send("DELETE", LOKI + "rules/test/seen").checked("the removal")
+        self.until(lambda: len(node.entries('{__alert__="Seen", who="ivana"}')), equals=2)
+        self.assertEqual(summaries(), {"saw ivana"})
+
+    def test_a_pattern_reaches_series_without_lines(self) -> None:
+        node = self.start(**{"deletes.cancel_period": "1h"})
+        series = [
+            ("shop", "who", "ann@example.com"),
+            ("shop", "pin", "4711"),
+            ("shop", "who", "4712"),
+            ("blog", "who", "bob@example.com"),
+        ]
+        streams = [{"__metric__": "seen", "app": app, name: value} for app, name, value in series]
+        node.push([(self.past, stream, "value=1") for stream in streams]).checked("the push")
+        redact(node, presets="email").checked("the redaction")
+        for expression in r"pin=(\d+)", r"^\S+":
+            redact(node, expression=expression).checked("the redaction")
+        redact(node, selector='{app="blog"} |= "carl"', presets="email").checked("the redaction")
+        entries = node.entries('{__metric__="seen"}', since="6d")
+        self.assertEqual({each.labels.get("who") for each in entries}, {"4712", "bob@example.com"})
+        self.assertEqual(len(entries), 2)
+
     def test_a_label_filter_keeps_the_results_of_other_customers(self) -> None:
         node = self.start()
         self.group_by(node, "id, pod, status")

@@ -28,6 +28,8 @@ public struct Rewrite: Sendable {
     public var time = TimeRange.all
     /// The entries of streams with such a label are removed.
     public var isForbidden: (@Sendable (Label) -> Bool)?
+    /// Selects the entries that stay as they are.
+    public var isExempt: (@Sendable (Labels, _ line: ArraySlice<UInt8>) -> Bool)?
 
     /// - Parameter conditions: one of these pipelines passes every entry that changes; none if unknown.
     public init(_ rules: [IngestRule], in time: TimeRange = .all, conditions: [[Stage]] = [])
@@ -144,11 +146,13 @@ public struct Rewrite: Sendable {
     {
         let labels = entries.streams.map(\.labels)
         let selection = try rule.selector?.select(entries, labels: labels) ?? EntrySelection()
-        let times = entries.columns.timestamps
+        let columns = entries.columns
         var rows = [Bool](repeating: false, count: entries.count)
         for (index, stream) in entries.streams.enumerated() where selection.hasStream(index) {
             for row in stream.rows {
-                rows[row] = selection.hasRow(row) && time.contains(times[row])
+                rows[row] =
+                    selection.hasRow(row) && time.contains(columns.timestamps[row])
+                    && isExempt?(stream.labels, columns.lines[columns.lineRange(row)]) != true
             }
         }
         return rows

@@ -73,7 +73,8 @@ public struct ErasedText: Sendable {
         let mask = maskOfNames(for: labels, texts: texts, of: rule, externalLabels: externalLabels)
         guard let mask, rule != nil, !names.isEmpty else { return mask }
         // Other lines may supply a label with the text, which only the search for results knows.
-        return mask.changedNames(in: labels).isEmpty ? mask : nil
+        let ofTexts = mask.keeping(labels)
+        return texts.contains { ofTexts.masked($0) != $0 } ? ofTexts : nil
     }
 
     /// Masks what the request names.

@@ -188,7 +188,7 @@ package struct StateErasure: Sendable {
             erasure.mask(for: series, texts: texts, of: nil)
         }
         guard let mask = masks.first else { return nil }
-        return members.reduce(mask) { $0.following($1) }.sparing([], labels: notice.labels)
+        return members.reduce(mask.keeping(notice.labels)) { $0.following($1) }
     }
 }
 

@@ -21,6 +21,8 @@ public struct TextMask: Sendable {
     static let copyBytesMin = 4
     /// A shorter one may be the name of a service, by which receivers route.
     private static let labelCopyBytesMin = 8
+    /// On each side of a match.
+    private static let wordBytesMax = 64
     /// The stages that name labels after the keys in a line.
     private static let parsers: Set<Substring> = ["json", "logfmt", "unpack", "autoparse"]
 
@@ -34,10 +36,11 @@ public struct TextMask: Sendable {
     /// False if the rules parse no lines, so that no label's name was a key in one.
     private var mayHaveKeyNames = true
     private var sparedMatches: Set<[UInt8]> = []
+    private var sparedWords: Set<ArraySlice<UInt8>> = []
     /// The values of masked labels, which other text may repeat without their names.
     private var copies: [(value: String, masked: String)] = []
 
-    init(_ redactors: [Redactor], isForThirdParties: Bool = false) {
+    public init(_ redactors: [Redactor], isForThirdParties: Bool = false) {
         self.redactors = redactors
         self.isForThirdParties = isForThirdParties
     }
@@ -62,6 +65,24 @@ public struct TextMask: Sendable {
             let bytes = Array(text.utf8)
             mask.sparedMatches.formUnion(edits(in: bytes).map { Array(bytes[$0.range]) })
         }
+        return mask
+    }
+
+    /// Returns a mask that leaves the words of these label values in other text. They share the
+    /// fate of their label, on which the lines decide: `ivana` stays after a redaction of `ivan`.
+    public func sparingWords(of values: [String]) -> TextMask {
+        var mask = self
+        for value in values + values.map({ PercentEncoding.encode($0) }) {
+            let bytes = Array(value.utf8)
+            mask.sparedWords.formUnion(edits(in: bytes).map { Self.word(of: $0, in: bytes) })
+        }
+        return mask
+    }
+
+    /// Returns a mask that leaves these labels, and their words.
+    func keeping(_ labels: Labels) -> TextMask {
+        var mask = sparingWords(of: labels.pairs.map(\.value))
+        mask.sparedLabels += labels.pairs
         return mask
     }
 
@@ -128,8 +149,20 @@ public struct TextMask: Sendable {
 
     private func unsparedEdits(of text: String) -> MaskedText {
         let bytes = Array(text.utf8)
-        let edits = edits(in: bytes).filter { !sparedMatches.contains(Array(bytes[$0.range])) }
+        let edits = edits(in: bytes).filter { edit in
+            !sparedMatches.contains(Array(bytes[edit.range]))
+                && !sparedWords.contains(Self.word(of: edit, in: bytes))
+        }
         return MaskedText(text: bytes, edits: edits)
+    }
+
+    /// Returns the text of an edit with the letters and digits around it.
+    private static func word(of edit: MaskedText.Edit, in text: [UInt8]) -> ArraySlice<UInt8> {
+        func count(_ bytes: some Collection<UInt8>) -> Int {
+            bytes.prefix(wordBytesMax).prefix { Bytes.isNameByte($0) || $0 >= 0x80 }.count
+        }
+        let (start, end) = (edit.range.lowerBound, edit.range.upperBound)
+        return text[(start - count(text[..<start].reversed()))..<(end + count(text[end...]))]
     }
 
     private func edits(in bytes: [UInt8]) -> [MaskedText.Edit] {

@@ -141,13 +141,12 @@ public final class DeleteRequests: Sendable {
     /// What has to be hidden from answers to this tenant. To be asked before a snapshot is taken: segments from which a request has
     /// taken its entries may be missing from the snapshot, but not the other way round.
     func tombstones(_ tenant: String) -> [Tombstone] {
-        let isInternal = InternalTenant.owner(of: tenant) != tenant
-        return all(tenant).compactMap { $0.tombstone ?? (isInternal ? $0.redaction?.pending?.hiding : nil) }
+        all(tenant).compactMap { $0.tombstone ?? $0.redaction?.pending.flatMap { $0.removesEntries ? $0.hiding : nil } }
     }
 
     /// The redactions that queries have to apply. Like ``tombstones(_:)``, they are taken before the snapshot.
     func masks(_ tenant: String) -> [Redaction] {
-        InternalTenant.owner(of: tenant) == tenant ? redactions(tenant).compactMap(\.pending).filter { $0.hiding != nil } : []
+        redactions(tenant).compactMap(\.pending).filter { !$0.removesEntries }
     }
 
     var records: [DeleteRecord] { known.withLock { $0 }.values.joined().map(\.record) }

@@ -110,12 +110,14 @@ extension DeleteRequests {
         let own = copies(of: record)
         var left: [InternalTenant: TombstonedSnapshot] = [:]
         var candidates = candidatesInState(of: tenant, except: own.compactMap(\.erased))
+        var pattern = try MatchedLabels(of: known)
         var meter = Meter()
         for part in InternalTenant.allCases {
             let name = part.name(of: tenant)
             let hiding = own.filter { $0.record.tenant == name }.compactMap(\.tombstone)
             let rest = TombstonedSnapshot(try snapshot(of: name, in: time, .lines), without: hiding)
             left[part] = rest
+            try pattern?.add(resultsIn: rest)
             for stream in try rest.streams(matching: nil, in: time) {
                 guard let name = stream[part.kind.label] else { continue }
                 try meter.reserve(4 * stream.memoryBytes)
@@ -124,7 +126,7 @@ extension DeleteRequests {
         }
         if candidates.isEmpty { return }
         let search = ResultSearch(
-            evidence: try evidence(for: known, query, lines, copies: own),
+            evidence: try evidence(for: known, query, lines, copies: own, pattern: pattern),
             rules: ruleState.rules(of: tenant))
         var requests = try search.requests(for: candidates, isStopping: isStopping)
         // A redaction masks summaries.
@@ -180,9 +182,10 @@ extension DeleteRequests {
         return candidates
     }
 
-    private func evidence(for known: Known, _ query: LogQuery, _ own: OwnLines, copies: [Known])
-        throws -> LineEvidence
-    {
+    private func evidence(
+        for known: Known, _ query: LogQuery, _ own: OwnLines, copies: [Known],
+        pattern: MatchedLabels?
+    ) throws -> LineEvidence {
         let record = known.record
         var time = ErasedText.times(of: record)
         // Lines that arrive after a request "until now" do not keep the results before it.
@@ -201,7 +204,8 @@ extension DeleteRequests {
         }
         let erasures = ([known] + copies).compactMap(\.erased).filter { !$0.isFound }
         return LineEvidence(
-            erasures: erasures, matchers: query.matchers, keptValues: keptValues.subtracting([""]),
+            erasures: erasures, pattern: pattern, matchers: query.matchers,
+            keptValues: keptValues.subtracting([""]),
             stored: stored, own: own, span: try own.span(in: stored), remaining: remaining,
             masks: masks, time: time)
     }

@@ -17,6 +17,8 @@ struct LineEvidence {
     }
 
     let erasures: [ErasedText]
+    /// Nil unless the request is a redaction by pattern.
+    let pattern: MatchedLabels?
     /// The request's stream selector.
     let matchers: [Matcher]
     /// The values of stream labels that stay in the logs, and so in results.

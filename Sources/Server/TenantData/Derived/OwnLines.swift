@@ -14,7 +14,7 @@ final class OwnLines {
     private var cached: [PushedEntries]?
     private let memory = Budget.reservation()
 
-    /// Nil if it has no work, or is a pattern's copy in the alert history.
+    /// Nil if it has no work, or is a pattern that removes entries of alert history.
     init?(of request: DeleteRequests.Known) {
         let redaction = request.redaction?.pending
         guard let filter = request.tombstone ?? redaction?.hiding else { return nil }

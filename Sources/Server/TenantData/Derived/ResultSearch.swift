@@ -148,17 +148,12 @@ struct ResultSearch {
         guard erasure.isEvident(for: stream.labels, of: own) else { return false }
         // The lines decide on a text that a label has.
         let values = stream.labels.pairs.map(\.value) + evidence.keptValues
-        let longestFirst = values.sorted { $0.utf8.count > $1.utf8.count }
-        let known = longestFirst.filter { value in
-            erasure.names.contains { $0.expression?.matches(value) == true }
-        }
         let selecting = erasure.selector.matchers.map(\.name)
         let labels = Labels(stream.labels.pairs.filter { selecting.contains($0.name) })
         return stream.rows.contains { row in
-            var summary = QuotedTexts.summary(of: Array(columns.lines[columns.lineRange(row)]))
-            for value in known { summary.replace(value, with: " ") }
+            let summary = QuotedTexts.summary(of: Array(columns.lines[columns.lineRange(row)]))
             let mask = erasure.mask(for: labels, texts: [summary], of: own.first)
-            return mask.map { $0.masked(summary) != summary } ?? false
+            return mask.map { $0.sparingWords(of: values).masked(summary) != summary } ?? false
         }
     }
 }

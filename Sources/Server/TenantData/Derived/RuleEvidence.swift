@@ -125,7 +125,10 @@ struct RuleEvidence {
     private static func namedLabels(
         in result: Labels, of rules: [CompiledRule], _ request: LineEvidence
     ) -> Named {
-        var named = Named()
+        let matched = (request.pattern?.labels(of: result, rules) ?? []).filter {
+            !request.keptValues.contains($0.value)
+        }
+        var named = Named(all: matched, evident: matched)
         for erasure in request.erasures {
             let labels = erasure.namedLabels(in: result, of: rules.first).filter {
                 !request.keptValues.contains($0.value)

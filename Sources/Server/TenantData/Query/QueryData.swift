@@ -27,11 +27,14 @@ public struct QueryData: Sendable {
         var requests: [DeleteRequests.Known] = []
         /// Rules with `after` mask lines before this time.
         var maskedBefore = Timestamp.min
+        /// Whether the request asks only which streams there are.
+        var isListing = false
 
         var snapshot: any LogSnapshot {
             let visible = restriction.apply(to: stored)
             let isAsStored = tombstones.isEmpty && masks.isEmpty
-            let own = isAsStored ? visible : TombstonedSnapshot(visible, without: tombstones, masks: PendingMasks(masks))
+            var own = isAsStored ? visible : TombstonedSnapshot(visible, without: tombstones, masks: PendingMasks(masks))
+            if isListing && !tombstones.isEmpty { own = ListedSnapshot(inner: own, tombstones: tombstones) }
             return internalStreams.isEmpty ? own : SnapshotWithInternalStreams(tenant: name, logs: own, internalStreams: internalStreams)
         }
     }
@@ -127,6 +130,7 @@ public struct QueryDataSource: Sendable {
         let restrictions = owners.map {
             part == .sourceRecords ? Restriction.none : scope.restriction(of: $0, at: now, isInternal: part != .logs)
         }
+        let isListing = demand.detail == .streams
         var demand = demand
         for place in demand.selections.indices where names.count > 1 {
             demand.selections[place].matchers.removeAll { $0.name == TenantUnion.label }
@@ -154,6 +158,7 @@ public struct QueryDataSource: Sendable {
                     QueryData.Tenant(
                         name: owners[place], stored: stored, restriction: restrictions[place], tombstones: tombstones[place],
                         masks: masks[place], warnings: warnings, requests: requests[place]))
+                data.tenants[place].isListing = isListing
                 data.tenants[place].maskedBefore = deletes.ageRules?.reached(name).filter(\.masks).map(\.time.end).max() ?? .min
             }
             return data
@@ -169,6 +174,8 @@ public struct QueryDataSource: Sendable {
         let mayHaveTags = deletes.ageRules?.reached(tenant).contains { $0.masks && isInTime($0.time) } == true
         var wide = demand
         if (hasMasks || hasTombstones || mayHaveTags) && demand.detail == .lengths { wide.detail = .lines }
+        // A stream is listed only if an entry of it remains.
+        if deletes.tombstones(tenant).contains(where: { $0.filtersEntries(in: demand.time) }) { wide.detail = .lines }
         if hasMasks || hasTombstones { wide.limit = nil }
         // Filters see the masked text.
         if hasMasks { wide.selections = demand.selections.map { RowDemand.Selection($0.matchers) } }

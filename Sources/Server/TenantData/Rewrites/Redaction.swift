@@ -5,6 +5,7 @@ import LogModel
 import LogQL
 import LogScan
 import LokiAPI
+import Rules
 import ServerConfig
 
 /// A request to mask text in stored entries, compiled from its parameters.
@@ -18,7 +19,7 @@ public struct Redaction: Sendable {
     var settings: [String: String]
     public private(set) var rewrite: Rewrite
     /// Finds the entries that queries mask until it is processed: those with a literal text, or all
-    /// for a pattern. In the alert history they hide those with a text.
+    /// for a pattern. If it removes entries, queries hide those with a text instead.
     let hiding: Tombstone?
     let query: LogQuery
     let redactor: Redactor
@@ -55,19 +56,28 @@ public struct Redaction: Sendable {
         let conditions = isHistory ? [] : try TextSearch.conditions(for: text ?? "")
         let isShort = text?.utf8.count ?? 0 <= Self.hiddenWithEscapesBytesMax
         let ofText = try Self.textPattern(settings, withEscapes: isShort).map(TextSearch.search)
-        let search = isHistory ? ofText : ofText ?? []
+        let keepsLabels = Self.keepsLabels(settings, redactor)
+        let removesEntries = isHistory && !keepsLabels
+        let search = removesEntries ? ofText : ofText ?? []
         do throws(QueryError) {
             rewrite = try Rewrite([rule], in: time, conditions: conditions)
             hiding = try search.map { (search) throws(QueryError) in
                 try Tombstone(
                     LogQuery(matchers: query.matchers, stages: search + query.stages), time: time,
-                    isMask: !isHistory)
+                    isMask: !removesEntries)
             }
         } catch { throw APIError(400, error.message) }
         self.settings = settings
         self.query = query
         self.redactor = redactor
-        if isHistory && !keepsLabels { rewrite.isForbidden = { redactor.masks($0.name, $0.value) } }
+        if removesEntries {
+            rewrite.isForbidden = { redactor.masks($0.name, $0.value) }
+        } else if isHistory {
+            rewrite.isExempt = { [mask = TextMask([redactor])] labels, line in
+                let summary = QuotedTexts.summary(of: Array(line))
+                return mask.sparingWords(of: labels.pairs.map(\.value)).masked(summary) == summary
+            }
+        }
     }
 
     private static func textPattern(_ settings: [String: String], withEscapes: Bool = false)
@@ -105,7 +115,12 @@ public struct Redaction: Sendable {
         } catch { throw APIError(400, error.problem + "\n") }
     }
 
-    private var keepsLabels: Bool { redactor.isLineOnly || settings["keep_labels"] == "true" }
+    private static func keepsLabels(_ settings: [String: String], _ redactor: Redactor) -> Bool {
+        redactor.isLineOnly || settings["keep_labels"] == "true"
+    }
+
+    /// Whether it removes the entries of alert history that have its text in a label.
+    var removesEntries: Bool { rewrite.isForbidden != nil }
 
     /// Tells the caller where the text may remain, and how to remove it there.
     public func notes() throws -> [String] {
@@ -118,8 +133,8 @@ public struct Redaction: Sendable {
             sent as the metadata detected_level
             """
         let ofPattern = """
-            results of rules keep a match that has under \(QuotedTexts.textBytesMin) bytes or \
-            is no longer in a stored line, and may keep others if they quote over \
+            results of rules keep a match that has under \(QuotedTexts.textBytesMin) bytes, and \
+            may keep others whose lines have expired, or if they quote over \
             \(QuotedTexts.countMax): mask it as a text
             """
         let ofNames = "metadata names are not masked: delete lines with the text in a name"
@@ -148,7 +163,7 @@ public struct Redaction: Sendable {
     ///
     /// - Throws: ``APIError`` 400 if the text would stay in one.
     public func checkLabels(in snapshot: any LogSnapshot) throws {
-        if keepsLabels { return }
+        if Self.keepsLabels(settings, redactor) { return }
         for labels in try snapshot.streams(matching: try LabelMatching(matchers), in: rewrite.time)
         {
             guard let label = labels.pairs.first(where: { redactor.masks($0.name, $0.value) })

@@ -71,6 +71,22 @@ import Testing
         }
     }
 
+    @Test func `a stream whose entries all pass the filters of requests is in no list`() async throws {
+        let harness = try RouteHarness("limits: {discover_service_name: []}")
+        #expect(await harness.push([["app": "y"]], line: "public").status == 204)
+        #expect(await harness.send(.post, "/flush").status == 204)
+        #expect(await harness.push([["app": "x", "only": "here"], ["app": "y"]], line: "secret").status == 204)
+        #expect(await harness.push([["app": "x", "only": "here"]], line: "private").status == 204)
+        #expect(await harness.send(.post, Self.target("{app=~\".+\"} |= \"secret\"")).status == 204)
+        #expect(await harness.get("/loki/api/v1/label/app/values").text.contains("\"data\":[\"x\",\"y\"]"))
+        #expect(await harness.send(.post, Self.target("{app=~\".+\"} |= \"private\"")).status == 204)
+        for round in 0..<2 {
+            #expect(await harness.get("/loki/api/v1/labels").text.contains("\"data\":[\"app\"]"), "round \(round)")
+            #expect(await harness.get("/loki/api/v1/series").text.contains("\"data\":[{\"app\":\"y\"}]"), "round \(round)")
+            #expect(await harness.send(.post, "/flush").status == 204)
+        }
+    }
+
     @Test func `a request that is due takes its entries out of the segments, and stays listed as processed`() async throws {
         let harness = try RouteHarness("deletes: {cancel_period: 0s}")
         for line in ["secret", "public"] { _ = await harness.push([["app": "x"]], line: line) }

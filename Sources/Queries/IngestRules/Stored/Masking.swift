@@ -37,11 +37,14 @@ struct Masking {
     private static func differs(_ row: Int, in result: EntryColumns, from source: EntryColumns)
         -> Bool
     {
-        if result.lines[result.lineRange(row)] != source.lines[source.lineRange(row)] {
+        func areEqual(_ left: ArraySlice<UInt8>, _ right: ArraySlice<UInt8>) -> Bool {
+            left.withUnsafeBytes { left in right.withUnsafeBytes { Bytes.equal(left, $0) } }
+        }
+        if !areEqual(result.lines[result.lineRange(row)], source.lines[source.lineRange(row)]) {
             return true
         }
         let before = source.metadata[source.metadataRange(row)]
-        if result.metadata[result.metadataRange(row)] == before { return false }
+        if areEqual(result.metadata[result.metadataRange(row)], before) { return false }
         return metadata(ofRow: row, in: result, protecting: source).encoded[...] != before
     }
 

@@ -28,7 +28,7 @@ struct ListedSnapshot: LogSnapshot {
         try found.insert(contentsOf: streams(matching: matching, in: time))
     }
 
-    private func emptied(among listed: [Labels], matching: LabelMatching?, in time: TimeRange)
+    fileprivate func emptied(among listed: [Labels], matching: LabelMatching?, in time: TimeRange)
         throws -> Set<Labels>
     {
         let selectors = try tombstones.filter { $0.filtersEntries(in: time) }.map {
@@ -65,6 +65,17 @@ struct ListedSnapshot: LogSnapshot {
 
     func scan(_ request: ScanRequest, _ hints: ScanHints) throws(StorageError) -> any LogScan {
         try inner.scan(request, hints)
+    }
+}
+
+extension QueryData.Tenant {
+    /// Returns the streams that the filters of pending delete requests have left without an entry
+    /// in that time. Blocks.
+    func emptiedStreams(in time: TimeRange) throws -> Set<Labels> {
+        guard tombstones.contains(where: { $0.filtersEntries(in: time) }) else { return [] }
+        let inner = TombstonedSnapshot(restriction.apply(to: stored), without: tombstones)
+        return try ListedSnapshot(inner: inner, tombstones: tombstones).emptied(
+            among: try inner.streams(matching: nil, in: time), matching: nil, in: time)
     }
 }
 

@@ -8,7 +8,8 @@ import LokiAPI
 import WorkScheduling
 
 extension QueryData {
-    /// Returns the services with lines in a range of whole UTC days, without reading a line.
+    /// Returns the services with lines in a range of whole UTC days. It reads only the lines that
+    /// pending delete requests may select by filters.
     public func services(in days: TimeRange) throws(APIError) -> [ServiceID: ServicePresence] {
         var all: [ServiceID: ServicePresence] = [:]
         var meter = Meter()

@@ -43,13 +43,14 @@ extension QueryData.Tenant {
 
     /// Visits the parts of streams that the reader may see.
     func forEachUsage(in time: TimeRange, needsLabels: Bool, _ body: (StreamUsage) throws(BudgetError) -> Void) throws {
-        // Like label lists, usage loses a stream only when a delete request covers it whatever its lines are.
+        // Like label lists, usage loses a stream only when delete requests cover all of its lines.
+        let emptied = needsLabels ? try emptiedStreams(in: time) : []
         let deleted = try tombstones.filter(\.query.stages.isEmpty).map { (matching: try LabelMatching($0.query.matchers), time: $0.time) }
         try restriction.hiding(in: stored).forEachUsage(in: time, needsLabels: needsLabels) { (part) throws(BudgetError) in
             let isDeleted = deleted.contains {
                 $0.time.contains(part.first) && $0.time.contains(part.last) && $0.matching.matches(part.labels)
             }
-            if !isDeleted { try body(part) }
+            if !isDeleted && (emptied.isEmpty || !emptied.contains(part.labels)) { try body(part) }
         }
     }
 
@@ -57,7 +58,10 @@ extension QueryData.Tenant {
     func forEachActivity(in time: TimeRange, _ body: (StreamUsage) throws(BudgetError) -> Void) throws {
         // A period may join deleted lines with others.
         guard !tombstones.contains(where: \.query.stages.isEmpty) else { return try forEachUsage(in: time, needsLabels: true, body) }
-        try restriction.hiding(in: stored).forEachActivity(in: time, body)
+        let emptied = try emptiedStreams(in: time)
+        try restriction.hiding(in: stored).forEachActivity(in: time) { (part) throws(BudgetError) in
+            if !emptied.contains(part.labels) { try body(part) }
+        }
     }
 
     fileprivate func usage(by label: String?, in time: TimeRange, queried: LastQueried) throws -> [UsageGroup] {

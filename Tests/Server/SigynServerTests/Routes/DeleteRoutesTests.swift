@@ -83,6 +83,8 @@ import Testing
         for round in 0..<2 {
             #expect(await harness.get("/loki/api/v1/labels").text.contains("\"data\":[\"app\"]"), "round \(round)")
             #expect(await harness.get("/loki/api/v1/series").text.contains("\"data\":[{\"app\":\"y\"}]"), "round \(round)")
+            let usage = await harness.get("/sigyn/api/v1/usage?by=app").text
+            #expect(usage.contains("\"y\"") && !usage.contains("\"x\""), "round \(round): \(usage)")
             #expect(await harness.send(.post, "/flush").status == 204)
         }
     }

@@ -4,7 +4,6 @@ groups:
     interval: 1m
     # AWS delivers some files hours late.
     max_lateness: 24h
-    incidents: true
     rules:
       - alert: LoadBalancerErrors
         search: '{job="aws_alb"} | outcomes'
@@ -28,7 +27,6 @@ groups:
   - name: cloudfront
     interval: 1m
     max_lateness: 24h
-    incidents: true
     rules:
       - alert: CloudFrontErrors
         search: '{job="aws_cloudfront"} | outcomes'
@@ -43,7 +41,6 @@ groups:
 
   - name: aws delivery
     interval: 5m
-    incidents: true
     rules:
       # CloudFront is up to an hour late, and load balancers, CloudWatch, CloudTrail and flow logs less. S3 access logs take hours.
       - alert: LogsStopped

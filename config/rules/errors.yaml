@@ -2,7 +2,6 @@
 groups:
   - name: errors
     interval: 1m
-    incidents: true
     rules:
       - alert: NewError
         expr: new_errors({service_name=~".+"} [1h])

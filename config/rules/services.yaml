@@ -3,7 +3,6 @@
 groups:
   - name: outages
     interval: 20s
-    incidents: true
     rules:
       # Requests or jobs fail, or callers give up on them.
       - alert: ServiceOutage
@@ -53,7 +52,6 @@ groups:
 
   - name: services
     interval: 1m
-    incidents: true
     rules:
       - alert: ServiceSlow
         search: is:outcome operation_kind=request service!~"aws_(alb|cloudfront|s3_access)"

@@ -197,9 +197,9 @@ final class GroupLoop: Sendable {
             || state.planner(at: time, interval: interval).hasNews(in: draft.run)
         // Another node may have accepted a silence, or fired an alert of the same incident, a moment ago.
         if hasNews { _ = await dependencies.follow() }
-        let turns = hasNews && draft.run.group.formsIncidents ? state.context.incidentTurns : nil
-        await turns?.begin(for: state.key.tenant)
-        defer { turns?.end(for: state.key.tenant) }
+        let turns = state.context.incidentTurns
+        let hasTurn = hasNews ? await turns.begin(for: state.key.tenant) : false
+        defer { if hasTurn { turns.end(for: state.key.tenant) } }
         await state.assignIncidents(in: &draft, at: time, interval: interval)
         draft.notifications = state.planner(at: time, interval: interval).plan(&draft.run)
         draft.notifications += state.planner(at: time, interval: interval).plan(

@@ -7,13 +7,13 @@ extension GroupState {
 
     /// Gives an incident to the alerts that have begun to fire, and to the events that belong to one.
     func assignIncidents(in draft: inout Draft, at time: Timestamp, interval: Int64) async {
-        guard draft.run.group.formsIncidents, let quotes else { return }
-        let others = planner(at: time, interval: interval).otherMembers()
-        let deadline = quotes.clock.monotonic() + Self.causeWait
+        let reader = quotes
+        let others = planner(at: time, interval: interval).otherMembers
+        let deadline = (reader?.clock.monotonic() ?? 0) + Self.causeWait
         var run = draft.run
         await IncidentAssignment.assign(
             &run, events: &draft.output.events, others: others, at: time
-        ) { await quotes.causes(of: $0, until: deadline) }
+        ) { await reader?.causes(of: $0, until: deadline) ?? [:] }
         draft.run = run
     }
 }

@@ -1,28 +1,22 @@
 import Synchronization
 
 /// Lets the groups of a tenant on this node change incidents one at a time, so that each sees what
-/// the others have opened and sent. A turn's waits are bounded.
+/// the others have opened and sent.
 final class IncidentTurns: Sendable {
-    /// By tenant whose turn is taken, the groups that wait.
-    private let waiting = Mutex<[String: [CheckedContinuation<Void, Never>]]>([:])
+    /// Together they outlast the longest turn.
+    private static let pause = Duration.milliseconds(20)
+    private static let attemptsMax = 500
 
-    func begin(for tenant: String) async {
-        await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
-            let isFree = waiting.withLock { waiting in
-                let isFree = waiting[tenant] == nil
-                waiting[tenant, default: []] += isFree ? [] : [continuation]
-                return isFree
-            }
-            if isFree { continuation.resume() }
+    private let busyTenants = Mutex<Set<String>>([])
+
+    /// Returns false if many slow groups are ahead: a second page is better than a late one.
+    func begin(for tenant: String) async -> Bool {
+        for _ in 0..<Self.attemptsMax {
+            if busyTenants.withLock({ $0.insert(tenant).inserted }) { return true }
+            guard (try? await Task.sleep(for: Self.pause)) != nil else { break }
         }
+        return false
     }
 
-    func end(for tenant: String) {
-        let next = waiting.withLock { waiting -> CheckedContinuation<Void, Never>? in
-            let queue = waiting[tenant] ?? []
-            waiting[tenant] = queue.isEmpty ? nil : Array(queue.dropFirst())
-            return queue.first
-        }
-        next?.resume()
-    }
+    func end(for tenant: String) { busyTenants.withLock { _ = $0.remove(tenant) } }
 }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Rules
 
-/// Failures, and what the receivers are told of them if the groups have `incidents: true`.
+/// Failures, and what the receivers are told of them.
 ///
 /// Times are minutes. `2+api` is a first message at 2 that leads with the service `api`, `5~api` an
 /// update under an open key, `9-api` a resolution, `9?api` a repeated one, and `3!db` a message
@@ -167,8 +167,38 @@ import Testing
             ["chat": "3!api"]),
     ]
 
+    private static let ofUsers = [
+        Row(
+            "an alert of the failing service", [api, Failure(.own, "api", 3..<12, onset: 2)], [],
+            ["pager": "2+api 3~api 12-api", "chat": "2+api 3+api 10-api 12-api"]),
+        Row(
+            "an alert that fires before its outage",
+            [Failure(.own, "api", 1..<10, onset: 1), api, proxy], [],
+            ["pager": "1+api 2~api 11-api", "chat": "1+api 2+api 10-api 11-api"]),
+        Row(
+            "an alert of another service at the same time",
+            [api, Failure(.own, "mail", 2..<5, onset: 1, cause: "disk")], [],
+            ["pager": "2+api 2+mail 5-mail 10-api"]),
+        Row(
+            "a later alert without a cause", [api, Failure(.own, "api", 8..<9, onset: 7)], [],
+            ["pager": "2+api 8+api 9-api 10-api"]),
+        Row(
+            "a later alert with the outage's cause",
+            [api, Failure(.own, "api", 8..<9, onset: 7, cause: "disk")], [],
+            ["pager": "2+api 8~api 10-api"]),
+        Row(
+            "a lasting alert hides no outage",
+            [
+                Failure(.own, "api", 1..<19, onset: 0, cause: "disk"),
+                Failure(.outage, "api", 6..<10, onset: 5, cause: "disk"),
+            ], [], ["pager": "1+api 6+api 10-api 19-api"]),
+        Row(
+            "an alert hides no error", [Failure(.own, "api", 2..<5, onset: 1)],
+            [.error("api", at: 3, first: 1)], ["chat": "2+api 3!api 5-api"]),
+    ]
+
     /// Each step begins with the stored state, as after a restart or a failover.
-    @Test(arguments: joining + separate + routing + errors)
+    @Test(arguments: joining + separate + routing + errors + ofUsers)
     func `the failures give the expected notifications`(row: Row) async throws {
         var world = try IncidentWorld(row.failures, row.steps)
         try await world.pass(until: 20)
@@ -187,6 +217,16 @@ import Testing
         #expect(all.link == own.link && all.link.hasPrefix("/#/incidents/"))
     }
 
+    @Test func `a pager gets the text of a user's alert under the key of its incident`()
+        async throws
+    {
+        var world = try IncidentWorld([Self.api, Failure(.own, "api", 3..<9, onset: 2)])
+        try await world.pass(until: 3)
+        let notices = world.sent["pager", default: []].map(\.notice)
+        #expect(notices.map(\.summary) == [nil, "its own text"])
+        #expect(Set(notices.map(\.incidentKey)).count == 1 && Set(notices.map(\.link)).count == 1)
+    }
+
     @Test func `a first message on which another group relies is not withdrawn`() async throws {
         var world = try IncidentWorld(
             [Self.api, Self.slow], [.silence(#"{severity="page"}"#, 3..<9)])
@@ -197,14 +237,16 @@ import Testing
         #expect(try world.withdrawal(of: first, to: "chat").remaining == [first])
     }
 
-    @Test func `a rule has at most ten incidents, and all close`() async throws {
+    @Test func `an outage that keeps reaching services has ten incidents, and all close`()
+        async throws
+    {
         let failures = (0..<13).map {
             Failure(.outage, "s\($0)", 3 * $0 + 2..<42, onset: 3 * $0 + 1, cause: Self.cause($0))
         }
         var world = try IncidentWorld(failures)
         try await world.pass(until: 43)
         let ids = Set(world.sent["pager", default: []].map(\.notice.link))
-        #expect(ids.count { $0.contains("/incidents/") } == Incidents.perRuleMax)
+        #expect(ids.count { $0.contains("/incidents/") } == 10)
         let log = world.log(of: "pager")
         #expect(log.count { $0 == "+" } == log.count { $0 == "-" })
     }

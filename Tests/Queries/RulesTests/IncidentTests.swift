@@ -37,8 +37,10 @@ private struct PagerWorld {
     }
 
     /// - Parameter isConcurrent: each group sees the others as they were before this step.
-    mutating func step(_ pods: [[Int]], isConcurrent: Bool = false) async throws {
-        time += Self.second
+    mutating func step(_ pods: [[Int]], after seconds: Int64 = 1, isConcurrent: Bool = false)
+        async throws
+    {
+        time += seconds * Self.second
         notices = []
         let before = runs
         for (number, own) in pods.enumerated() {
@@ -48,14 +50,18 @@ private struct PagerWorld {
             }
             _ = await runs[number].evaluate(at: time, evaluation)
             let others = (isConcurrent ? before : runs).enumerated().filter { $0.offset != number }
-                .flatMap(\.element.allAlerts)
+            let members = others.flatMap(\.element.incidentMembers)
+            var run = runs[number]
+            var events: [ErrorEvent] = []
+            await IncidentAssignment.assign(
+                &run, events: &events, others: { members }, at: time, lookup: { _ in [:] })
             var planner = NotificationPlanner(routes, at: time, interval: Self.second)
             planner.silences = silences
-            planner.otherAlerts = { others }
-            for notice in planner.plan(&runs[number]).flatMap(\.notices) { receive(notice) }
-            runs[number] = try GroupSnapshot(
-                restoring: try #require(GroupSnapshot(runs[number]).text), into: runs[number]
-            ).run
+            planner.otherAlerts = { others.flatMap(\.element.allAlerts) }
+            planner.otherMembers = { members }
+            for notice in planner.plan(&run).flatMap(\.notices) { receive(notice) }
+            let text = try #require(GroupSnapshot(run).text)
+            runs[number] = try GroupSnapshot(restoring: text, into: run).run
         }
     }
 
@@ -84,16 +90,16 @@ private struct PagerWorld {
 
 @Suite struct IncidentTests {
     @Test(.slow)
-    func `an outage of 5,000 series opens 11 incidents, however its series change, and all close`()
+    func `an outage of 5,000 series is one incident, however its series change`()
         async throws
     {
         var world = try PagerWorld()
         try await world.step([Array(0..<4)])
         try await world.step([Array(0..<5000)])
-        let summary = try #require(world.notices.compactMap(\.summary).first)
-        #expect(summary.hasPrefix("4990 alerts are firing, such as shop, pod="))
+        #expect(world.notices.map { $0.labels["pod"] } == ["p10"])
+        #expect(world.notices.first?.notes.first?.hasSuffix("; and 4994 more") == true)
         try await world.step([Array(3000..<8000)])
-        #expect(world.opened == 11 && world.open.count == 1)
+        #expect(world.opened == 1 && world.open.count == 1)
         try await world.step([[]])
         #expect(world.open.isEmpty)
     }
@@ -104,14 +110,14 @@ private struct PagerWorld {
     {
         var world = try PagerWorld(groupBy: groupBy)
         try await world.step([Array(0..<14)])
-        for _ in 0..<12 { try await world.step([left]) }
+        try await world.step([left], after: 60)
         let opened = world.opened
         let open = world.open
         try await world.step([left + [99]])
         #expect(world.opened == opened + 1 && world.notices.map { $0.labels["pod"] } == ["p99"])
         try await world.step([left])
         #expect(world.open == open)
-        try await world.step([[100]])
+        try await world.step([[100]], after: 61)
         #expect(world.opened == opened + 2 && world.open.count == 1)
     }
 
@@ -134,9 +140,8 @@ private struct PagerWorld {
             if fires && !isFiring { outages += 1 }
             isFiring = fires
             try await world.step([fires ? [1, 2] : []])
-            let incidents = groupBy == nil ? 2 : 1
-            try #require(world.open.count == (fires ? incidents : 0))
-            try #require(world.opened == outages * incidents)
+            try #require(world.open.count == (fires ? 1 : 0))
+            try #require(world.opened == outages)
         }
     }
 
@@ -158,31 +163,38 @@ private struct PagerWorld {
     {
         var world = try PagerWorld(groupBy: [])
         world.hasServices = true
-        for step in 0..<30 { try await world.step([step % 2 == 0 ? [1, 2] : [1]]) }
+        for step in 0..<30 { try await world.step([step % 2 == 0 ? [1, 2] : [1]], after: 10) }
         #expect(world.opened == 1)
         try await world.step([[1, 3]])
         #expect(world.opened == 2)
     }
 
-    @Test(arguments: [(false, 11), (true, 13)])
-    func `an outage that keeps spreading opens few incidents`(hasServices: Bool, count: Int)
+    @Test func `an outage that keeps spreading pages ten times, and then once an hour`()
         async throws
     {
         var world = try PagerWorld()
-        world.hasServices = hasServices
-        for pods in 1...50 { try await world.step([Array(0..<pods)]) }
+        for pods in 1...80 { try await world.step([Array(0..<pods)], after: 120) }
+        #expect(world.opened == 12)
+        try await world.step([Array(0...80)], after: 600)
         try await world.step([[]])
-        #expect(world.opened == count && world.open.isEmpty)
+        #expect(world.opened == 13 && world.open.isEmpty)
     }
 
-    @Test func `group_by makes one incident of each value, which ends with its last alert`()
+    @Test func `an evaluation that is repeated after a crash finds its key again`() async throws {
+        var world = try PagerWorld()
+        let stored = world.runs
+        try await world.step([[1, 2]])
+        world.runs = stored
+        try await world.step([[1, 2]], after: 90)
+        #expect(world.opened == 1)
+    }
+
+    @Test func `group_by divides an incident, and each part ends with its last alert`()
         async throws
     {
         var world = try PagerWorld(groupBy: ["zone"])
         try await world.step([Array(0..<60)])
-        #expect(
-            world.notices.map { $0.labels["zone"] } == ["z0", "z1", "z2"]
-                && world.notices.allSatisfy { $0.value == 20 })
+        #expect(world.notices.compactMap { $0.labels["zone"] }.sorted() == ["z0", "z1", "z2"])
         try await world.step([[3]])
         #expect(world.open.count == 1 && world.opened == 3)
     }
@@ -218,7 +230,7 @@ private struct PagerWorld {
             let alerts = world.runs.flatMap(\.allAlerts).filter {
                 $0.state == .firing && $0.firedAt != world.time
             }
-            let keys = alerts.map { $0.incidents[.direct("pager")] ?? $0.labels.fingerprint }
+            let keys = alerts.map { $0.key(at: .direct("pager"), world.routes) }
             #expect(
                 world.notices.allSatisfy { !$0.isResolved || !keys.contains($0.incidentKey) },
                 "seed \(seed)")
@@ -229,10 +241,9 @@ private struct PagerWorld {
 
     @Test func `a deferred resolution outlasts the retention of resolved alerts`() async throws {
         var world = try PagerWorld(groups: 2)
-        try await world.step([[1], []])
-        try world.silence(#"{pod="p1"}"#, seconds: 9999)
-        try await world.step([[1], [1]])
-        for _ in 0..<1000 { try await world.step([[], [1]]) }
+        try await world.step([[1], [2]])
+        for _ in 0..<20 { try await world.step([[], [2]], after: 60) }
+        #expect(world.runs[0].allAlerts.map(\.isResolutionDeferred) == [true])
         #expect(world.open.count == 1)
         for _ in 0..<2 { try await world.step([[], []]) }
         #expect(world.open.isEmpty)
@@ -245,10 +256,7 @@ private struct PagerWorld {
         try await world.step([Array(0..<30)])
         let waiting = world.notices
         try world.silence(#"{zone="z0"}"#, seconds: 2)
-        let kept = world.withdrawal(of: waiting).remaining
-        #expect(
-            kept.count < waiting.count && kept.contains { $0.incident != nil }
-                && !kept.contains { $0.labels["zone"] == "z0" })
+        #expect(waiting.count == 1 && world.withdrawal(of: waiting).remaining == waiting)
         try world.silence(#"{alertname="A"}"#, seconds: 2)
         let withdrawal = world.withdrawal(of: waiting)
         #expect(withdrawal.remaining.isEmpty)
@@ -262,7 +270,7 @@ private struct PagerWorld {
     @Test func `the waiting notices of a removed rule are withdrawn`() async throws {
         var world = try PagerWorld()
         try await world.step([Array(0..<30)])
-        #expect(world.withdrawal(of: world.notices).remaining.count == 11)
+        #expect(world.withdrawal(of: world.notices).remaining.count == 1)
         world.runs[0] = GroupRun(removed: "g")
         #expect(world.withdrawal(of: world.notices).remaining.isEmpty)
     }

@@ -4,10 +4,12 @@ import Testing
 
 @testable import Rules
 
-/// Three groups with `incidents: true`, and receivers of every kind. Times are minutes.
+/// Three groups, and receivers of every kind. Times are minutes.
 struct IncidentWorld {
     enum Kind: String {
         case outage, route, slow
+        /// A user's rule that counts lines.
+        case own
     }
 
     struct Failure {
@@ -63,16 +65,20 @@ struct IncidentWorld {
         func rule(_ name: String, by: String, _ severity: String) -> String {
             """
             - {alert: \(name), search: '{job="\(name.lowercased())"}', by: '\(by)', above: 5%, \
-            measure: 'count("x") / count()', labels: {severity: \(severity)}}
+            measure: 'count("x") / count() as error_rate', labels: {severity: \(severity)}}
 
             """
         }
         let groups = [
             rule("Outage", by: "service", "page") + rule("Route", by: "service, operation", "page"),
-            rule("Slow", by: "service", "warning"), "  []",
+            rule("Slow", by: "service", "warning"),
+            """
+            - {alert: Own, search: '{job="own"}', by: service, above: 0, labels: {severity: page}, \
+            annotations: {summary: its own text}}
+            """,
         ]
         runs = try groups.map { rules in
-            let yaml = "name: g\nincidents: true\nrules:\n" + rules
+            let yaml = "name: g\nrules:\n" + rules
             return try GroupRun(RuleGroupReader().group(Array(yaml.utf8)).group)
         }
         try add("pager", #"{severity="page"}"#) { $0.hasIncidents = true }
@@ -131,9 +137,10 @@ struct IncidentWorld {
         _ = await run.evaluate(at: time, evaluation)
         var events = number == runs.count - 1 ? self.events : []
         let members = others.flatMap(\.incidentMembers)
-        await IncidentAssignment.assign(&run, events: &events, others: members, at: time) {
-            [failures, readsCauses] in readsCauses ? Self.causes(of: $0, failures) : [:]
-        }
+        await IncidentAssignment.assign(
+            &run, events: &events, others: { members }, at: time,
+            lookup: { [failures, readsCauses] in readsCauses ? Self.causes(of: $0, failures) : [:] }
+        )
         var planner = NotificationPlanner(routes, at: time, interval: Self.minute)
         planner.silences = try silences()
         planner.otherAlerts = { others.flatMap(\.allAlerts) }

@@ -41,11 +41,25 @@ import Testing
         }
     }
 
+    @Test(arguments: ["services", "errors", "aws"])
+    func `the alerts of the recommended rules are symptoms`(name: String) throws {
+        for group in try Self.shipped(name) {
+            let rules = try GroupRun(group).compiledRules.filter { $0.newErrors == nil }
+            #expect(rules.allSatisfy { $0.rule.kind == .record || $0.measuresHealth })
+        }
+    }
+
+    @Test(arguments: [(true, 0), (false, 1)])
+    func `a group with the key incidents loads`(value: Bool, warnings: Int) throws {
+        let read = try RuleGroupReader().group(Array("name: g\nincidents: \(value)".utf8))
+        #expect(read.group == RuleGroup(name: "g") && read.warnings.count == warnings)
+    }
+
     @Test func `the texts of the releases stay listed`() {
         let released = ShippedText.all.values.joined().flatMap { text in
             text.releases.filter { $0 <= 8 }.map { "\($0) \(text.group) \(text.hash)" }
         }
-        #expect(AlertNotice.hash(released.sorted()) == "ede0030ce3bee614")
+        #expect(AlertNotice.hash(released.sorted()) == "f3a8bb328ed25d3e")
     }
 
     /// Otherwise its copies look like today's from which a user has deleted the new rule.

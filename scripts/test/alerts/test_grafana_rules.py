@@ -18,7 +18,6 @@ EXTRAS = {
     "query_offset": "1m",
     "max_lateness": "auto",
     "remote_write_only": True,
-    "incidents": True,
     "labels": {"team": "shop"},
 }
 OUTAGE = {
@@ -156,7 +155,6 @@ class HiddenSettingTests(GrafanaTest):
                 "query_offset": "2m",
                 "max_lateness": "0s",
                 "remote_write_only": True,
-                "incidents": True,
             },
         )
         times = [rule.get("keep_firing_for") for rule in stored["rules"]]

@@ -104,8 +104,8 @@ class ResultTest(RewriteTest):
         settings["ruler.batch_send_deadline"] = "200ms"
         return self.node(name, "a" if cluster else None, cluster, **settings)
 
-    def load(self, node: Node, name: str, *rules: object, **keys: object) -> None:
-        group = {"name": name, "interval": "1s", "rules": rules} | keys
+    def load(self, node: Node, name: str, *rules: object) -> None:
+        group = {"name": name, "interval": "1s", "rules": rules}
         node.send("POST", LOKI + "rules/test", group).checked("the rules")
 
     def sent(self, *names: str) -> str:
@@ -135,7 +135,7 @@ class ResultTest(RewriteTest):
         generator = random.Random(seed)
         name = word(generator)
         self.endpoint.down = {"late"}
-        self.load(node, "outages", *RULES, incidents=True)
+        self.load(node, "outages", *RULES)
         self.load(node, "errors", NEW_ERRORS)
         self.until(lambda: not node.get(SIGYN + "errors/notifications")["learning"])
         planted, self.secrets = entries(generator, name)
@@ -200,17 +200,20 @@ class ResultTest(RewriteTest):
         for who in "ann@example.com", "bob@example.com":
             node.push_line(f"who={who}", app="shop").checked("the push")
 
-        keys = self.keys
+        def keys(status: str) -> set[str]:
+            alerts = [alert for body in self.endpoint.bodies("json") for alert in body["alerts"]]
+            seen = [alert for alert in alerts if alert["labels"]["alertname"] == "Seen"]
+            return {alert["fingerprint"] for alert in seen if alert["status"] == status}
 
         def managed() -> set[str]:
             bodies = self.endpoint.bodies(MANAGER)
             return {str(alert["labels"]) for body in bodies for alert in json.loads(body)}
 
-        self.until(lambda: (len(keys("trigger")), len(managed())), equals=(2, 2))
+        self.until(lambda: (len(keys("firing")), len(managed())), equals=(2, 2))
         self.delete(node, f'{ALL} |= "ann@example.com"')
-        self.until(lambda: len(keys("resolve")), equals=1)
-        self.assertLess(keys("resolve"), keys("trigger"))
-        self.assertEqual((len(keys("trigger")), len(managed())), (2, 2))
+        self.until(lambda: len(keys("resolved")), equals=1)
+        self.assertLess(keys("resolved"), keys("firing"))
+        self.assertEqual((len(keys("firing")), len(managed())), (2, 2))
         self.assertNotIn("example.com", self.sent())
 
     def test_a_secret_that_an_annotation_cuts_is_masked(self) -> None:
@@ -361,10 +364,10 @@ class ResultTest(RewriteTest):
             before = latest()
             self.until(lambda before=before: latest() != before)
 
-    def redact_after_masked_lines(self, **group: object) -> Node:
+    def redact_after_masked_lines(self, **keys: object) -> Node:
         """Returns a node on which the masked route had an alert before the redaction."""
         node = self.start_with_pending_requests()
-        self.load(node, "outages", OUTCOMES | {"window": "3s", "keep_firing_for": "5s"}, **group)
+        self.load(node, "outages", OUTCOMES | {"window": "3s", "keep_firing_for": "5s"} | keys)
         self.until(lambda: self.export(node, 500) or self.sent("chat"))
 
         def failing() -> set[str]:
@@ -378,12 +381,12 @@ class ResultTest(RewriteTest):
         return node
 
     def test_an_alert_says_that_it_continues_if_its_masked_route_already_fails(self) -> None:
-        self.redact_after_masked_lines()
+        self.redact_after_masked_lines(annotations={"summary": "Exports fail"})
         self.until(lambda: "continues under masked labels" in self.sent("chat"))
         self.assertNotIn("its lines were erased", self.sent("chat"))
 
     def test_an_incident_recovers_after_one_of_its_routes_was_redacted(self) -> None:
-        self.redact_after_masked_lines(incidents=True)
+        self.redact_after_masked_lines()
         self.assertEqual(self.keys("resolve"), set())
         self.until(lambda: len(self.endpoint.bodies("chat")), equals=2)
         self.assertIn("over after", self.endpoint.bodies("chat")[1]["text"])
@@ -400,12 +403,24 @@ class ResultTest(RewriteTest):
         self.await_evaluations(node, 2)
         self.assertEqual((len(self.keys("trigger")), self.keys("resolve")), (1, set()))
 
+    def test_an_outage_continues_if_its_redaction_is_cancelled(self) -> None:
+        node = self.start_with_pending_requests()
+        self.load(node, "outages", OUTCOMES | {"keep_firing_for": "0s"})
+        self.until(lambda: self.export(node, 500) or self.keys("trigger"))
+        response = redact(node, end=str(time.time_ns()), text="marlowe").checked("the redaction")
+        self.until(lambda: self.operations(node), equals={MASKED_ROUTE})
+        request = json.loads(response)["request_id"]
+        node.send("DELETE", LOKI + "delete", request_id=request).checked("the cancellation")
+        self.until(lambda: self.operations(node), equals={"GET /customers/marlowe/export"})
+        self.await_evaluations(node, 2)
+        self.assertEqual([len(self.endpoint.bodies(name)) for name in ("pager", "chat")], [1, 1])
+
     def test_an_incident_leads_with_a_member_that_remains(self) -> None:
         node = self.start_with_pending_requests()
         line, now = "method=GET path=/cart status=500 duration=12ms", time.time_ns() - SECOND
         apps = "acme", "shop"
         node.push([(now + n, {"app": app}, line) for app in apps for n in range(9)]).checked("push")
-        self.load(node, "outages", OUTCOMES, incidents=True)
+        self.load(node, "outages", OUTCOMES)
         self.until(lambda: self.sent("chat"))
         self.delete(node, '{service_name="acme"}')
         for evaluations in 0, 2:
@@ -416,7 +431,7 @@ class ResultTest(RewriteTest):
             self.assertEqual(incident["members"][0]["labels"]["service_name"], "shop")
             self.assertNotIn("REDACTED", incident["cause"]["lines"]["search"])
 
-    def check_outage_continues(self, rule: dict, group: dict, **redaction: str) -> None:
+    def check_outage_continues(self, rule: dict, **redaction: str) -> None:
         node = self.start_with_pending_requests()
 
         def request(status: int, age: int = 0) -> None:
@@ -427,7 +442,7 @@ class ResultTest(RewriteTest):
 
         for age in range(1, 200, 4):
             request(200, age)
-        self.load(node, "outages", rule | {"window": "20s", "keep_firing_for": "20s"}, **group)
+        self.load(node, "outages", rule | {"window": "20s", "keep_firing_for": "20s"})
         self.until(lambda: request(500) or self.keys("trigger") and self.sent("json"))
         redact(node, end=str(time.time_ns()), **redaction).checked("the redaction")
         self.until(firing, equals={MASKED_ROUTE})
@@ -444,11 +459,11 @@ class ResultTest(RewriteTest):
         self.assertIn("over after", self.endpoint.bodies("chat")[1]["text"])
 
     def test_an_incident_continues_when_its_route_is_redacted(self) -> None:
-        self.check_outage_continues(OUTCOMES, {"incidents": True}, text="marlowe")
+        self.check_outage_continues(OUTCOMES, text="marlowe")
 
     def test_an_unusual_alert_continues_when_a_pattern_masks_its_route(self) -> None:
         rule = OUTCOMES | {"unusual": True}
-        self.check_outage_continues(rule, {}, expression=r"path=/customers/(\w+)")
+        self.check_outage_continues(rule, expression=r"path=/customers/(\w+)")
 
     def test_text_that_only_annotations_have_is_erased(self) -> None:
         node = self.start()
@@ -493,10 +508,10 @@ class ResultTest(RewriteTest):
         self.until(lambda: "resolved" in self.sent("late"))
         self.assertNotIn("zanziba", self.sent("late").lower())
 
-    def test_a_waiting_summary_of_many_alerts_loses_its_erased_example(self) -> None:
+    def test_a_waiting_page_loses_its_erased_member(self) -> None:
         node = self.start()
         self.endpoint.down = {"pager"}
-        names = [f"bystander{letter}" for letter in "abcdefghijk"] + ["zanzibar"]
+        names = [f"bystander{letter}" for letter in "ab"] + ["zanzibar"]
         now = time.time_ns()
         node.push([(now, {"app": "shop"}, f"id={name[0]} who={name}") for name in names]).checked(
             "push"
@@ -506,5 +521,5 @@ class ResultTest(RewriteTest):
         self.delete(node, f'{ALL} | logfmt | id="z"')
         self.await_processed(node)
         self.endpoint.down = set()
-        self.until(lambda: "2 alerts are firing" in self.sent("pager"))
+        self.until(lambda: "Also: Seen bystanderb" in self.sent("pager"))
         self.assertNotIn("zanzibar", self.sent("pager"))

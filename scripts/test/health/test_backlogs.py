@@ -1,7 +1,6 @@
 """Errors during the server's own outage page once they arrive, and healthy services never do."""
 
 import contextlib
-import re
 import shutil
 import threading
 import time
@@ -78,9 +77,7 @@ class Site(HealthTest):
         """Returns the title of each incident, except those of self-alerts."""
         events = [event for event in self.chat.bodies() if event["event_action"] == "trigger"]
         payloads = {event["dedup_key"]: event["payload"] for event in events}.values()
-        # An incident that several self-alerts share has no `alertname`.
-        self_alert = re.compile("alertname': 'Sigyn|are firing, such as Sigyn")
-        return [item["summary"] for item in payloads if not self_alert.search(str(item))]
+        return [item["summary"] for item in payloads if not item["class"].startswith("Sigyn")]
 
     def await_evaluations(self, count: int) -> None:
         def total() -> float:

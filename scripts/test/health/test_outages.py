@@ -77,7 +77,7 @@ class OutageTest(HealthTest):
     def incidents(self):
         last = {event["dedup_key"]: event for event in self.chat.bodies("pager")}
         return {
-            key: event["payload"]["summary"]
+            key: str(event["payload"])
             for key, event in last.items()
             if event["event_action"] == "trigger"
         }

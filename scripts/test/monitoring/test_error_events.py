@@ -104,7 +104,7 @@ class ArrivalTests(EventTest):
             self.client.push([entry]).checked("the push")
 
         self.start()
-        self.watch(group() | {"incidents": True})
+        self.watch(group())
         status = '10.0.0.7 - - [01/Mar/2026:10:00:03 +0000] "GET /cart HTTP/1.1" 500 12'
         log("shop", "ERROR cannot save: " + FULL, 300)
         self.expect("cannot save: " + FULL)

@@ -352,7 +352,7 @@ class SeriesTest(SharingTest):
         self.until(lambda: [line["state"] for line in history()], equals=["firing", "resolved"] * 2)
         first = history()[0]
         self.assertEqual(first, {"state": "firing", "namespace": "shop", "group": "group", "value": 9, "active_at": first["active_at"],
-                                 "summary": 'load is "9"'})
+                                 "summary": 'load is "9"', "incident": first["incident"], "rule": first["rule"]})
         self.assertEqual(len(entries(client, '{__metric__=~".+"}')), 3)
 
 

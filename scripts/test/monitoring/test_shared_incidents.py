@@ -1,4 +1,4 @@
-"""Alerts and new errors of groups with `incidents: true` (decision 0105)."""
+"""Alerts and new errors that share an incident (decision 0105)."""
 
 import time
 from typing import Any
@@ -46,7 +46,7 @@ class SharedIncidentTest(SharingTest):
         self.receivers = self.write("receivers.yaml", receivers)
         self.start()
         for name, rule in ("outages", OUTAGE), ("errors", NEW_ERROR):
-            group = {"name": name, "interval": "1s", "incidents": True, "rules": [rule]}
+            group = {"name": name, "interval": "1s", "rules": [rule]}
             self.user.send("POST", LOKI + "rules/test", group).checked("the group")
         self.until(
             lambda: {rule["state"] for rule in self.user.get(SIGYN + "alerts")["rules"]},

@@ -110,7 +110,7 @@ def alert_page_states(web):
         quiet | {"alert": "Paused", "labels": {"sigyn_paused": "true"}},
         quiet | {"alert": "Zones", "above": 0, "by": "zone", "annotations": script},
     )
-    await_text(server, "/sigyn/api/v1/alerts/count", '"firing":2')
+    await_text(server, "/sigyn/api/v1/alerts/count", '"firing":1')
     view = web.view(server.url + "/#/alerts")
     page, top = view.page, view.page.locator(".alert-page .top")
     for name, state, text in [
@@ -127,7 +127,7 @@ def alert_page_states(web):
     expect(top).to_contain_text("Runbook: javascript:")
     assert not top.get_by_role("link", name="Runbook").count()
     click(page, "Silence all 2 for 2 hours")
-    await_text(server, "/sigyn/api/v1/alerts/count", '"silenced":2')
+    await_text(server, "/sigyn/api/v1/alerts/count", '"silenced":1')
     page.click("#alerts")
     row(page, "Now", "zone=south").get_by_role("link", name="Zones").click()
     top.get_by_role("link", name="Show the silences").wait_for()
@@ -156,7 +156,7 @@ def alert_page_of_a_team(web):
     ]
     group = {"name": "g", "interval": "1s", "rules": rules}
     server.send("POST", "/loki/api/v1/rules/n", group, administrator).checked("the rule group")
-    until(lambda: server.get("/sigyn/api/v1/alerts/count", administrator)["firing"] == 3, "alerts")
+    until(lambda: server.get("/sigyn/api/v1/alerts/count", administrator)["firing"] == 2, "alerts")
     page = signed_in(web, "shopkeeper", "alerts/Outage?l.service_name=shop").page
     top = page.locator(".alert-page .top")
     expect(top.locator(".pill")).to_have_text("firing")
@@ -190,7 +190,7 @@ def incident_page(web):
     server = web.server("incident", ruler={"receivers_file": web.write("chat.yaml", chats)})
     for service in "shop", "blog":
         push(server, list(traffic(240)), {"app": service})
-    group = {"name": "g", "interval": "1s", "incidents": True, "rules": [RULE]}
+    group = {"name": "g", "interval": "1s", "rules": [RULE]}
     server.send("POST", "/loki/api/v1/rules/n", group).checked("the group")
     until(receiver.bodies, "the notification arrives")
     receiver.close()
@@ -226,7 +226,7 @@ def namesakes(web):
     server = web.server("namesakes")
     quiet = {"alert": "Outage", "search": "absent", "by": "service", "above": 0}
     rules = [quiet, quiet | {"search": "refused", "window": "5s"}]
-    group = {"name": "g", "interval": "1s", "incidents": True, "rules": rules}
+    group = {"name": "g", "interval": "1s", "rules": rules}
     server.send("POST", "/loki/api/v1/rules/n", group).checked("the group")
 
     def has_fired():

@@ -119,7 +119,7 @@ def incident_on_top(web):
     push(source, ["method=GET path=/pay status=500"] * 20, {"service": "pay"})
     rule = {"alert": "Down", "search": "is:outcome", "measure": "failure_rate", "by": "service"}
     rule |= {"above": "5%", "window": "5m"}
-    group = {"name": "g", "interval": "1s", "incidents": True, "rules": [rule]}
+    group = {"name": "g", "interval": "1s", "rules": [rule]}
     source.send("POST", "/loki/api/v1/rules/shop", group).checked("the rule")
     until(lambda: source.get(SIGYN + "incidents")["incidents"], "an incident")
     view = web.view(source.url)

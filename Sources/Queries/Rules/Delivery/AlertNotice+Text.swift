@@ -3,7 +3,7 @@ import LokiAPI
 
 /// The parts of a notice that all receivers show to people.
 extension AlertNotice {
-    private static let textAnnotations = ["summary", "description", "message", "text"]
+    static let textAnnotations = ["summary", "description", "message", "text"]
     private static let runbookAnnotations = ["runbook_url", "runbook"]
 
     private var texts: [String] {
@@ -51,7 +51,9 @@ extension AlertNotice {
 
     /// A few words for a list of an incident's members, such as "ServiceOutage shop (31 %)".
     var mention: String {
-        let series = ownLabels.filter { !namesService($0) && isOfSeries($0) }.map(\.value)
+        // A self-alert has no series.
+        let places = ownLabels.filter { reading == nil ? $0.name != "severity" : isOfSeries($0) }
+        let series = places.filter { !namesService($0) }.map(\.value)
         let words = ([name, serviceLabel?.value ?? ""] + series).filter { !$0.isEmpty }
         let value = reading.flatMap { $0.silentFor == 0 ? " (\($0.value))" : nil }
         return words.joined(separator: " ").cut(to: 100) + (value ?? "")

@@ -29,10 +29,8 @@ struct ActiveAlerts: Equatable, Sendable {
                 alerts[alert.labels] = known
             } else if let replaced = alerts.updateValue(alert, forKey: alert.labels) {
                 if replaced.isResolutionDeferred { abandoned.append(replaced) }
-                alerts[alert.labels]?.incidents = replaced.incidents
                 let isFlapping = time.isWithin(Alert.resolvedAge, of: replaced.resolvedAt ?? time)
                 alerts[alert.labels]?.formerIncident = isFlapping ? replaced.membership?.id : nil
-                alerts[alert.labels]?.leftIncidentsAt = replaced.incidents.isEmpty ? nil : replaced.resolvedAt
             }
         }
         let there = Set(found.map(\.labels))
@@ -90,7 +88,8 @@ struct ActiveAlerts: Equatable, Sendable {
             alerts[labels]?.state = .pending
             alerts[labels]?.firedAt = nil
             alerts[labels]?.lastSentAt = [:]
-            alerts[labels]?.incidents = [:]
+            alerts[labels]?.incidentKeys = [:]
+            alerts[labels]?.incidentOpenedAt = [:]
             alerts[labels]?.membership = nil
         }
     }

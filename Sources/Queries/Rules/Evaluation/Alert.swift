@@ -53,17 +53,14 @@ public struct Alert: Equatable, Sendable {
     /// Of a late alert, the evaluation time that has its value and its lines.
     public var valueAt: Timestamp?
     public var lastSentAt: [AlertReceiver: Timestamp] = [:]
-    /// Set when it fires in a group with `incidents: true`.
+    /// Set when a rule's alert fires.
     var membership: IncidentMembership?
     /// The ID of the incident of the resolved alert that it replaces, until it has one itself.
     var formerIncident: String?
-    /// By receiver, the key of the incident that it shares with other alerts.
-    var incidents: [AlertReceiver: String] = [:]
-    /// By receiver, when the incident in ``incidents`` was opened.
+    /// By receiver, the key that it shares with the other members of its incident.
+    var incidentKeys: [AlertReceiver: String] = [:]
+    /// By receiver that was told of its incident, when that key was opened.
     var incidentOpenedAt: [AlertReceiver: Timestamp] = [:]
-    /// When the alert that it replaces resolved, whose ``incidents`` it has until it is sent. It is
-    /// not stored.
-    var leftIncidentsAt: Timestamp?
     /// Set only in ``RuleRun/matchableAlerts``.
     var selectedService: String?
     /// It has resolved, but its incident stays open for another alert. It is kept until that ends too.

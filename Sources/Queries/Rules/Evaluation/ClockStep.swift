@@ -46,13 +46,12 @@ extension Alert {
         missingSince = state == .firing ? nil : missingSince.map { min($0, step.present) }
         valueAt = valueAt.map { min($0, step.present) }
         onset = onset.map { min($0, step.present) }
-        let changes = [activeAt, firedAt, resolvedAt, leftIncidentsAt]
+        let changes = [activeAt, firedAt, resolvedAt]
         let corrections = step.corrections(of: changes.compactMap(\.self) + lastSentAt.values)
         let corrected = { (time: Timestamp) in corrections[time] ?? time }
         activeAt = corrected(activeAt)
         firedAt = firedAt.map(corrected)
         resolvedAt = resolvedAt.map(corrected)
-        leftIncidentsAt = leftIncidentsAt.map(corrected)
         lastSentAt = lastSentAt.mapValues(corrected)
         incidentOpenedAt = incidentOpenedAt.mapValues(step.corrected)
     }

@@ -10,6 +10,8 @@ public struct CompiledRule: Sendable {
     public let meaning: RuleMeaning
     public let inputs: RuleInputs
     let baseline: Baseline?
+    /// See ``RuleMeaning/measuresHealth``.
+    let measuresHealth: Bool
     let labels: [(name: String, template: AlertTemplate)]
     let annotations: [(name: String, template: AlertTemplate)]
 
@@ -24,6 +26,7 @@ public struct CompiledRule: Sendable {
         meaning = RuleMeaning(rule, query: query)
         inputs = RuleInputs(rule, query: query)
         baseline = try Baseline(meaning)
+        measuresHealth = meaning.measuresHealth
         if rule.kind == .record {
             labels = []
             annotations = []

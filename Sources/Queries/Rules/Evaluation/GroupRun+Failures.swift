@@ -22,8 +22,8 @@ extension GroupRun {
                 ? "unavailable" : run.lastError.cut(to: 200).filter { !$0.isNumber }
             let substitutes = run.kind.status.substitutes
             let overflows = substitutes.overflows
-            condition.incident =
-                overflows.isEmpty ? "failing " + condition.cause : Incidents.overflow(of: name)
+            let overflowCause = "overflow " + name
+            condition.incident = overflows.isEmpty ? "failing " + condition.cause : overflowCause
             found.append(condition.alert)
             guard let labels = substitutes.labels else { continue }
             condition.labels = Labels(
@@ -35,7 +35,7 @@ extension GroupRun {
                         Label(Substitutes.label, Substitutes.overflowing)
                     ])
                 condition.summary = overflow.summary
-                condition.cause = Incidents.overflow(of: name)
+                condition.cause = overflowCause
                 overflowing[condition.labels] = substitutes.overflowDelay
                 found.append(condition.alert)
             }

@@ -158,9 +158,8 @@ extension Alert {
         for (receiver, time) in lastSentAt.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
             object.int(receiver.rawValue, Int(time))
         }
-        if !incidents.isEmpty {
-            object.pairs("incidents", incidents.map { Label($0.key.rawValue, $0.value) }.sorted())
-        }
+        let keys = incidentKeys.map { Label($0.key.rawValue, $0.value) }
+        if !keys.isEmpty { object.pairs("incidents", keys.sorted()) }
         for (receiver, time) in incidentOpenedAt.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
             object.int("opened:" + receiver.rawValue, Int(time))
         }
@@ -191,7 +190,7 @@ extension Alert {
         isEvent = json["event"] == .boolean(true)
         for pair in try json.optional("incidents", \.stringPairs) ?? [] {
             if let receiver = AlertReceiver(rawValue: pair.name) {
-                incidents[receiver] = pair.value
+                incidentKeys[receiver] = pair.value
                 incidentOpenedAt[receiver] = try json.optional("opened:" + pair.name, \.integer)
             }
         }

@@ -3,7 +3,6 @@ enum ExtraGroupKey: String, CaseIterable, Sendable {
     case queryOffset = "query_offset"
     case maxLateness = "max_lateness"
     case remoteWriteOnly = "remote_write_only"
-    case incidents
     case labels
 }
 
@@ -39,7 +38,6 @@ extension RuleGroup {
         case .queryOffset: queryOffset = other.queryOffset
         case .maxLateness: lateness = other.lateness
         case .remoteWriteOnly: isRemoteWriteOnly = other.isRemoteWriteOnly
-        case .incidents: formsIncidents = other.formsIncidents
         case .labels: labels = other.labels
         }
     }

@@ -31,7 +31,6 @@ extension RuleGroup {
         case nil: break
         }
         if isRemoteWriteOnly { text.line("remote_write_only: true", indent: indent) }
-        if formsIncidents { text.line("incidents: true", indent: indent) }
         if limit != 0 { text.line("limit: \(limit)", indent: indent) }
         Self.pairs("labels", labels, indent, &text)
         if rules.isEmpty { return text.line("rules: []", indent: indent) }

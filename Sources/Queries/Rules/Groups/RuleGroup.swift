@@ -20,8 +20,6 @@ public struct RuleGroup: Equatable, Sendable {
     public var lateness: Lateness?
     /// Whether its recorded series are not stored in Sigyn.
     public var isRemoteWriteOnly = false
-    /// Whether its alerts and new errors share incidents with those of other such groups (decision 0105).
-    public var formsIncidents = false
     /// Of all rules, below their own.
     public var labels: [Label] = []
     public var rules: [Rule] = []
@@ -45,7 +43,6 @@ public struct RuleGroup: Equatable, Sendable {
         }
         if reduced == other { return true }
         (reduced.queryOffset, reduced.lateness, reduced.labels) = (0, nil, [])
-        reduced.formsIncidents = false
         for index in reduced.rules.indices { reduced.rules[index].keepFiringTime = 0 }
         return reduced == other
     }

@@ -163,7 +163,8 @@ public struct RuleGroupReader: Sendable {
         let isAutomatic = fields.take("max_lateness", ifEqualTo: "auto")
         group.lateness = isAutomatic ? .automatic : try fields.optionalDuration("max_lateness").map { .fixed($0) }
         group.isRemoteWriteOnly = try fields.flag("remote_write_only")
-        group.formsIncidents = try fields.flag("incidents")
+        // Groups that 0.8.0 has stored may have this key, and every group now does what it says.
+        _ = fields.take("incidents", ifEqualTo: "true")
         group.labels = try fields.pairs("labels")
         let rules = fields.take("rules")
         if group.name.isEmpty { throw Self.nameless(number, line: fields.line) }

@@ -1,13 +1,30 @@
 import LogModel
 
 extension DirectReceiver {
-    /// Whether it is told of incidents instead of their members.
+    /// Whether one message tells it of a whole outage, with its errors.
     var gathersMembers: Bool { groupBy == nil && !wantsContext }
 
-    func gathers(_ alert: Alert) -> Bool { gathersMembers && alert.membership != nil }
+    /// Whether it is told of the alert's incident instead of the alert. A pager always is.
+    func gathers(_ member: IncidentMember) -> Bool {
+        if hasIncidents { return true }
+        let (alert, record) = (member.alert, AlertReceiver.direct(name))
+        guard gathersMembers && alert.membership != nil else { return false }
+        let wasSent = alert.lastSentAt[record] != nil
+        return wasSent ? alert.incidentOpenedAt[record] != nil : !member.hasOwnText
+    }
 }
 
-/// The notifications about incidents of the groups with `incidents: true`.
+extension IncidentMember {
+    /// Whether it says something that a message about its outage does not.
+    fileprivate var hasOwnText: Bool {
+        !isSymptom || alert.annotations.contains { AlertNotice.textAnnotations.contains($0.name) }
+    }
+
+    /// The members with the same subject share a message.
+    fileprivate var subject: String? { hasOwnText ? rule?.rule.name ?? "" : nil }
+}
+
+/// The notifications about incidents.
 ///
 /// The members that a receiver takes share a key there, so the incident closes with the last of them.
 extension DirectPlan {
@@ -15,79 +32,88 @@ extension DirectPlan {
 
     /// Records the members that are due as sent. A chat gets a message only when an incident opens,
     /// becomes graver or is due for a reminder; a pager also gets updates under the same key.
-    func announceIncidents(in run: inout AlertLists) -> [Notification] {
-        let due = run.members { alert in
-            alert.state == .firing && !alert.isEvent && receiver.gathers(alert)
-                && planner.isDue(alert, for: receiver)
+    func announceIncidents(of due: [IncidentMember], in run: inout AlertLists) -> [Notification] {
+        let byIncident = Dictionary(grouping: due, by: incidentName)
+        if byIncident.isEmpty { return [] }
+        let told = (run.members { $0.state == .firing } + planner.otherMembers()).filter {
+            $0.isFiring && $0.alert.isKnown(to: record) && receiver.gathers($0)
         }
-        if due.isEmpty { return [] }
-        let firing = (run.members + planner.otherMembers()).filter(\.isFiring)
-        let sent = Dictionary(grouping: firing.filter { $0.alert.isKnown(to: record) }) {
-            $0.incidentID ?? ""
-        }
-        var keys = openIncidents
-        let byIncident = Dictionary(grouping: due) { $0.incidentID ?? "" }
-        return byIncident.sorted { $0.key < $1.key }.compactMap { id, due in
-            announce(due, told: sent[id, default: []].ranked, &keys, in: &run)
+        let toldByIncident = Dictionary(grouping: told, by: incidentName)
+        return byIncident.sorted { $0.key < $1.key }.flatMap { name, due in
+            announce(due.ranked, told: toldByIncident[name, default: []].ranked, in: &run)
         }
     }
 
+    /// Returns what the alerts of one incident have in common. Self-alerts cannot rely on the
+    /// catalog, so they name their incident, or else share one if their cause fires them together.
+    private func incidentName(of member: IncidentMember) -> String {
+        let alert = member.alert
+        let name = member.incidentID ?? alert.sharedIncident
+        return (name ?? "\(alert.cause) \(alert.firedAt ?? 0)") + part(of: alert)
+    }
+
+    /// A pager's `group_by` divides each incident.
+    private func part(of alert: Alert) -> String {
+        receiver.groupLabels(of: routes.outgoing(alert.matchedLabels))?.fingerprint ?? ""
+    }
+
+    /// Returns the key of an incident that this member opens, or makes graver: a trigger for an
+    /// open key pages nobody. External labels tell the servers apart that share a pager.
+    private func newKey(for member: IncidentMember) -> String {
+        let alert = member.alert
+        let id = alert.membership?.stableID ?? alert.sharedIncident ?? alert.labels.fingerprint
+        let scope = [part(of: alert), routes.externalLabels.description]
+        return AlertNotice.hash([id, "\(member.severity)"] + scope)
+    }
+
     /// - Parameter told: the incident's firing members that the receiver has been sent.
-    private func announce(
-        _ due: [IncidentMember], told: [IncidentMember], _ keys: inout OpenIncidents,
-        in run: inout AlertLists
-    ) -> Notification? {
-        let joining = due.filter { !$0.alert.isKnown(to: record) }.ranked
+    private func announce(_ due: [IncidentMember], told: [IncidentMember], in run: inout AlertLists)
+        -> [Notification]
+    {
+        let joining = due.filter { !$0.alert.isKnown(to: record) }
         let lastSent = told.compactMap { $0.alert.lastSentAt[record] }.max() ?? .min
         let isReminder = joining.isEmpty
         if isReminder && planner.time.saturatingSubtract(lastSent) <= routes.directResendDelay {
-            return nil
+            return []
         }
-        let lead = (told + joining).ranked[0]
-        let isGraver = told.first.map { lead.severity > $0.severity } ?? true
-        // A trigger for an open key pages nobody, so a graver member needs another one.
-        let shared = isGraver && receiver.hasIncidents ? nil : told.first
-        let incident = key(sharedWith: shared ?? lead, isOpen: shared != nil, &keys)
+        let all = (told + joining).ranked
+        let isGraver = told.first.map { all[0].severity > $0.severity } ?? true
+        let holder = isGraver && receiver.hasIncidents ? all[0] : told.first ?? all[0]
+        // An earlier attempt may have opened the key that an alert has.
+        let isOpen = holder.alert.lastSentAt[record] != nil
+        let key = isOpen ? holder.alert.key(at: record, routes) : newKey(for: holder)
+        let openedAt = isOpen ? holder.alert.incidentOpenedAt[record] : nil
         for member in due {
             run.update(member.alert.labels, of: member.source) { alert in
-                // An earlier attempt may have opened the key that it has.
                 if alert.lastSentAt[record] == nil {
-                    alert.incidents[record] = incident.key
-                    alert.incidentOpenedAt[record] = incident.openedAt
+                    alert.incidentKeys[record] = key
+                    alert.incidentOpenedAt[record] = openedAt ?? planner.time
                 }
                 alert.lastSentAt[record] = planner.time
             }
         }
-        guard isGraver || isReminder || receiver.hasIncidents else { return nil }
-        let shown = (told + joining).filter {
-            !planner.silences.cover($0.alert, routes, at: planner.now)
+        guard isGraver || isReminder || receiver.hasIncidents else { return [] }
+        let shown = all.filter { !planner.silences.cover($0.alert, routes, at: planner.now) }
+        var subjects: Set<String?> = []
+        let news = (isReminder ? due : joining).filter { subjects.insert($0.subject).inserted }
+        return news.map { new in
+            // An outage keeps its leading symptom.
+            let lead = new.hasOwnText ? new : shown.first { !$0.hasOwnText } ?? new
+            let others = shown.filter { $0.alert.labels != lead.alert.labels }
+            var notice = self.notice(ofFiring: [lead] + others)
+            notice.incident = key
+            notice.isRepeat = isReminder
+            return Notification(receivers: [receiver.name], notices: [notice])
         }
-        var notice = notice(ofFiring: shown.ranked)
-        notice.incident = incident.key
-        notice.isRepeat = isReminder
-        return Notification(receivers: [receiver.name], notices: [notice])
     }
 
-    /// A new key depends only on labels, so an evaluation that is repeated after a crash finds it
-    /// again.
-    private func key(
-        sharedWith member: IncidentMember, isOpen: Bool, _ keys: inout OpenIncidents
-    ) -> OpenIncidents.Incident {
-        let alert = member.alert
-        if isOpen || alert.lastSentAt[record] != nil {
-            return OpenIncidents.Incident(
-                key: key(of: alert), openedAt: alert.incidentOpenedAt[record] ?? planner.time)
-        }
-        return keys.open(
-            for: alert, base: Incidents.key(named: "incident " + alert.labels.fingerprint, routes))
-    }
-
-    /// - Parameter members: ranked, and not empty.
+    /// - Parameter members: the subject, and then the others in their rank.
     private func notice(ofFiring members: [IncidentMember]) -> AlertNotice {
         var notice = notice(of: members[0])
         let queries = members.prefix(ChatMessage.entriesMax).compactMap(causeQuery(of:))
         notice.causeQuery = queries.first?.including(Array(queries.dropFirst()))
         if members.count == 1 { return notice }
+        notice.link = members[0].incidentID.map(routes.links.incidentPage) ?? notice.link
         let others = members.dropFirst()
         var names = others.prefix(Self.namedMembersMax).map {
             // A secret that is cut, or has lost its label's name, could not be found later.
@@ -104,10 +130,10 @@ extension DirectPlan {
     ///
     /// - Parameter last: the member that closes it.
     func resolution(after last: IncidentMember) -> Notification {
-        let key = key(of: last.alert)
+        let key = last.alert.key(at: record, routes)
         let ended = (before.members + planner.otherMembers()).filter { member in
             member.incidentID == last.incidentID && member.alert.state == .resolved
-                && member.alert.incidents[record] == key
+                && member.alert.incidentKeys[record] == key
         }
         let all = [last] + ended
         // The reason of a member that has left earlier is not why the incident ends.
@@ -125,15 +151,17 @@ extension DirectPlan {
     }
 
     /// Whether it was in the incident's first message. It is then kept for the last one.
-    func hasOpenedIncident(_ alert: Alert) -> Bool {
-        guard receiver.gathers(alert), let firedAt = alert.firedAt else { return false }
-        return firedAt <= alert.incidentOpenedAt[record] ?? .min
+    func hasOpenedIncident(_ member: IncidentMember) -> Bool {
+        guard !member.hasOwnText, let firedAt = member.alert.firedAt else { return false }
+        return receiver.gathers(member) && firedAt <= member.alert.incidentOpenedAt[record] ?? .min
     }
 
     private func notice(of member: IncidentMember) -> AlertNotice {
-        var notice = bareNotice(of: member)
-        notice.link = routes.links.incidentPage(member.incidentID ?? "")
-        notice.causeQuery = causeQuery(of: member)
+        var notice = notice(ofAlert: member)
+        guard member.rule == nil || !member.hasOwnText, let id = member.incidentID else {
+            return notice
+        }
+        notice.link = routes.links.incidentPage(id)
         // A silence is dated from its last line.
         if notice.reading?.silentFor == 0 {
             notice.activeAt = member.alert.onset ?? notice.activeAt

@@ -9,17 +9,18 @@ public struct IncidentOutlook: Sendable {
     let isForming: Bool
     let open: [IncidentMembership]
 
-    /// Returns nil if no rule can open an incident, or no receiver is told of incidents.
+    /// Returns nil if no rule can detect an outage, or no receiver is told of incidents.
     ///
     /// - Parameter runs: the tenant's groups.
     public init?(_ runs: [GroupRun], _ routes: AlertRoutes, at now: Timestamp) {
-        let rules = runs.filter(\.group.formsIncidents).flatMap(\.rules)
+        let rules = runs.flatMap(\.rules).filter(\.compiled.measuresHealth)
         let alerting = rules.filter { $0.kind.rule.kind == .alert && $0.kind.status.isNotifying }
         guard !alerting.isEmpty, routes.direct.contains(where: \.gathersMembers) else { return nil }
         isForming = alerting.flatMap(\.kind.book.alerts.values).contains {
             $0.state == .pending && $0.activeAt.isWithin(IncidentMembership.forming, of: now)
         }
-        open = OngoingIncident.all(of: runs.flatMap(\.incidentMembers)).map(\.membership)
+        let incidents = OngoingIncident.all(of: runs.flatMap(\.incidentMembers))
+        open = incidents.filter(\.isOutage).map(\.membership)
     }
 }
 
@@ -57,9 +58,7 @@ struct ErrorHold {
         let recent = errors.compactMapValues { $0.map(\.first).min() }.filter {
             $0.value.isWithin(IncidentMembership.forming, of: now)
         }
-        guard step.group.formsIncidents, !recent.isEmpty,
-            let outlook = step.evaluation.incidentOutlook()
-        else { return [] }
+        guard !recent.isEmpty, let outlook = step.evaluation.incidentOutlook() else { return [] }
         let unclaimed = recent.filter { _, start in
             !outlook.open.contains { $0.began(withErrorAt: start) }
         }

@@ -14,6 +14,9 @@ public struct IncidentAssignment {
         case unknown(isExplained: Bool)
     }
 
+    /// The incidents whose causes are read. A rule with so many open ones has a spreading outage.
+    private static let incidentsMax = 10
+
     private let time: Timestamp
     private let lookup: CauseLookup
     /// The newest first.
@@ -28,21 +31,21 @@ public struct IncidentAssignment {
 
     /// Whether the group has alerts that need an incident.
     public static func isNeeded(for run: GroupRun) -> Bool {
-        run.group.formsIncidents
-            && run.rules.contains { $0.kind.book.alerts.values.contains(where: \.needsIncident) }
+        run.rules.contains { $0.kind.book.alerts.values.contains(where: \.needsIncident) }
     }
 
     /// Records the incidents in the group's alerts, and in its events of this evaluation.
     ///
-    /// - Parameter others: the members in the tenant's other groups.
+    /// - Parameter others: returns the members in the tenant's other groups.
     public static func assign(
-        _ run: inout GroupRun, events: inout [ErrorEvent], others: [IncidentMember],
+        _ run: inout GroupRun, events: inout [ErrorEvent], others: () -> [IncidentMember],
         at time: Timestamp, lookup: @escaping CauseLookup
     ) async {
-        guard run.group.formsIncidents, isNeeded(for: run) || !events.isEmpty else { return }
+        guard isNeeded(for: run) || !events.isEmpty else { return }
         var lists = run.alertLists
         var assignment = IncidentAssignment(
-            time: time, lookup: lookup, incidents: OngoingIncident.all(of: others + lists.members),
+            time: time, lookup: lookup,
+            incidents: OngoingIncident.all(of: others() + lists.members),
             waiting: lists.members(where: \.needsIncident).ranked)
         await assignment.decide()
         for member in assignment.assigned {
@@ -72,19 +75,18 @@ public struct IncidentAssignment {
     private mutating func decide() async {
         while true {
             join { this, member in
-                this.incidents.firstIndex { member.began(with: $0.membership) }
+                this.incidents.firstIndex { $0.began(with: member) }
                     ?? this.incidents.firstIndex { $0.covers(member) }
             }
-            // Further alerts of such a rule are grouped as without `incidents`, which bounds pages.
-            let open = incidents
-            waiting.removeAll { member in
-                open.count { $0.ruleNames.contains(member.alert.name) } >= Incidents.perRuleMax
+            // A symptom that has joined the alert of its service links those of other services.
+            join { this, member in
+                this.incidents.firstIndex { $0.began(with: member) } ?? this.spreading(member)
             }
             if waiting.isEmpty { return }
             await readCauses()
             join { this, member in
                 this.incidents.firstIndex {
-                    if case .same = this.verdict(member, $0) { true } else { false }
+                    if case .same = this.verdict(member, $0) { $0.mayCause(member) } else { false }
                 }
             }
             // A new outage is opened first, so that it gets the alerts that began with it.
@@ -92,7 +94,9 @@ public struct IncidentAssignment {
                 return join { this, member in this.suggestion(for: member) }
             }
             let first = waiting.remove(at: stray)
-            incidents.insert(OngoingIncident(IncidentMembership(openedBy: first, at: time)), at: 0)
+            let open = incidents.map(\.membership)
+            let opened = IncidentMembership(openedBy: first, at: time, beside: open)
+            incidents.insert(OngoingIncident(opened), at: 0)
             add(first, to: 0)
         }
     }
@@ -111,6 +115,14 @@ public struct IncidentAssignment {
         member.alert.membership?.value = member.alert.value
         incidents[position].add(member)
         assigned.append(member)
+    }
+
+    /// Returns the newest of a rule's many incidents, which bounds the pages of an outage that
+    /// keeps reaching further series.
+    private func spreading(_ member: IncidentMember) -> Int? {
+        let own = incidents.indices.filter { incidents[$0].ruleNames.contains(member.alert.name) }
+        guard own.count >= Self.incidentsMax else { return nil }
+        return incidents[own[0]].isSpreading(at: time) ? own[0] : nil
     }
 
     private func suggestion(for member: IncidentMember) -> Int? {
@@ -138,12 +150,13 @@ public struct IncidentAssignment {
     /// An incident's errors are those from before the waiting alerts began: afterwards, a proxy's
     /// alert has the errors of both outages.
     private mutating func readCauses() async {
-        if incidents.isEmpty { return }
-        let start = (waiting.map(\.start).min() ?? time).saturatingSubtract(Onset.lead)
-        let own = waiting.prefix(ChatMessage.entriesMax).compactMap { $0.causeQuery(until: time) }
+        let suspects = incidents.filter { waiting.contains(where: $0.mayCause) }
+        let affected = waiting.filter { member in suspects.contains { $0.mayCause(member) } }
+        let start = (affected.map(\.start).min() ?? time).saturatingSubtract(Onset.lead)
+        let own = affected.prefix(ChatMessage.entriesMax).compactMap { $0.causeQuery(until: time) }
         let unread = own.filter { errors[$0] == nil }
         var earlier: [String: [CauseQuery]] = [:]
-        for incident in incidents.prefix(Incidents.perRuleMax)
+        for incident in suspects.prefix(Self.incidentsMax)
         where !earlierErrors.keys.contains(incident.membership.id) {
             let members = incident.members.ranked.prefix(ChatMessage.entriesMax)
             earlier[incident.membership.id] = members.compactMap { member in
@@ -164,7 +177,7 @@ public struct IncidentAssignment {
 }
 
 extension Alert {
-    /// One that was sent before its group had `incidents` stays as it is.
+    /// One that an earlier release has sent without an incident keeps its key, and ends alone.
     fileprivate var needsIncident: Bool {
         state == .firing && !isEvent && membership == nil
             && !lastSentAt.keys.contains(where: \.isDirect)

@@ -16,6 +16,8 @@ public struct IncidentMember: Sendable {
     var isFiring: Bool { alert.state == .firing && !alert.isEvent }
     /// False while only `keep_firing_for` holds it.
     var isFailing: Bool { isFiring && alert.missingSince == nil }
+    /// Only symptoms are linked across rules and services.
+    var isSymptom: Bool { rule?.measuresHealth == true }
     var severity: AlertSeverity { AlertSeverity(alert.labels) }
     var isShare: Bool { rule?.meaning.unit == .ratio && rule?.meaning.threshold?.isAbove == true }
 

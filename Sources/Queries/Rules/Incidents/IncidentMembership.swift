@@ -1,7 +1,7 @@
 import LogModel
 import LokiAPI
 
-/// An alert's place in an incident of the groups with `incidents: true` (decision 0105).
+/// An alert's place in an incident (decision 0105).
 ///
 /// No node owns an incident: it consists of the alerts that have the same ID.
 struct IncidentMembership: Equatable, Sendable {
@@ -32,10 +32,19 @@ struct IncidentMembership: Equatable, Sendable {
 extension IncidentMembership {
     private static let timeDigits = 8
 
-    /// The ID has the time, by which the history of an ended incident is found.
-    init(openedBy member: IncidentMember, at time: Timestamp) {
+    /// The part of the ID that an evaluation finds again if it is repeated after a crash.
+    var stableID: String { String(id.dropFirst(Self.timeDigits)) }
+
+    /// The ID begins with the time, by which the history of an ended incident is found.
+    ///
+    /// - Parameter open: the other incidents, one of which the same labels may have opened.
+    init(openedBy member: IncidentMember, at time: Timestamp, beside open: [IncidentMembership]) {
         let seconds = String(UInt32(clamping: time / .nanosecondsPerSecond), radix: 16)
-        let hash = AlertNotice.hash([member.alert.labels.fingerprint, "\(member.start)"])
+        let taken = Set(open.map(\.stableID))
+        var hash = member.alert.labels.fingerprint
+        while taken.contains(String(hash.suffix(Self.timeDigits))) {
+            hash = AlertNotice.hash([hash])
+        }
         id = String(repeating: "0", count: Self.timeDigits - seconds.count) + seconds
         id += hash.suffix(Self.timeDigits)
         onset = member.onset

@@ -6,11 +6,19 @@ import LogQL
 struct OngoingIncident {
     /// From this share of failures on, no route of a service can have an outage of its own.
     private static let totalFailureShare = 0.9
+    /// An outage counts as spreading until this time after its latest alert, and after its first.
+    private static let spreadingPause = 5 * IncidentMembership.together
+    private static let spreadingMax = 60 * IncidentMembership.together
 
     let membership: IncidentMembership
     private(set) var members: [IncidentMember] = []
     private(set) var ruleNames: Set<String> = []
     private var labelSets: Set<Labels> = []
+    private var services: Set<String> = []
+    /// When its latest member fired.
+    private var grownAt = Timestamp.min
+    /// Whether a symptom fires. The following properties describe only the symptoms.
+    private(set) var isOutage = false
     /// The services of the members whose conditions hold.
     private var failingServices: Set<String> = []
     /// By service, the firing members that are about all of its routes.
@@ -35,23 +43,50 @@ struct OngoingIncident {
 
     mutating func add(_ member: IncidentMember) {
         members.append(member)
+        grownAt = max(grownAt, member.alert.firedAt ?? .min)
         guard member.isFiring else { return }
         labelSets.insert(member.alert.labels)
         ruleNames.insert(member.alert.name)
+        if member.isSymptom { isOutage = true }
         guard let service = member.alert.service else { return }
+        services.insert(service)
+        guard member.isSymptom else { return }
         if member.route.isEmpty { wholeFailures[service, default: []].append(member) }
         guard member.isFailing else { return }
         failingServices.insert(service)
         if !member.route.isEmpty { routeStarts[member.route] = member.start }
     }
 
+    /// Whether an alert began with it, and is more likely to be related than to coincide.
+    func began(with other: IncidentMember) -> Bool {
+        let isRelated =
+            isOutage && other.isSymptom || ruleNames.contains(other.alert.name)
+            || other.alert.service.map(services.contains) == true
+        return isRelated && other.began(with: membership)
+    }
+
+    /// Whether it can be the reason for a later alert.
+    func mayCause(_ other: IncidentMember) -> Bool {
+        other.isSymptom ? isOutage : other.alert.service.map(failingServices.contains) == true
+    }
+
+    func isSpreading(at time: Timestamp) -> Bool {
+        let openedAt = IncidentMembership.time(of: membership.id) ?? .min
+        return openedAt.isWithin(Self.spreadingMax, of: time)
+            && max(openedAt, grownAt).isWithin(Self.spreadingPause, of: time)
+    }
+
     /// Whether an alert is a route of a service that fails as a whole, another rule's view of the
     /// failures that the incident already had, or a warning about a failing service.
     func covers(_ other: IncidentMember) -> Bool {
-        guard let service = other.alert.service else { return false }
+        guard other.isSymptom, let service = other.alert.service else { return false }
         if other.severity <= .warning && failingServices.contains(service) { return true }
         if other.route.isEmpty {
-            return wholeFailures[service, default: []].contains { $0.severity >= other.severity }
+            // A fixed threshold may be exceeded for weeks, so it says nothing of an unusual rise.
+            let views = wholeFailures[service, default: []].filter {
+                $0.rule?.baseline != nil || other.rule?.baseline == nil
+            }
+            return views.contains { $0.severity >= other.severity }
                 || failingServices.contains(service) && other.start <= membership.noticedAt
         }
         return wholeFailures[service, default: []].contains {
@@ -66,6 +101,7 @@ struct OngoingIncident {
     func suggests(_ other: IncidentMember, isExplained: Bool) -> Bool {
         let alert = other.alert
         if alert.formerIncident == membership.id || labelSets.contains(alert.labels) { return true }
+        guard mayCause(other) else { return false }
         // A proxy reports the same route as the service behind it.
         if routeStarts[other.route]?.isWithin(IncidentMembership.together, of: other.start) == true
         {
@@ -84,6 +120,7 @@ struct OngoingIncident {
     /// Whether an error belongs to it. A new one that began after the incident's message was made
     /// does not, because nobody would be told of it.
     func explains(_ event: ErrorEvent) -> Bool {
+        guard isOutage else { return false }
         let first = event.alert.onset ?? event.alert.activeAt
         if membership.began(withErrorAt: first) { return true }
         guard let service = event.alert.service, failingServices.contains(service) else {

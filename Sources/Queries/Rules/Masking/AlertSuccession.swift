@@ -81,8 +81,8 @@ struct AlertSuccession {
         // An Alertmanager knows an alert by its labels.
         heir.lastSentAt[.alertmanager] = nil
         let key = Labels(externalLabels.pairs + old.labels.pairs).fingerprint
-        for receiver in heir.lastSentAt.keys where heir.incidents[receiver] == nil {
-            heir.incidents[receiver] = key
+        for receiver in heir.lastSentAt.keys where heir.incidentKeys[receiver] == nil {
+            heir.incidentKeys[receiver] = key
         }
         return heir
     }

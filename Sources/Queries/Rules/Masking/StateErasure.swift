@@ -162,7 +162,6 @@ package struct StateErasure: Sendable {
                         result.annotations = result.annotations.erasingExpansions(of: rule)
                     }
                 }
-                if erasure.mayBeExample(in: notice) { result.removeExamples(of: erasure) }
                 return result
             }
             result.notices = result.notices.map(erased)
@@ -208,15 +207,6 @@ extension [Label] {
     }
 }
 
-extension ErasedText {
-    /// The notice of a shared incident has only the labels that all its alerts have.
-    fileprivate func mayBeExample(in notice: AlertNotice) -> Bool {
-        guard let foundLabel, notice.hasExamples else { return false }
-        return !notice.labels.has(foundLabel.name)
-            && notice.labels["alertname"] ?? foundLabel.rule == foundLabel.rule
-    }
-}
-
 extension Alert {
     /// A rule's labels may have replaced those of the series.
     fileprivate var seriesValuesWithoutLabel: [String] {
@@ -242,24 +232,6 @@ extension AlertNotice {
         let queries = causeQuery.map { [$0] + $0.members } ?? []
         let series = queries.flatMap(\.series.pairs).filter { labels[$0.name] != $0.value }
         return (annotations + series).map(\.value) + (event.map { [$0.version] } ?? [])
-    }
-
-    fileprivate var hasExamples: Bool {
-        incident != nil && reading == nil && summary?.contains(Self.examplesLead) == true
-    }
-
-    /// Its cause is found by the series of one example.
-    fileprivate mutating func removeExamples(of erasure: ErasedText) {
-        if let series = causeQuery?.series, erasure.mask(for: series, of: nil) != nil {
-            forgetQuote()
-            causeQuery = nil
-        }
-        annotations = annotations.map { annotation in
-            guard annotation.name == "summary",
-                let lead = annotation.value.firstRange(of: Self.examplesLead)
-            else { return annotation }
-            return Label(annotation.name, String(annotation.value[..<lead.lowerBound]))
-        }
     }
 
     /// Also masks what is stored with it, and never sent.

@@ -69,7 +69,7 @@ extension RuleMeaning {
         return stages.contains(where: \.isFilter) ? "matching line" : "line"
     }
 
-    private var isShareOfFailedRequests: Bool {
+    var isShareOfFailedRequests: Bool {
         guard unit == .ratio, let share = value?.share,
             let part = share.part.measuredRange, let whole = share.whole.measuredRange,
             part.unwrap == nil, part.countedLabel == nil, part.offset == whole.offset

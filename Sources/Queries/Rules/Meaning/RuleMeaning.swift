@@ -43,6 +43,17 @@ public struct RuleMeaning: Sendable {
         overwrittenGroups = groups.map(\.field).filter(labels.contains)
     }
 
+    /// Whether any outage may raise its alerts, as with the recommended rules: it measures a share
+    /// of failures, or unusual errors, outcomes or silence.
+    var measuresHealth: Bool {
+        let isAbove = threshold?.isAbove == true
+        let isRate = ["failure_rate", "error_rate"].contains(measure?.alias ?? "")
+        if isAbove && (isRate || isShareOfFailedRequests) { return true }
+        guard condition?.isUnusual == true else { return false }
+        let stages = value?.rangeAggregations.flatMap(\.log.stages) ?? []
+        return !isAbove || stages.contains(.errors) || stages.contains(.outcomes)
+    }
+
     /// A comment that does not compile leaves a plain rule.
     private static func compile(_ condition: AlertCondition) -> CompiledCondition? {
         do { return try CompiledCondition(condition, hasServiceNames: true) } catch { return nil }

@@ -27,7 +27,7 @@ public struct DirectReceiver: Sendable {
     public var wantsContext: Bool
     /// Each notice opens or closes an incident.
     public var hasIncidents = false
-    /// Nil: the alerts of a rule share their notifications.
+    /// Divides a pager's incidents, and the lists of alerts that any other receiver gets.
     public var groupBy: [String]?
 
     public init(name: String, wantsResolved: Bool = true, wantsContext: Bool = false) {

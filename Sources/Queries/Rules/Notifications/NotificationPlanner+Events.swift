@@ -14,35 +14,34 @@ extension NotificationPlanner {
     }
 
     /// Returns one digest for each rule, each receiver and each value of its `group_by`.
-    /// A receiver that has been told of an event's incident does not get the event.
+    /// A receiver that has been told of an event's outage does not get the event, unless that is
+    /// graver.
     ///
     /// - Parameter members: those of the events' own group, after its alerts were planned.
     public func plan(events: [ErrorEvent], members: [IncidentMember] = []) -> [Notification] {
         let hasMembers = events.contains { $0.alert.membership != nil }
-        let told = hasMembers ? toldReceivers(of: members + otherMembers()) : [:]
+        // The message about a silenced member may have been withdrawn.
+        let symptoms = (hasMembers ? members + otherMembers() : []).filter {
+            $0.isFiring && $0.isSymptom && !silences.cover($0.alert, routes, at: now)
+        }
         return Dictionary(grouping: events, by: \.alert.name).sorted { $0.key < $1.key }.flatMap {
-            digests(of: $1, told: told)
+            digests(of: $1, symptoms: symptoms)
         }
     }
 
-    /// By incident. The message about a silenced member may have been withdrawn.
-    private func toldReceivers(of members: [IncidentMember]) -> [String?: Set<String>] {
-        var told: [String?: Set<String>] = [:]
-        for member in members
-        where member.isFiring && !silences.cover(member.alert, routes, at: now) {
-            let receivers = routes.direct.filter {
-                $0.gathersMembers && member.alert.isKnown(to: .direct($0.name))
-            }
-            told[member.incidentID, default: []].formUnion(receivers.map(\.name))
+    private func informedReceivers(of event: Alert, symptoms: [IncidentMember]) -> [String] {
+        let severity = AlertSeverity(event.labels)
+        let own = symptoms.filter { $0.incidentID == event.membership?.id }
+        return routes.direct.filter(\.gathersMembers).map(\.name).filter { name in
+            own.contains { $0.severity >= severity && $0.alert.isKnown(to: .direct(name)) }
         }
-        return told
     }
 
-    private func digests(of events: [ErrorEvent], told: [String?: Set<String>]) -> [Notification] {
+    private func digests(of events: [ErrorEvent], symptoms: [IncidentMember]) -> [Notification] {
         var notices: [String: [AlertNotice]] = [:]
         for event in events {
             let notice = notice(of: event)
-            let informed = told[event.alert.membership?.id] ?? []
+            let informed = informedReceivers(of: event.alert, symptoms: symptoms)
             for name in recipients(of: event.alert) where !informed.contains(name) {
                 notices[name, default: []].append(notice)
             }

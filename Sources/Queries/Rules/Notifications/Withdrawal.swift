@@ -35,14 +35,12 @@ public struct Withdrawal: Sendable {
         guard let receiver = routes.direct.first(where: { $0.name == name }) else { return }
         // Another group may have opened the incident again, and will then close it too.
         if receiver.hasIncidents && remaining.contains(where: \.isResolved) {
-            let others = Incidents(otherAlerts(), at: receiver, routes)
+            let others = KeyStates(otherAlerts(), at: record, routes)
             remaining.removeAll { $0.isResolved && others[$0.incidentKey].isOpen }
         }
         guard silences.contains(where: { $0.state(at: now) == .active }) else { return }
         let firing = run.allAlerts.filter { $0.state == .firing && $0.lastSentAt[record] != nil }
-        let members = Dictionary(grouping: firing) {
-            $0.incidents[record] ?? routes.outgoing($0.labels).fingerprint
-        }
+        let members = Dictionary(grouping: firing) { $0.key(at: record, routes) }
         remaining = remaining.filter { notice in
             if notice.isResolved || keysOfOthers.contains(notice.incidentKey) { return true }
             let alerts = members[notice.incidentKey]
@@ -78,13 +76,13 @@ extension [Alert] {
     /// Returns the keys under which the firing members of incidents were sent.
     fileprivate func memberKeys(at record: AlertReceiver) -> Set<String> {
         let sent = filter { $0.state == .firing && $0.membership != nil && $0.isKnown(to: record) }
-        return Set(sent.compactMap { $0.incidents[record] })
+        return Set(sent.compactMap { $0.incidentKeys[record] })
     }
 }
 
 extension AlertNotice {
-    /// Whether it fits a rule's name and fixed labels. The notice of a shared incident has only the
-    /// labels that all its alerts have.
+    /// Whether it fits a rule's name and fixed labels. A stored notice about several alerts has only
+    /// the labels that all of them have.
     func hasLabels(of rule: Rule) -> Bool {
         let own = rule.labels.filter { $0.name != "alertname" && !$0.value.isEmpty }
         return (own + [Label("alertname", rule.name)]).allSatisfy { label in

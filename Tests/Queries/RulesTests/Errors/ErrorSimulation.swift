@@ -25,8 +25,7 @@ final class ErrorSimulation: StoredErrors {
     var hasTime = true
     let isComplete = true
     var linesRead = 0
-    /// Nil: the relations between errors are not examined.
-    var scope: RelatedErrors.Scope?
+    var examinesRelations = false
     var recipients: (ErrorKey) -> Set<String> = { _ in ["chat"] }
     /// The news of the last digest that follows another error.
     private(set) var followers: Set<ErrorID> = []
@@ -195,9 +194,9 @@ final class ErrorSimulation: StoredErrors {
         let news = try await current.read(
             LogQuery(matchers: []), from: self, after: restores, at: now)
         defer { ledger = current }
-        guard let scope else { return current.select(news, at: now, interval: Self.minute) }
+        guard examinesRelations else { return current.select(news, at: now, interval: Self.minute) }
         let related = RelatedErrors(
-            ledger: current, query: LogQuery(matchers: []), store: self, scope: scope)
+            ledger: current, query: LogQuery(matchers: []), store: self)
         var selection = ErrorSelection(relations: try await related.find(among: news, at: now))
         for sighting in news.map(\.sighting) + selection.knownLeaders {
             selection.recipients[sighting.id] = recipients(sighting.latest.key)

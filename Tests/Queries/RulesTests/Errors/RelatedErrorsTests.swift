@@ -15,7 +15,7 @@ import Testing
     }
 
     init() async throws {
-        store.scope = .all
+        store.examinesRelations = true
         try await store.evaluate()
     }
 
@@ -153,15 +153,5 @@ import Testing
         _ = try await store.run(minutes: 30)
         store.log("rates", later, at: [10])
         #expect(try await digest() == (hasOwnReceiver ? [] : ["rates"]))
-    }
-
-    @Test func `a group without incidents withholds only failures at harmless levels`() async throws
-    {
-        store.scope = .harmlessLevels
-        store.log("shop", Lines.keyError, at: [10.001])
-        store.log("cart", Lines.python("KeyError: 'quantity'", file: "a"), at: [10.001])
-        store.log("rails", Lines.railsCompleted, at: [10], level: "info")
-        store.log("nginx", Lines.access(500), at: [10])
-        #expect(try await digest() == ["cart", "nginx", "shop"])
     }
 }

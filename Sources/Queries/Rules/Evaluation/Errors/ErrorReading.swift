@@ -7,7 +7,6 @@ public struct ErrorReading: Sendable {
     public let query: LogQuery
     let start: ErrorRuleStart
     let clock: WallClock
-    let scope: RelatedErrors.Scope
     /// Nil before the rule's first reading.
     var ledger: ErrorLedger?
     var news: [ErrorNews] = []
@@ -20,9 +19,9 @@ public struct ErrorReading: Sendable {
         let restores = ErrorRestores(imports, startMark: start.mark)
         var current = ledger ?? ErrorLedger(start, store: store.outline, after: restores, at: now)
         let news = try await current.read(query, from: store, after: restores, at: now)
-        let related = RelatedErrors(ledger: current, query: query, store: store, scope: scope)
+        let related = RelatedErrors(ledger: current, query: query, store: store)
         return ErrorReading(
-            query: query, start: start, clock: clock, scope: scope, ledger: current, news: news,
+            query: query, start: start, clock: clock, ledger: current, news: news,
             relations: try await related.find(among: news, at: now))
     }
 }

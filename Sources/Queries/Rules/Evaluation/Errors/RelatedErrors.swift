@@ -8,12 +8,6 @@ import LogScan
 ///
 /// It keeps no state: news that was withheld is examined again whenever it occurs.
 struct RelatedErrors {
-    enum Scope: Sendable {
-        case all
-        /// For groups without incidents: the bare failures that are logged below the level error.
-        case harmlessLevels
-    }
-
     enum Relation: Sendable {
         /// The error that explains it may still be on its way.
         case undecided
@@ -50,19 +44,16 @@ struct RelatedErrors {
     let ledger: ErrorLedger
     let query: LogQuery
     let store: any StoredErrors
-    let scope: Scope
 
     func find(among news: [ErrorNews], at now: Timestamp) async throws(QueryError)
         -> [ErrorID: Relation]
     {
         var fresh = Dictionary(examined(news, at: now).map { ($0.sighting.id, $0) }) { $1 }
-        if scope == .harmlessLevels && !fresh.values.contains(where: \.sighting.isBare) {
-            return [:]
-        }
+        if fresh.isEmpty { return [:] }
         let views = try await views(around: fresh)
         fresh = fresh.filter { views[$0.key] != nil }
         let groups = try await groups(fresh, views)
-        let judged = groups.filter { $0.news.map { $0.kind != .returned } == true && isInScope($0) }
+        let judged = groups.filter { $0.news.map { $0.kind != .returned } == true }
         let tests = try await coincidences(of: judged, with: groups, at: now)
 
         var relations: [ErrorID: Relation] = [:]
@@ -137,12 +128,6 @@ struct RelatedErrors {
     }
 
     private func isWithheld(_ group: Group) -> Bool { ledger[group.id]?.isUntold == true }
-
-    private func isInScope(_ group: Group) -> Bool {
-        if scope == .all { return true }
-        let level = group.line.line.allLabels["detected_level"]?.lowercased() ?? ""
-        return group.line.rank == .outcome && !ErrorLevels.always.contains(level)
-    }
 
     // MARK: reading
 
@@ -280,10 +265,6 @@ struct RelatedErrors {
         }
         return Dictionary(all.map { ($0.group.id, $0) }) { $1 }
     }
-}
-
-extension ErrorSighting {
-    fileprivate var isBare: Bool { BareFailure.isTitle(latest.title) }
 }
 
 extension ErrorNews {

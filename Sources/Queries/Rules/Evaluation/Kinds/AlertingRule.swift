@@ -1,3 +1,4 @@
+import LineRules
 import LogModel
 import LokiAPI
 
@@ -15,6 +16,9 @@ struct AlertingRule: RuleKind {
     private var substitutes = Substitutes()
     /// The series that were found although a pending redaction masks their text in other lines.
     private var unmaskedSeries: Set<Labels> = []
+    /// The redactions that were pending during the last evaluation. If one has been cancelled
+    /// since, the original series continue the masked ones.
+    private var earlierRedactors: [Redactor] = []
 
     init?(_ rule: CompiledRule, isLive: Bool) {
         compiled = rule
@@ -43,8 +47,13 @@ struct AlertingRule: RuleKind {
     }
 
     mutating func evaluate(_ step: RuleStep) async throws(RuleRun.Failure) -> RuleOutput {
+        let pending = step.evaluation.late?.data.redactors ?? { [] }
+        let before = pending()
         let present = try await step.samples(of: compiled)
-        let withoutPast = try await continueRedacted(present, step)
+        let after = pending()
+        let redactors = earlierRedactors.count > after.count ? earlierRedactors : after
+        earlierRedactors = before.count > after.count ? before : after
+        let withoutPast = try await continueRedacted(present, redactors, step)
         try await updateAlerts(present, withoutPast: withoutPast, step)
         let limit = step.group.limit
         if limit > 0, case let count = book.active.count, count > limit {
@@ -71,15 +80,12 @@ struct AlertingRule: RuleKind {
         }
     }
 
-    /// Call it after the query, so that it knows every redaction that the query has applied.
-    ///
+    /// - Parameter redactors: include every redaction that the query has applied.
     /// - Returns: the series of the alerts whose earlier lines are masked.
-    private mutating func continueRedacted(_ present: [RuleSample], _ step: RuleStep)
-        async throws(RuleRun.Failure) -> Set<Labels>
-    {
-        guard !book.alerts.isEmpty, let redactors = step.evaluation.late?.data.redactors(),
-            !redactors.isEmpty
-        else {
+    private mutating func continueRedacted(
+        _ present: [RuleSample], _ redactors: [Redactor], _ step: RuleStep
+    ) async throws(RuleRun.Failure) -> Set<Labels> {
+        guard !book.alerts.isEmpty, !redactors.isEmpty else {
             unmaskedSeries = []
             return []
         }

@@ -90,8 +90,7 @@ struct ErrorEventRule: RuleKind {
         // This also reads the resolutions and mutes that another node has just accepted.
         let imports = await source.imports()
         var reading = ErrorReading(
-            query: range.log, start: start, clock: step.evaluation.clock,
-            scope: step.group.formsIncidents ? .all : .harmlessLevels, ledger: ledger,
+            query: range.log, start: start, clock: step.evaluation.clock, ledger: ledger,
             imports: imports)
         do { reading = try await reader(reading) } catch { throw RuleRun.Failure(error) }
         guard var ledger = reading.ledger else { preconditionFailure("a reading has no ledger") }
@@ -153,7 +152,7 @@ struct ErrorEventRule: RuleKind {
         for index in listed.indices {
             listed[index].isEvent = true
             listed[index].lastSentAt = [:]
-            listed[index].incidents = [:]
+            listed[index].incidentKeys = [:]
         }
         book = ActiveAlerts(listed)
     }

@@ -32,6 +32,7 @@ function incidentEvent(incident) {
     const lead = leadOf(incident);
     const began = instant(lead.startsAt);
     const statement = lead.statement ?? lead.labels.alertname;
+    const rule = lead.statement && lead.labels.alertname;
     const since = began - instant(startsAt) > leadDelayMax ? ` since ${timeText(began)}` : "";
     const error = members.find(({ labels }) => labels.error_title)?.labels.error_title;
     const subject = [lead.labels.service_name, lead.labels.operation].filter(Boolean).join(" ");
@@ -45,7 +46,7 @@ function incidentEvent(incident) {
         time: instant(startsAt),
         end: state === "firing" ? null : instant(endsAt ?? startsAt),
         title: [subject, statement + since].filter(Boolean).join(": "),
-        detail: [error, affected && `Also affects ${affected}`].filter(Boolean).join(" · "),
+        detail: [rule, error, affected && `Also affects ${affected}`].filter(Boolean).join(" · "),
         href: linkTo("incident", { id }),
         services,
     };

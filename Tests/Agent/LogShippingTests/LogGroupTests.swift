@@ -11,7 +11,7 @@ import Testing
     private static let minute: Int64 = 60_000
 
     /// Events of some hours, each up to five minutes late. With `breaks`: failed requests, restarts, and hours without the agent.
-    @Test(arguments: SeededRandom.seeds(6), [false, true])
+    @Test(arguments: SeededRandom.seeds(6, byDefault: [1, 2]), [false, true])
     func `every event is taken once, and downloaded at most three times`(seed: UInt64, breaks: Bool) {
         var random = SeededRandom(seed: seed)
         let (start, lookBack) = (1_782_900_000_000 as Int64, 5 * Self.minute)

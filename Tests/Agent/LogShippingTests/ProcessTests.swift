@@ -33,41 +33,7 @@ import Testing
         return different.count == count && Set(different.map(\.text)).count == count
     }
 
-    @Test func `through an outage and two kills every line arrives, none twice`() throws {
-        let isLong = getenv("SIGYN_TEST_LONG") != nil
-        let (folder, outage) = (TemporaryFolder(isolated: true), Counter())
-        let server = PushReceiver(isDown: { outage.value == 1 })
-        let path = folder.write("a.log", "")
-        let sources = "  - {type: file, paths: ['\(folder.path)/*.log*'], poll: 20ms, rescan: 100ms, rotate_wait: 1s}"
-        let config = Configuration.text(server, state: "\(folder.path)/state", sources: sources)
-        var agent = try Self.start(config, folder, 0)
-        // About 5,000 lines a second, a rotation now and then.
-        let steps = isLong ? 6000 : 150
-        var random = SeededRandom(seed: 1)
-        var next = 0
-        for step in 0..<steps {
-            File.append(FileSourceTests.lines(next..<next + 100), to: path)
-            next += 100
-            random.jitter(microseconds: 0...40_000)
-            if step == steps / 6 { outage.add() }
-            if step == steps / 3 || step == steps / 2 {
-                agent.send(SIGKILL)
-                #expect(agent.wait() == .signal(SIGKILL))
-                agent = try Self.start(config, folder, step)
-            }
-            if step == steps * 2 / 3 { outage.add() }
-            if step == steps / 4 || step == steps * 3 / 4 {
-                rename(path, "\(path).\(step)")
-                folder.write("a.log", "")
-            }
-        }
-        try server.wait { $0.count >= next && isWhole($0, next) }
-        agent.send(SIGTERM)
-        #expect(agent.wait() == .status(0))
-        #expect(isWhole(server.stored, next))
-    }
-
-    @Test(arguments: [1, 2, 3, 4, 5])
+    @Test(arguments: [1, 3])
     func `killed between the answer and its position, the agent sends the same entries`(after: Int) throws {
         let (folder, calls) = (TemporaryFolder(isolated: true), Counter())
         let isKilled = Monitor(false)

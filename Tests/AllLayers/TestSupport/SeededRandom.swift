@@ -28,10 +28,10 @@ public struct SeededRandom: RandomNumberGenerator, Sendable {
         return (0..<UInt64(used)).map { first &+ $0 }
     }
 
-    /// Returns `count` seeds in a thorough run, and otherwise the first `byDefault`. It is for a test
-    /// in which one seed already covers many cases.
-    public static func seeds(_ count: Int, byDefault: Int) -> [UInt64] {
-        Array(1...UInt64(isThorough ? count : byDefault))
+    /// Returns `count` consecutive seeds in a thorough run, and otherwise `byDefault`. It is for an expensive test, whose default seeds
+    /// must reach each variant that depends on the seed.
+    public static func seeds(_ count: Int, from first: UInt64 = 1, byDefault: [UInt64]) -> [UInt64] {
+        isThorough ? seeds(count, from: first) : byDefault
     }
 
     /// True once in `n` times.

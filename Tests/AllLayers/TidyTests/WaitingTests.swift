@@ -9,8 +9,8 @@ import Testing
     private static func fixedWaits(in source: String) -> [String] {
         let sleep = /(usleep|nanosleep|Task\.sleep|Thread\.sleep)\(| sleep\((?!milliseconds:|_ )/
         let shortTimeout = /(wait\(seconds|eventually\(seconds|timeoutSeconds): [1-5]?\d?\d[,)]/
-        let candidates = source.split(separator: "\n").filter { $0.contains("sleep(") || $0.contains("econds: ") }
-        return candidates.filter { $0.contains(sleep) || $0.contains(shortTimeout) }.map { String($0) }
+        let candidates = SwiftText.lines(of: source, containing: "sleep(") + SwiftText.lines(of: source, containing: "econds: ")
+        return Set(candidates).filter { $0.contains(sleep) || $0.contains(shortTimeout) }.sorted()
     }
 
     @Test func `no test sleeps or sets a short timeout`() throws {

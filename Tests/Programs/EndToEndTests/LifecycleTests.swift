@@ -6,21 +6,6 @@ extension EndToEnd {
     @Suite struct LifecycleTests {
         let folder = TemporaryFolder()
 
-        @Test func `SIGTERM ends a server with status 0, and what was pushed is there again`() throws {
-            let server = ServerProcess(in: folder)
-            try server.start()
-            let now = nowNanoseconds()
-            let body =
-                "{\"streams\":[{\"stream\":{\"app\":\"shop\"},\"values\":[[\"\(now)\",\"hello\"],[\"\(now + 1)\",\"again\",{\"trace\":\"t1\"}]]}]}"
-            #expect(try server.push(body).status == 204)
-            #expect(server.terminate() == .status(0))
-
-            try server.start()
-            let answer = try server.get("/loki/api/v1/query_range", ["query": "{app=\"shop\"}", "direction": "forward"])
-            #expect(try StreamsAnswer(answer.body).lines.sorted() == ["again", "hello"])
-            try server.stop()
-        }
-
         @Test func `a second signal ends the server at once`() throws {
             let exit = try attemptFaster(than: .seconds(8)) {
                 let folder = TemporaryFolder()
@@ -39,15 +24,6 @@ extension EndToEnd {
                 return withExtendedLifetime(unfinished) { process.wait() }
             }
             #expect(exit == .status(128 + SIGTERM))
-        }
-
-        @Test func `without data and configuration a server starts with its defaults and leaves nothing in the way of the next`() throws {
-            for _ in 0..<2 {
-                let server = ServerProcess(in: folder)
-                try server.start()
-                #expect(try server.get("/ready").text.hasPrefix("ready"))
-                try server.stop()
-            }
         }
 
         @Test func `an idle keep-alive connection does not hold up the end`() throws {

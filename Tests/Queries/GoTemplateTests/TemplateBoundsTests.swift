@@ -99,7 +99,8 @@ import Testing
         #"(repeat 300 "a/..")"#,
     ]
 
-    @Test(.slow, arguments: SeededRandom.seeds(4)) func `every function survives extreme arguments`(seed: UInt64) throws {
+    @Test(.slow, arguments: SeededRandom.seeds(4, byDefault: [1, 2])) func `every function survives extreme arguments`(seed: UInt64) throws
+    {
         var random = SeededRandom(seed: seed)
         var dialect = TemplateDialect.promtail
         (dialect.stepsMax, dialect.outputBytesMax) = (5000, 1000)

@@ -23,7 +23,7 @@ import Testing
     @Test(.slow, arguments: Preset.allCases)
     func `each preset by itself finds its kind in the corpus`(preset: Preset) {
         let redactor = Redactor(presets: [preset])
-        let samples = SeededRandom.seeds(4).flatMap { SecretCorpus.samples(for: preset, seed: $0) }
+        let samples = SeededRandom.seeds(4, byDefault: [1, 2]).flatMap { SecretCorpus.samples(for: preset, seed: $0) }
         let missed = samples.filter { !Self.isFound($0, in: redactor.redacted($0.line)) }
         print("recall of \(preset.rawValue): \(samples.count - missed.count) of \(samples.count)")
         #expect((samples.count - missed.count) * 100 >= samples.count * Self.percentMin, "\(missed.map { redactor.redacted($0.line) })")
@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test(arguments: SeededRandom.seeds(4))
+    @Test(arguments: SeededRandom.seeds(4, byDefault: [1, 2]))
     func `cut and spliced lines stay valid JSON, and pass the prefilter`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         var plain = Redactor.all

@@ -97,11 +97,15 @@ enum SecretCorpus {
         }
     }
 
+    private static let escapes: [Unicode.Scalar: String] = [
+        "\\": #"\\"#, "\"": #"\""#, "\n": #"\n"#, "\r": #"\r"#, "\t": #"\t"#, "\u{1B}": #"\u001b"#, "&": #"\u0026"#,
+    ]
+
     static func wrapped(_ line: String) -> String {
-        let escapes = [
-            ("\\", #"\\"#), ("\"", #"\""#), ("\n", #"\n"#), ("\r", #"\r"#), ("\t", #"\t"#), ("\u{1B}", #"\u001b"#), ("&", #"\u0026"#),
-        ]
-        let text = line.unicodeScalars.map { scalar in escapes.first { $0.0 == String(scalar) }?.1 ?? String(scalar) }.joined()
+        var text = ""
+        for scalar in line.unicodeScalars {
+            if let escape = escapes[scalar] { text += escape } else { text.unicodeScalars.append(scalar) }
+        }
         return #"{"log":"\#(text)","stream":"stdout"}"#
     }
 

@@ -26,14 +26,15 @@ import Testing
         #expect(refusal(query).hasPrefix("parse error : the query "))
     }
 
-    /// The largest count that is read.
-    private func largest(_ query: (Int) -> String) -> Int {
-        (1...2000).first { (try? Query(parsing: query($0 + 1))) == nil } ?? 0
+    /// Whether the query with this count is read, and the one with the next count is not.
+    private func isLargest(_ count: Int, _ query: (Int) -> String) -> Bool {
+        (try? Query(parsing: query(count))) != nil && (try? Query(parsing: query(count + 1))) == nil
     }
 
     @Test func `a query nests 128 levels and chains 500 operands`() {
-        #expect(largest { String(repeating: "(", count: $0) + "vector(1)" + String(repeating: ")", count: $0) } == 128)
-        #expect(largest { "vector(1)" + String(repeating: " + vector(1)", count: $0) } == 499)
+        let nests = isLargest(128) { String(repeating: "(", count: $0) + "vector(1)" + String(repeating: ")", count: $0) }
+        let chains = isLargest(499) { "vector(1)" + String(repeating: " + vector(1)", count: $0) }
+        #expect(nests && chains)
     }
 
     @Test func `a hundred levels are fine`() throws {

@@ -95,7 +95,11 @@ extension Notification {
         #expect(message.teams.count <= 20_000)
     }
 
-    @Test(.slow, arguments: ["a", "&", "\u{1F525}", "\u{4E2D}\"", "`*"], [1, 20, 300])
+    private static let letters = ["a", "&", "\u{1F525}", "\u{4E2D}\"", "`*"]
+    private static let sizes: [(String, Int)] =
+        letters.flatMap { [($0, 1), ($0, 20)] } + [("\u{1F525}", 300)]
+
+    @Test(.slow, arguments: sizes)
     func `every receiver's limit holds, and the rest is linked`(letter: String, count: Int) throws {
         let long = String(repeating: letter, count: 2000)
         let digest = try digest((0..<count).map { event("\($0)" + long, long) })

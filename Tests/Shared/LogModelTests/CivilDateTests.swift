@@ -7,7 +7,10 @@ import Testing
         var (year, month, day): (Int64, Int64, Int64) = (1600, 1, 1)
         for number in Int64(-135_140)...157_000 {
             let date = CivilDate(dayNumber: number)
-            #expect(date == CivilDate(year: year, month: month, day: day) && date.dayNumber == number)
+            if date != CivilDate(year: year, month: month, day: day) || date.dayNumber != number {
+                Issue.record("day \(number) is \(date)")
+                return
+            }
             day += 1
             if day > CivilDate.days(inMonth: month, year: year) { (month, day) = (month + 1, 1) }
             if month > 12 { (year, month) = (year + 1, 1) }

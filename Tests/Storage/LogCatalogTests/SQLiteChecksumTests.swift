@@ -61,7 +61,8 @@ import Testing
         let (state, rules) = try fill()
         let intact = try SystemDisk().open(path).readAll()
         var detected = 0
-        for offset in intact.indices where intact[offset] != 0 {
+        let step = SeededRandom.isThorough ? 1 : 3
+        for offset in stride(from: 0, to: intact.count, by: step) where intact[offset] != 0 {
             var bytes = intact
             bytes[offset] ^= 1 << (offset % 8)
             let copy = TemporaryFolder()
@@ -72,7 +73,7 @@ import Testing
                 #expect(read.0 == state && read.1 == rules, "byte \(offset)")
             } catch { detected += 1 }
         }
-        #expect(detected > 500)
+        #expect(detected > 500 / step)
     }
 
     @Test(arguments: [false, true]) func `version 5 is migrated with its checksum, right or wrong`(isDamaged: Bool) throws {

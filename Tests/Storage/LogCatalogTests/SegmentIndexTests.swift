@@ -12,7 +12,9 @@ import Testing
             rows: .random(in: 1...9, using: &random), streams: 1, rawBytes: 10, storedBytes: 5, tailOffset: 0)
     }
 
-    @Test(arguments: SeededRandom.seeds(5)) func `it behaves like a dictionary of records, and finds its changes`(seed: UInt64) {
+    @Test(arguments: SeededRandom.seeds(5, byDefault: [1, 2])) func `it behaves like a dictionary of records, and finds its changes`(
+        seed: UInt64
+    ) {
         var random = SeededRandom(seed: seed)
         var (index, model) = (SegmentIndex(), [UInt64: SegmentRecord]())
         for _ in 0..<30 {

@@ -158,7 +158,7 @@ import Testing
     }
 
     /// Against the catalog of tests: uploads that fail, answers that are lost, objects that stay empty.
-    @Test(.slow, arguments: SeededRandom.seeds(12))
+    @Test(.slow, arguments: SeededRandom.seeds(12, byDefault: [1, 2]))
     func `whatever happens to calls, all know the same`(seed: UInt64) throws {
         struct Luck { var random: SeededRandom, isOn = false }
         let luck = Mutex(Luck(random: SeededRandom(seed: seed)))

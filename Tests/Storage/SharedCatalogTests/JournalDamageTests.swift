@@ -46,7 +46,9 @@ import Testing
         try write(through: 3, checkpointsEvery: 2)
         let (expected, intact) = (try read().state, try #require(try bytes.get(name)).bytes)
         var detected = 0
-        for bit in 0..<intact.count * 8 {
+        // Every seventh bit still reaches each byte.
+        let bits = Array(stride(from: 0, to: intact.count * 8, by: SeededRandom.isThorough ? 1 : 7))
+        for bit in bits {
             var damaged = intact
             damaged[bit / 8] ^= 1 << (bit % 8)
             _ = try bytes.put(name, damaged, .always)
@@ -58,7 +60,7 @@ import Testing
                 detected += 1
             }
         }
-        #expect(detected > intact.count * 7)
+        #expect(detected * 8 > bits.count * 7)
     }
 
     enum Loss: CaseIterable { case deleted, emptied, truncated, duplicate, foreign }

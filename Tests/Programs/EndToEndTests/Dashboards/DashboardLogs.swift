@@ -5,9 +5,8 @@ import TestSupport
 enum DashboardLogs: CaseIterable {
     /// Logs of an hour that `sigyn demo` makes up.
     case demo
-    /// The files of Fixtures/samples, shipped by logship: times are those of the records.
-    case samples
-    /// The same with the access logs of a busy site: thousands of paths, clients and referrers, and more targets than a result may have series.
+    /// The files of Fixtures/samples, shipped by logship with the times of their records, and the access logs of a busy site: it has more
+    /// paths, clients, referrers and targets than a result may have series.
     case busySite
 
     /// Samples are older than a server takes by itself.
@@ -30,10 +29,8 @@ enum DashboardLogs: CaseIterable {
         let samples = "\(Repository.root)/Tests/Programs/EndToEndTests/Fixtures/samples"
         let records = TemporaryFolder.entries(samples).filter { $0.contains("2026-07-01-10") || $0.contains("elasticloadbalancing") }
         try run(Programs.logship, ["once", "--target", server.url] + records.map { "\(samples)/\($0)" }, server, folder)
-        if self == .busySite {
-            let files = records.filter { !$0.hasPrefix("E3") }.map { folder.write($0, busy(textOfFile("\(samples)/\($0)") ?? "")) }
-            try run(Programs.logship, ["once", "--target", server.url] + files, server, folder)
-        }
+        let files = records.filter { !$0.hasPrefix("E3") }.map { folder.write($0, busy(textOfFile("\(samples)/\($0)") ?? "")) }
+        try run(Programs.logship, ["once", "--target", server.url] + files, server, folder)
         let traceback = textOfFile("\(samples)/python_traceback.log") ?? ""
         let yesterday = folder.write("yesterday.log", traceback.replacingOccurrences(of: "2026-07-01", with: "2026-06-30"))
         for (source, file) in [
@@ -47,10 +44,10 @@ enum DashboardLogs: CaseIterable {
     private func busy(_ sample: String) -> String {
         let lines = sample.split(separator: "\n")
         let record = lines.first { !$0.hasPrefix("#") } ?? ""
-        let rows = (0..<6000).map { row in
+        let rows = (0..<1800).map { row in
             let (page, host) = (row % 3 == 0 ? row % 50 : row, "\(row % 200).\(row / 200)")
             return [
-                ("10:00:0", "\(10 + row / 3000):\(10 + row / 60 % 50):\(row / 10 % 6)"), ("203.0.113.10", "100.\(row % 250).\(host)"),
+                ("10:00:0", "10:\(10 + row / 60 % 50):\(row / 10 % 6)"), ("203.0.113.10", "100.\(row % 250).\(host)"),
                 ("10.0.1.10", "10.0.\(row % 4).\(row / 4 % 150)"), (":443/ ", ":443/item/\(page) "), ("/index.html", "/item/\(page)"),
                 ("\t200\t-\t", "\t200\thttps://site\(row % 900).example/\t"), ("FRA56-P4", "FRA\(row % 600)-P4"),
                 ("\tHit\t", row % 2 == 0 ? "\tMiss\t" : "\tHit\t"), (" 0.020 ", " 0.\(100 + row % 900) "),

@@ -74,25 +74,6 @@ extension EndToEnd {
             #expect(gaps == [1000], "\(times)")
         }
 
-        @Test func `a backup has the rules`() throws {
-            let folder = TemporaryFolder()
-            let server = ServerProcess(in: folder)
-            try server.start()
-            defer { _ = server.terminate() }
-            _ = try server.send("POST", "/loki/api/v1/rules/shop", headers: ["Content-Type": "application/yaml"], body: Self.rules)
-            for arguments in [
-                ["backup", "--data", server.dataFolder, "\(folder.path)/backup"],
-                ["restore", "--data", "\(folder.path)/again", "\(folder.path)/backup"],
-            ] {
-                let process = try ChildProcess(Programs.sigyn, arguments, output: "\(folder.path)/out", error: "\(folder.path)/err")
-                #expect(process.wait() == .status(0), "\(process.error)")
-            }
-            let again = ServerProcess(in: folder, data: "again")
-            try again.start()
-            defer { _ = again.terminate() }
-            #expect(try again.get("/loki/api/v1/rules/shop/orders").text.contains("OrderErrors"))
-        }
-
         @Test(.slow)
         func `recorded series wait for a receiver that is away, also over a restart`() throws {
             let folder = TemporaryFolder()

@@ -38,6 +38,7 @@ struct ChangeTests {
 
     /// Ten requests a second; from `start` on most of those fail that have to do with the cause, and clients try again.
     private static func fill(_ store: LogStore, _ random: inout SeededRandom, cause: Cause?) async throws {
+        // Seed 3 is the first that writes JSON.
         let isJSON = random.oneIn(2)
         var byHost: [String: EntryColumns] = [:]
         func write(_ request: Request, at time: Timestamp, fails: Bool) {
@@ -84,7 +85,7 @@ struct ChangeTests {
         return try await EngineHarness.engine().findChanges(request, over: store.snapshot(tenant: "t")).0
     }
 
-    @Test(.slow, arguments: Cause.allCases, SeededRandom.seeds(3)) func `what an incident has to do with comes first`(
+    @Test(.slow, arguments: Cause.allCases, SeededRandom.seeds(3, byDefault: [2, 3])) func `what an incident has to do with comes first`(
         cause: Cause, seed: UInt64
     )
         async throws
@@ -108,7 +109,7 @@ struct ChangeTests {
         }
     }
 
-    @Test(arguments: SeededRandom.seeds(12)) func `of a quiet time nothing is said`(seed: UInt64) async throws {
+    @Test(arguments: SeededRandom.seeds(12, byDefault: [2, 3])) func `of a quiet time nothing is said`(seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)
         let folder = TemporaryFolder()
         let store = try StoredColumnsTests.open(folder)

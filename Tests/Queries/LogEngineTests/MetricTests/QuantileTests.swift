@@ -28,7 +28,8 @@ import Testing
             }
             let sorted = held.indices.flatMap { [Double](repeating: all[$0], count: held[$0]) }
             #expect(ranks.total == sorted.count)
-            for k in sorted.indices { #expect(ranks.value(k) == sorted[k] || (ranks.value(k).isNaN && sorted[k].isNaN)) }
+            let wrong = sorted.indices.first { ranks.value($0) != sorted[$0] && !(ranks.value($0).isNaN && sorted[$0].isNaN) }
+            #expect(wrong == nil)
         }
     }
 

@@ -219,7 +219,9 @@ private final class AlertWorld: @unchecked Sendable {
 }
 
 @Suite(.slow) struct AlertDeliveryTests {
-    @Test(arguments: SeededRandom.seeds(40)) func `every receiver gets every change of state, in order`(seed: UInt64) async {
+    @Test(arguments: SeededRandom.seeds(40, byDefault: [1, 2])) func `every receiver gets every change of state, in order`(seed: UInt64)
+        async
+    {
         let world = AlertWorld(seed: seed)
         await withCheckedContinuation { done in
             OwnThread.start {

@@ -121,7 +121,7 @@ private final class LateWorld: @unchecked Sendable {
 }
 
 @Suite(.slow) struct LateLinesTests {
-    @Test(arguments: SeededRandom.seeds(32))
+    @Test(arguments: SeededRandom.seeds(32, byDefault: [2, 3]))
     func `each period of a backtest over the final data is notified, and none twice without a crash`(seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)
         let world = try LateWorld(lateness: "40m")

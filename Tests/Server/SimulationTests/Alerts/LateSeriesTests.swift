@@ -22,7 +22,7 @@ import Testing
         { minutes.contains($0) ? .failing : .healthy }
     }
 
-    @Test(arguments: SeededRandom.seeds(8))
+    @Test(arguments: SeededRandom.seeds(8, byDefault: [1, 2]))
     func `late lines and restarts give the stored series of a punctual run`(seed: UInt64)
         async throws
     {

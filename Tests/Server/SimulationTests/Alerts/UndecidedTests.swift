@@ -29,12 +29,13 @@ import Testing
         { minutes.contains($0) ? mood : .healthy }
     }
 
-    @Test(.slow, arguments: SeededRandom.seeds(32))
+    @Test(.slow, arguments: SeededRandom.seeds(32, byDefault: [2, 3]))
     func `outages and delays give the incidents and samples of an undisturbed run`(seed: UInt64)
         async throws
     {
         var random = SeededRandom(seed: seed)
         func number(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &random) }
+        // Seed 3 is the first with late sources.
         let hasLateSources = number(0...1) == 0
         var services = ["a", "b", "c"].map { name in
             var moods: [Int: UndecidedWorld.Mood] = [:]

@@ -13,7 +13,10 @@ import Testing
     /// `SIGYN_TEST_SEEDS=1000` sets the number of seeds, `SIGYN_TEST_SEEDS=1,417` also the first one.
     private static var seeds: [UInt64] {
         let given = getenv("SIGYN_TEST_SEEDS").map { String(cString: $0).split(separator: ",").compactMap { Int($0) } } ?? []
-        guard let count = given.first else { return SeededRandom.seeds(getenv("SIGYN_TEST_LONG") != nil ? 10_000 : 200) }
+        guard let count = given.first else {
+            // The variants repeat after six seeds.
+            return SeededRandom.seeds(getenv("SIGYN_TEST_LONG") != nil ? 10_000 : 200, byDefault: Array(1...12))
+        }
         let first = given.dropFirst().first ?? 1
         return (first..<first + count).map { UInt64($0) }
     }

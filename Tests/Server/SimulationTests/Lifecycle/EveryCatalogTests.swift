@@ -25,6 +25,13 @@ import Testing
         }
     }
 
+    /// All that a start depends on, apart from its catalog.
+    private struct Surroundings: Equatable {
+        var diskSteps: Int
+        var bucket: [String: [UInt8]]
+        var now: Timestamp
+    }
+
     private final class History {
         let catalogs = Catalogs()
         let bucket: TestBucket?
@@ -41,6 +48,13 @@ import Testing
         }
 
         var states: [CatalogState] { catalogs.history.withLock { $0 }.map(asStored) }
+
+        func surroundings() throws -> Surroundings {
+            var objects: [String: [UInt8]] = [:]
+            for name in try bucket?.list("") ?? [] { objects[name] = try bucket?.readAll(name) }
+            return Surroundings(
+                diskSteps: simulation.disk.steps, bucket: objects, now: simulation.time.now)
+        }
 
         func asStored(_ state: CatalogState) -> CatalogState {
             guard isLegacy else { return state }
@@ -155,7 +169,8 @@ import Testing
     }
 
     /// The listed seeds reach an interrupted flush that another catalog names, a missing rewrite, and a drop under a reused name.
-    private static let seeds = SeededRandom.seeds(32, from: 200) + [5, 29, 35, 59, 104]
+    private static let seeds =
+        SeededRandom.seeds(32, from: 200, byDefault: []) + [5, 29, 35, 59, 104]
 
     @Test(arguments: seeds, [(false, false), (true, false), (false, true), (true, true)])
     func `no earlier catalog costs an acknowledged line`(
@@ -163,10 +178,15 @@ import Testing
     ) async throws {
         var random = SeededRandom(seed: seed)
         let history = try History(isBucket: kind.isBucket, isLegacy: kind.isLegacy)
+        var checked: (surroundings: Surroundings?, states: Int) = (nil, 0)
         for number in 0..<24 {
             try await step(number, of: history, &random)
             if !kind.isLegacy { try checkNames(of: history) }
-            for (index, state) in history.states.enumerated() {
+            let (surroundings, states) = (try history.surroundings(), history.states)
+            // After a step that has changed nothing, the known catalogs would repeat their result.
+            let known = surroundings == checked.surroundings ? checked.states : 0
+            checked = (surroundings, states.count)
+            for (index, state) in states.enumerated().dropFirst(known) {
                 let copy = try Self.start(
                     MemoryCatalog(state), disk: history.simulation.disk.copy(),
                     bucket: history.bucket?.copy(),

@@ -37,7 +37,8 @@ import Testing
         }
     }
 
-    @Test(arguments: SeededRandom.seeds(32)) func `no earlier catalog costs an acknowledged line`(
+    @Test(arguments: SeededRandom.seeds(32, byDefault: [1, 2]))
+    func `no earlier catalog costs an acknowledged line`(
         seed: UInt64
     ) async throws {
         var random = SeededRandom(seed: seed)

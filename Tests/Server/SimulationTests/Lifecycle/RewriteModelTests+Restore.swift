@@ -33,7 +33,7 @@ extension RewriteModelTests {
         }
     }
 
-    @Test(arguments: Restore.allCases, SeededRandom.seeds(12))
+    @Test(arguments: Restore.allCases, SeededRandom.seeds(12, byDefault: [1, 2]))
     func `a restore does what its mode says`(restore: Restore, seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)
         let server = try Server(rules: Self.rules, bucket: restore.hasBucket ? TestBucket() : nil)

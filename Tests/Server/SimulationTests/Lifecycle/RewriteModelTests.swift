@@ -102,7 +102,7 @@ import Testing
         func rows() throws -> [String] { try simulation.rows().sorted() }
     }
 
-    @Test(arguments: SeededRandom.seeds(32))
+    @Test(arguments: SeededRandom.seeds(32, byDefault: [1, 2]))
     func `retries, late lines, merges, kills and a full disk do not change the result`(seed: UInt64)
         async throws
     {

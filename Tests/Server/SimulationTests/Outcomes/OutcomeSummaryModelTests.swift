@@ -129,7 +129,7 @@ import Testing
         ]
     }
 
-    @Test(.slow, arguments: SeededRandom.seeds(4))
+    @Test(.slow, arguments: SeededRandom.seeds(4, byDefault: [2, 3]))
     func `summaries give the counts of plain mode, and its percentiles within 2 percent`(
         seed: UInt64
     ) async throws {

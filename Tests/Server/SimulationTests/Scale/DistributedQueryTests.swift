@@ -130,7 +130,9 @@ import Testing
         #expect(sharesOnPeers >= 8)
     }
 
-    @Test(arguments: SeededRandom.seeds(20)) func `selected and distributed results equal those of one node`(seed: UInt64) async throws {
+    @Test(arguments: SeededRandom.seeds(20, byDefault: [1, 2])) func `selected and distributed results equal those of one node`(
+        seed: UInt64
+    ) async throws {
         var random = SeededRandom(seed: seed)
         // At this time the queries are about the present, so subscriptions are kept.
         let (cluster, nodes) = (ManualCluster(time: TestClock(100 * Self.second)), Nodes())

@@ -87,7 +87,7 @@ import Testing
         return Set(rows.map { "\($0.key) \($0.title) \($0.count) \($0.inRange) \($0.state)" })
     }
 
-    @Test(.slow, arguments: SeededRandom.seeds(4))
+    @Test(.slow, arguments: SeededRandom.seeds(4, byDefault: [1, 2]))
     func `summaries and cached periods give the history of a plain scan`(seed: UInt64) async throws
     {
         var random = SeededRandom(seed: seed)

@@ -15,7 +15,9 @@ import Testing
         }
     }
 
-    @Test(.slow, arguments: SeededRandom.seeds(4), [1, 30]) func `marks find what a look at each byte finds`(seed: UInt64, rarity: Int) {
+    @Test(.slow, arguments: SeededRandom.seeds(4, byDefault: [1]), [1, 30]) func `marks find what a look at each byte finds`(
+        seed: UInt64, rarity: Int
+    ) {
         var random = SeededRandom(seed: seed)
         let counts = (0..<200).map { _ in Int.random(in: 0...300, using: &random) } + [ByteMarks.lineBytesMax, 7]
         let bytes = (0..<counts.reduce(0, +)).map { _ in random.oneIn(rarity) ? UInt8.random(in: 0...255, using: &random) : 97 }

@@ -31,7 +31,7 @@ import Testing
         try compare(sample, lines, seed: seed, &random)
     }
 
-    @Test(.slow, arguments: SeededRandom.seeds(8))
+    @Test(.slow, arguments: SeededRandom.seeds(8, byDefault: [1, 2]))
     func `the fields of irregular JSON agree with its lines`(part: UInt64) throws {
         for seed in (0..<UInt64(max(4, Self.blocks / 80))).map({ part << 32 | $0 }) {
             var random = SeededRandom(seed: seed)
@@ -43,7 +43,7 @@ import Testing
     }
 
     /// Pieces of three blocks by turns, with rows left out between them.
-    @Test(.slow, arguments: SeededRandom.seeds(8))
+    @Test(.slow, arguments: SeededRandom.seeds(8, byDefault: [1, 2]))
     func `columns that were moved agree, too`(part: UInt64) throws {
         var moves = 0
         for seed in (0..<UInt64(max(40, Self.blocks / 50))).map({ part << 32 | $0 }) {

@@ -1,5 +1,5 @@
 // Forms that show the server's objection beside their button, and keep what was typed.
-import { el } from "../common/dom.js";
+import { dropDown, el, verbatim } from "../common/dom.js";
 import { dialog } from "../common/popups.js";
 import { messageOf } from "./parts.js";
 
@@ -20,18 +20,10 @@ export function field(label, control, hint) {
 }
 
 /** @type {(name: string, attributes?: object) => HTMLInputElement} */
-export function input(name, attributes) {
-    const verbatim = { autocomplete: "off", autocapitalize: "off", spellcheck: "false" };
-    return el("input", { name, ...verbatim, ...attributes });
-}
+export const input = (name, attributes) => el("input", { name, ...verbatim, ...attributes });
 
 /** @type {(name: string, choices: string[][], selected?: string) => HTMLSelectElement} */
-export function select(name, choices, selected) {
-    const options = choices.map(([value, text]) =>
-        el("option", { value, selected: value === selected }, text),
-    );
-    return el("select", { name }, options);
-}
+export const select = (name, choices, selected) => dropDown(choices, selected, { name });
 
 /** @type {(name: string, label: unknown, isChecked?: boolean) => HTMLElement} */
 export function checkbox(name, label, isChecked = false) {

@@ -1,7 +1,7 @@
 // When a user or token was created, was last used and expires: as text, and as a field of a form.
 import { el } from "../common/dom.js";
 import { plural } from "../common/text.js";
-import { spoken } from "../common/time.js";
+import { instant, spoken } from "../common/time.js";
 import { field, input } from "./forms.js";
 import { ago, badge } from "./parts.js";
 
@@ -10,9 +10,6 @@ import { ago, badge } from "./parts.js";
 const dayMilliseconds = 86_400_000;
 /** An expiry within this many days is highlighted. */
 const warningDays = 7;
-
-/** @param {string} time RFC 3339 */
-const instant = (time) => BigInt(Date.parse(time)) * 1_000_000n;
 
 /** @type {(time: string, zone: string) => string} */
 export const timeText = (time, zone) => spoken(instant(time), zone);

@@ -1,6 +1,6 @@
 // The building blocks of Admin's sections.
 import { send } from "../common/api.js";
-import { byId, copy, el, notice, withCode } from "../common/dom.js";
+import { byId, copy, el, notice, tableHead, withCode } from "../common/dom.js";
 import { loadStyles } from "../common/styles.js";
 import { lasting, nowNanoseconds, second, spoken } from "../common/time.js";
 
@@ -58,10 +58,8 @@ export function table(heads, rows, kind = "") {
         if (!heads[column]) return el("td", {}, el("div", { class: "buttons" }, content));
         return el("td", { "data-label": heads[column] }, el("div", {}, content));
     };
-    const titles = heads.map((text) => (text ? el("th", { scope: "col" }, text) : el("td", {})));
-    const head = el("thead", {}, el("tr", {}, titles));
     const body = rows.map((cells) => el("tr", {}, cells.map(cell)));
-    return el("table", { class: `records ${kind}` }, head, el("tbody", {}, body));
+    return el("table", { class: `records ${kind}` }, tableHead(heads), el("tbody", {}, body));
 }
 
 /** @type {(text: unknown, ...nextSteps: unknown[]) => HTMLElement} */

@@ -1,10 +1,11 @@
 // An alert's page.
-import { el } from "../common/dom.js";
+import { button, el } from "../common/dom.js";
 import { linkTo, scope } from "../common/state.js";
 import { loadStyles } from "../common/styles.js";
+import { quoted } from "../common/text.js";
 import { nowNanoseconds, second } from "../common/time.js";
 import { parseDuration } from "../common/timeinput.js";
-import { button, problem, quoted, stylesWith } from "../errors/parts.js";
+import { problem, stylesWith } from "../errors/parts.js";
 import { alertLink, periodOf, styles as listStyles } from "./api.js";
 import { drawCurves, isCount, loadCurves } from "./curve.js";
 import { loadEvidence, section } from "./evidence.js";

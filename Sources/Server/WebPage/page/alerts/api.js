@@ -3,7 +3,7 @@ import { send } from "../common/api.js";
 import { el } from "../common/dom.js";
 import { loadStyles } from "../common/styles.js";
 import { linkTo } from "../common/state.js";
-import { second } from "../common/time.js";
+import { instant, second } from "../common/time.js";
 import { phrase } from "../logql/plain.js";
 import { quote } from "../logql/query.js";
 
@@ -108,9 +108,6 @@ export function periodOf({ annotations }) {
     );
     return from && end ? { from, to: end + second } : null;
 }
-
-/** @param {string} time RFC 3339 */
-export const instant = (time) => BigInt(Date.parse(time)) * 1_000_000n;
 
 /** @type {(text: string, onclick: () => unknown, isDisabled?: boolean) => HTMLElement} */
 export const button = (text, onclick, isDisabled = false) =>

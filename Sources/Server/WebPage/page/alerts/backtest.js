@@ -1,6 +1,6 @@
 // The past of an alert that is being edited: its curve, and when it would have fired.
 import { send } from "../common/api.js";
-import { el } from "../common/dom.js";
+import { dropDown, el } from "../common/dom.js";
 import { scope } from "../common/state.js";
 import { plural } from "../common/text.js";
 import { nowNanoseconds, second } from "../common/time.js";
@@ -53,13 +53,10 @@ function curvesOf({ step, series, total }, now) {
 }
 
 export class Backtest {
-    #period = el(
-        "select",
-        { class: "period", "aria-label": "Backtest" },
-        Object.entries(periods).map(([value, text]) =>
-            el("option", { value, selected: value === "24" }, text),
-        ),
-    );
+    #period = dropDown(Object.entries(periods), "24", {
+        class: "period",
+        "aria-label": "Backtest",
+    });
     #result = el("div", {}, el("p", {}, "Testing it on the stored logs…"));
     box = el("div", { class: "backtest" }, this.#period, this.#result);
     /** @type {Labels[]} the labels of the curves */
@@ -83,7 +80,7 @@ export class Backtest {
     /** @type {(rule: object, signal: AbortSignal) => Promise<Preview>} */
     async run(rule, signal) {
         const end = nowNanoseconds();
-        const start = end - BigInt(this.#period.value * hourSeconds) * second;
+        const start = end - BigInt(Number(this.#period.value) * hourSeconds) * second;
         const form = { preview: true, namespace: this.namespace, start, end };
         this.#result.ariaBusy = "true";
         /** @type {Preview} */

@@ -1,11 +1,11 @@
 // The curve of a rule's value, with its threshold and the times at which it fired.
 import { stepFor } from "../charts/histogram.js";
-import { gridOf, loadSeries, plot } from "../charts/plot.js";
+import { fitted, gridOf, legendKey, loadSeries, plot } from "../charts/plot.js";
 import { withUnit } from "../charts/units.js";
 import { series as querySeries } from "../common/api.js";
 import { el } from "../common/dom.js";
 import { scope } from "../common/state.js";
-import { appendText, number, short } from "../common/text.js";
+import { number, short } from "../common/text.js";
 import { labelText, limitText, valueText } from "./words.js";
 
 /**
@@ -48,24 +48,6 @@ function withZeros(points, { start, end, step }) {
     const length = Math.round((end - start) / step);
     const times = Array.from({ length }, (_, index) => start + (index + 1) * step);
     return new Map(times.map((time) => [time, points.get(time) ?? 0]));
-}
-
-/** @param {import("../charts/plot.js").Series} series */
-function legendEntry({ name, color }) {
-    const text = el("span", {});
-    appendText(text, name);
-    return el("span", { class: `key ${color}` }, el("i", {}), text);
-}
-
-/** @type {(draw: (width: number) => HTMLElement) => HTMLElement} follows its width */
-function fitted(draw) {
-    const box = el("div", { class: "curve-plot" });
-    const observer = new ResizeObserver(() => {
-        if (!box.isConnected) observer.disconnect();
-        if (box.clientWidth) box.replaceChildren(draw(box.clientWidth));
-    });
-    observer.observe(box);
-    return box;
 }
 
 /** @type {(meaning: Meaning, curves: Curves, options: Options) => HTMLElement[]} */
@@ -111,8 +93,9 @@ export function drawCurves(
         total > curvesMax && `${curvesMax} of ${number(total)} groups`,
     ];
     const note = el("span", {}, notes.filter(Boolean).join(" · "));
+    const keys = drawn.map(({ color, name }) => legendKey(color, name));
     return [
-        fitted((width) => plot(drawn, { ...options, width })),
-        el("div", { class: "legend" }, drawn.length > 1 && drawn.map(legendEntry), note),
+        fitted(el("div", { class: "curve-plot" }), (width) => plot(drawn, { ...options, width })),
+        el("div", { class: "legend" }, drawn.length > 1 && keys, note),
     ];
 }

@@ -1,15 +1,15 @@
 // What explains an alert: its errors, a deployment and other changes, its lines and its runbook.
 import { el } from "../common/dom.js";
 import { linkTo, scope } from "../common/state.js";
-import { number } from "../common/text.js";
-import { nowNanoseconds, second } from "../common/time.js";
+import { number, quoted } from "../common/text.js";
+import { instant, nowNanoseconds, second } from "../common/time.js";
 import { parseDuration } from "../common/timeinput.js";
-import { problem, quoted } from "../errors/parts.js";
+import { problem } from "../errors/parts.js";
 import { lineRow } from "../errors/request.js";
 import { changeRows } from "../fields/changes.js";
 import { translate } from "../logql/plain.js";
 import { read } from "../logql/search.js";
-import { get, instant, periodOf, selector } from "./api.js";
+import { get, periodOf, selector } from "./api.js";
 import { timeText } from "./status.js";
 import { isReadable } from "./words.js";
 

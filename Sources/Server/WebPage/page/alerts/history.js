@@ -1,11 +1,11 @@
 // When alerts have fired, as the ruler has stored it in the streams with the label __alert__.
-import {alertLink, get, instant, ownLabels, styles} from "./api.js";
+import {alertLink, get, ownLabels, styles} from "./api.js";
 import {labelText} from "./words.js";
 import {quote} from "../logql/query.js";
 import {incidental, postJSON} from "../common/api.js";
 import {byId, el} from "../common/dom.js";
 import {withUnit} from "../charts/units.js";
-import {lasting, nowNanoseconds, second, spoken} from "../common/time.js";
+import {instant, lasting, nowNanoseconds, second, spoken} from "../common/time.js";
 
 /**
  * @typedef {{labels: import("./api.js").Labels, start: bigint | string, end: bigint | string | null, name?: string, namespace?: string,

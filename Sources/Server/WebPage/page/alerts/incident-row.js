@@ -3,8 +3,8 @@ import { el } from "../common/dom.js";
 import { pageLink } from "../common/links.js";
 import { linkTo } from "../common/state.js";
 import { plural } from "../common/text.js";
-import { lasting, nowNanoseconds } from "../common/time.js";
-import { instant, row } from "./api.js";
+import { instant, lasting, nowNanoseconds } from "../common/time.js";
+import { row } from "./api.js";
 
 /** @typedef {import("./api.js").Alert} Alert */
 

@@ -1,9 +1,10 @@
 // An incident's page: that of its leading member, with all members and their common cause.
 import { el } from "../common/dom.js";
-import { nowNanoseconds, second } from "../common/time.js";
-import { problem, quoted } from "../errors/parts.js";
+import { quoted } from "../common/text.js";
+import { instant, nowNanoseconds, second } from "../common/time.js";
+import { problem } from "../errors/parts.js";
 import { showAlert } from "./alert.js";
-import { alertLink, get, instant, leadOf, ownLabels } from "./api.js";
+import { alertLink, get, leadOf, ownLabels } from "./api.js";
 import { section } from "./evidence.js";
 import { roughly, timeText } from "./status.js";
 

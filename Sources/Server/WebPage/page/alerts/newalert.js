@@ -1,6 +1,6 @@
 // The dialog that creates an alerting rule from the current search, or edits a rule.
 import { el, toast } from "../common/dom.js";
-import { dialog } from "../common/popups.js";
+import { dialog, submitting } from "../common/popups.js";
 import { translate } from "../logql/plain.js";
 import { loadClause } from "../stats/compose.js";
 import { changeRule, styles } from "./api.js";
@@ -86,7 +86,7 @@ class AlertDialog {
               ];
         const notes = el("div", {}, this.#problem, this.#sight.box, this.#caveats);
         const footer = el("div", { class: "save" }, notes, this.#routing.box, this.submit);
-        const onsubmit = (/** @type {Event} */ event) => this.#save(event);
+        const onsubmit = submitting(this.submit, this.#problem, () => this.#save());
         return el("form", { class: "alert-form", onsubmit }, content, footer);
     }
 
@@ -153,31 +153,23 @@ class AlertDialog {
         return sentence.read(true);
     }
 
-    /** @param {Event} event */
-    async #save(event) {
+    async #save() {
         const { rule, options } = this;
-        event.preventDefault();
-        this.submit.disabled = true;
-        try {
-            const condition = await this.#condition();
-            if (!this.box.open) return;
-            this.#suggestName();
-            const name = this.name.value.trim();
-            const own = this.isAlert
-                ? { alert: name, ...options.timing, annotations: options.annotations }
-                : { record: name };
-            const rules = [{ ...own, ...condition, labels: options.labels }];
-            const definition = JSON.stringify({ name, max_lateness: rule?.maxLateness, rules });
-            await changeRule(rule ? "replace" : "add", rule ?? { namespace, group: name }, {
-                definition,
-            });
-            this.box.close();
-            toast(rule ? "Rule saved" : "Alert created. It is listed under Alerts.");
-            this.done();
-        } catch (error) {
-            this.#problem.textContent = /** @type {Error} */ (error).message;
-        }
-        this.submit.disabled = false;
+        const condition = await this.#condition();
+        if (!this.box.open) return;
+        this.#suggestName();
+        const name = this.name.value.trim();
+        const own = this.isAlert
+            ? { alert: name, ...options.timing, annotations: options.annotations }
+            : { record: name };
+        const rules = [{ ...own, ...condition, labels: options.labels }];
+        const definition = JSON.stringify({ name, max_lateness: rule?.maxLateness, rules });
+        await changeRule(rule ? "replace" : "add", rule ?? { namespace, group: name }, {
+            definition,
+        });
+        this.box.close();
+        toast(rule ? "Rule saved" : "Alert created. It is listed under Alerts.");
+        this.done();
     }
 }
 

@@ -1,5 +1,5 @@
 // The folded part of the alert dialog.
-import { el } from "../common/dom.js";
+import { dropDown, el, verbatim } from "../common/dom.js";
 import { quote, unquote } from "../logql/query.js";
 import { durationText } from "./words.js";
 
@@ -13,22 +13,13 @@ const standardKeepFiring = "10m";
  *     HTMLSelectElement}
  */
 export function select(values, selected, title, more) {
-    const options = [...new Set([...values, selected])].map((value) =>
-        el("option", { value, selected: value === selected }, title(value)),
-    );
-    return el("select", more, options);
+    const choices = [...new Set([...values, selected])].map((value) => [value, title(value)]);
+    return dropDown(choices, selected, more);
 }
 
 /** @type {(value: unknown, placeholder: string, more?: object) => HTMLInputElement} */
 export const input = (value, placeholder, more) =>
-    el("input", {
-        value,
-        placeholder,
-        autocomplete: "off",
-        autocapitalize: "off",
-        spellcheck: "false",
-        ...more,
-    });
+    el("input", { value, placeholder, ...verbatim, ...more });
 
 /** @param {Record<string, HTMLElement>} controls by their labels */
 export const inputRow = (controls) =>

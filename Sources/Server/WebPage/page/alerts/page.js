@@ -1,5 +1,5 @@
 // The Alerts page: what fires now, the rules, their history, silences and receivers.
-import {alertLink, button, get, instant, periodOf, prefix, row, ruleOf, selector, styles} from "./api.js";
+import {alertLink, button, get, periodOf, prefix, row, ruleOf, selector, styles} from "./api.js";
 import {send} from "../common/api.js";
 import {byId, el, notice, toast} from "../common/dom.js";
 import {pageLink} from "../common/links.js";
@@ -9,7 +9,7 @@ import {ruleRow} from "./rules.js";
 import {openSilence, silenceRow} from "./silences.js";
 import {linkTo, range, scope} from "../common/state.js";
 import {number, plural} from "../common/text.js";
-import {lasting, nowNanoseconds, rangeLabel, spoken} from "../common/time.js";
+import {instant, lasting, nowNanoseconds, rangeLabel, spoken} from "../common/time.js";
 import {labelText, reading} from "./words.js";
 
 /**

@@ -1,5 +1,5 @@
 // The sentence of the alert dialog: "Alert when MEASURE of SEARCH is above LIMIT within WINDOW".
-import { el } from "../common/dom.js";
+import { button, el } from "../common/dom.js";
 import { unitOf } from "../fields/fields.js";
 import { termName } from "../logql/plain.js";
 import { aroundStats, looksLikeLogQL, looksLikeMetric } from "../editor/syntax.js";
@@ -259,11 +259,7 @@ export class Sentence {
             /^count\((.+)\) \/ count\(\) as (error|failure)_rate$/.exec(this.formula.value) ?? [];
         const noun = kind === "error" ? "Errors" : "Failures";
         const onclick = () => this.#setThreshold(suggested ?? "");
-        const offer = el(
-            "button",
-            { type: "button", class: "link", onclick },
-            `Use the suggested ${suggested}`,
-        );
+        const offer = button(`Use the suggested ${suggested}`, onclick, { class: "link" });
         const note =
             this.threshold.value === suggested
                 ? "The threshold is suggested from the logs below."

@@ -1,9 +1,10 @@
 // Silences the alerts of a page in one tap, and undoes that.
-import { el, notice } from "../common/dom.js";
+import { button, el, notice } from "../common/dom.js";
 import { linkTo } from "../common/state.js";
+import { instant } from "../common/time.js";
 import { may } from "../errors/api.js";
-import { button, problem } from "../errors/parts.js";
-import { instant, ownLabels, selector } from "./api.js";
+import { problem } from "../errors/parts.js";
+import { ownLabels, selector } from "./api.js";
 import { expireSilence, openSilence, saveSilence, standardDuration } from "./silences.js";
 import { timeText } from "./status.js";
 import { silenceAuthor } from "./words.js";

@@ -1,12 +1,12 @@
 // Silences: their rows, and the dialog that adds or edits one.
 import { send } from "../common/api.js";
 import { el, toast } from "../common/dom.js";
-import { dialog } from "../common/popups.js";
+import { dialog, submitting } from "../common/popups.js";
 import { plural } from "../common/text.js";
-import { lasting, second, spoken } from "../common/time.js";
+import { instant, lasting, second, spoken } from "../common/time.js";
 import { parseDuration } from "../common/timeinput.js";
 import { termName } from "../logql/plain.js";
-import { button, instant, prefix, row } from "./api.js";
+import { button, prefix, row } from "./api.js";
 import { silenceAuthor } from "./words.js";
 
 /**
@@ -75,21 +75,13 @@ export function openSilence(silence, { author, refresh }) {
     const problem = el("p", { class: "wrong", role: "alert" });
     const submit = el("button", { class: "strong" }, id ? "Save silence" : "Add silence");
 
-    /** @param {Event} event */
-    async function save(event) {
-        event.preventDefault();
-        submit.disabled = true;
+    const save = submitting(submit, problem, async () => {
         const typed = { matchers: matchers.value, duration: duration.value, comment: reason.value };
-        try {
-            await saveSilence({ ...typed, id, startsAt, createdBy: author });
-            box.close();
-            toast(id ? "Silence saved" : "Silence added");
-            refresh();
-        } catch (error) {
-            problem.textContent = /** @type {Error} */ (error).message;
-        }
-        submit.disabled = false;
-    }
+        await saveSilence({ ...typed, id, startsAt, createdBy: author });
+        box.close();
+        toast(id ? "Silence saved" : "Silence added");
+        refresh();
+    });
 
     const content = [
         el("p", {}, "Matching alerts stay listed, but are not sent, except to an Alertmanager."),

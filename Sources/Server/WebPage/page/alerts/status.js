@@ -1,9 +1,9 @@
 // The top of an alert's page: what it is, and its state now.
 import { el } from "../common/dom.js";
 import { scope } from "../common/state.js";
-import { lasting, nowNanoseconds, rangeLabel, second, spoken } from "../common/time.js";
-import { quoted } from "../errors/parts.js";
-import { alertLink, instant, periodOf } from "./api.js";
+import { quoted } from "../common/text.js";
+import { instant, lasting, nowNanoseconds, rangeLabel, second, spoken } from "../common/time.js";
+import { alertLink, periodOf } from "./api.js";
 import { durationText, labelTerms } from "./words.js";
 
 /** @typedef {import("./subject.js").Subject} Subject */

@@ -1,6 +1,6 @@
 // The alert that an address names: its rule, its state now, and the episode to explain.
-import { nowNanoseconds, second } from "../common/time.js";
-import { get, instant, ownLabels, periodOf, ruleOf } from "./api.js";
+import { instant, nowNanoseconds, second } from "../common/time.js";
+import { get, ownLabels, periodOf, ruleOf } from "./api.js";
 import { loadHistory, withCurrent } from "./history.js";
 
 /**

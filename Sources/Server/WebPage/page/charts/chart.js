@@ -48,15 +48,7 @@ export async function runMetric({ query, metric }, { from, to }, signal, hooks) 
     const grid = gridOf(from, to, step);
     const filled = await withDurations(query, { step: instantOf(step), range: to - from }, signal);
     const response = await loadSeries(filled, grid, signal);
-    const rows = topSeries(metric, response.series)
-        .map(({ labels, points }) => ({
-            name: nameOf(labels),
-            color: "",
-            labels,
-            points,
-            max: Math.max(...points.values()),
-        }))
-        .sort((a, b) => b.max - a.max);
+    const rows = topSeries(metric, response.series, nameOf);
     rows.slice(0, drawnMax).forEach((row, index) => {
         row.color = `c${index % colors}${index >= colors ? " dashed" : ""}`;
     });

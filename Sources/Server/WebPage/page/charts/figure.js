@@ -1,8 +1,8 @@
 // The chart view that metric queries and `stats` share: its tools, and a plot with its series.
-import { byId, el } from "../common/dom.js";
+import { byId, dropDown, el, tableHead } from "../common/dom.js";
 import { plot } from "./plot.js";
 import { moved } from "../common/state.js";
-import { appendText, number, short } from "../common/text.js";
+import { number, quoted, short } from "../common/text.js";
 import { duration } from "../common/time.js";
 import { formats, withUnit } from "./units.js";
 
@@ -45,10 +45,8 @@ export function showChart(content) {
 /** @type {(chosen: string, seconds: number, choose: (step: string) => void) => HTMLElement} */
 export function stepMenu(chosen, seconds, choose) {
     const auto = chosen ? "auto" : `auto (${duration(seconds)})`;
-    const options = [...new Set([...steps, chosen])].map((value) =>
-        el("option", { value, selected: value === chosen }, value || auto),
-    );
-    const menu = el("select", { onchange: () => choose(menu.value) }, options);
+    const choices = [...new Set([...steps, chosen])].map((value) => [value, value || auto]);
+    const menu = dropDown(choices, chosen, { onchange: () => choose(menu.value) });
     return el("label", {}, "Step", menu);
 }
 
@@ -93,8 +91,6 @@ export function figure(rows, unit, options) {
     if (!rows.length) return [picture];
     /** @type {(row: Row) => HTMLElement} */
     const tableRow = (row) => {
-        const name = el("span", {});
-        appendText(name, row.name);
         const onclick = () => {
             const pressed = body.querySelector("[aria-pressed=true]");
             pressed?.setAttribute("aria-pressed", false);
@@ -105,7 +101,7 @@ export function figure(rows, unit, options) {
             "button",
             { type: "button", "aria-pressed": false, title: "Show only this series", onclick },
             el("i", { class: row.color }),
-            name,
+            quoted("span", {}, row.name),
         );
         const cells = Object.values(statistics(row)).map((value) =>
             el("td", {}, withUnit(value, unit)),
@@ -113,15 +109,12 @@ export function figure(rows, unit, options) {
         return el("tr", {}, el("th", { scope: "row" }, toggle), cells);
     };
     const body = el("tbody", {}, rows.slice(0, rowsMax).map(tableRow));
-    const heads = ["series", ...Object.keys(statistics(rows[0]))].map((title) =>
-        el("th", { scope: "col" }, title),
-    );
     const listed = rows.length > rowsMax ? `, and ${rowsMax} are listed` : "";
     const caption = el(
         "caption",
         {},
         `The ${drawnMax} largest of ${number(rows.length)} series are drawn${listed}.`,
     );
-    const head = el("thead", {}, el("tr", {}, heads));
+    const head = tableHead(["series", ...Object.keys(statistics(rows[0]))]);
     return [picture, el("table", {}, head, body, rows.length > drawnMax && caption)];
 }

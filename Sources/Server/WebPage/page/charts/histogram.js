@@ -1,6 +1,6 @@
 // Lines over time, split by level or by a field: drag to zoom, click a part to filter.
 import {byId, el, svg} from "../common/dom.js";
-import {appendText, number, plural, short} from "../common/text.js";
+import {number, plural, quoted, short} from "../common/text.js";
 import {clock, lasting, offset, second, spoken} from "../common/time.js";
 
 const barsMax = 120;
@@ -21,11 +21,7 @@ export function barStart(instant, step, zone) {
     return local - (((local % size) + size) % size) - shift;
 }
 
-function named(title) {
-    const span = el("span", {});
-    appendText(span, title.slice(0, 200));
-    return span;
-}
+const named = (title) => quoted("span", {}, title.slice(0, 200));
 
 export class Histogram {
     #bars = [];

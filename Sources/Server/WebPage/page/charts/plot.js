@@ -1,6 +1,7 @@
 // Draws series over time, as lines or stacked bars: hover for values, drag to zoom, click for a point's lines.
 import {series as querySeries} from "../common/api.js";
-import {el, say, svg} from "../common/dom.js";
+import {button, el, say, svg} from "../common/dom.js";
+import {quoted} from "../common/text.js";
 import {barStart, stepFor} from "./histogram.js";
 import {duration, spoken} from "../common/time.js";
 
@@ -34,15 +35,37 @@ export async function loadSeries(query, {start, end, step}, signal) {
 }
 
 /**
+ * Names the series of a metric query, the largest first.
  * `topk(5, …)` chooses anew at each step, so it may return more than five series. This keeps those that were chosen most often.
- * @template {{points: Map<number, number>}} T
  * @param {import("../logql/plain.js").MetricFacts} metric
- * @param {T[]} all
+ * @param {Pick<Series, "labels" | "points">[]} all
+ * @param {(labels: Series["labels"]) => string} nameOf
  */
-export function topSeries({ranking}, all) {
-    if (!ranking) return all;
-    const sum = (/** @type {T} */ {points}) => [...points.values()].reduce((total, value) => total + value, 0) * (ranking.isBottom ? -1 : 1);
-    return [...all].sort((a, b) => b.points.size - a.points.size || sum(b) - sum(a)).slice(0, ranking.count);
+export function topSeries({ranking}, all, nameOf) {
+    const sum = (/** @type {Pick<Series, "points">} */ {points}) => [...points.values()].reduce((total, value) => total + value, 0) * (ranking?.isBottom ? -1 : 1);
+    const kept = ranking ? [...all].sort((a, b) => b.points.size - a.points.size || sum(b) - sum(a)).slice(0, ranking.count) : all;
+    const named = kept.map(({labels, points}) => ({name: nameOf(labels), color: "", labels, points, max: Math.max(...points.values())}));
+    return named.sort((a, b) => b.max - a.max);
+}
+
+/**
+ * An entry of a legend. With a value, it is a button that shows the lines of its series.
+ * @type {(color: string, name: string, value?: string, onclick?: () => unknown) => HTMLElement}
+ */
+export function legendKey(color, name, value, onclick) {
+    const properties = {class: `key ${color}`}, content = [el("i", {}), quoted("span", {}, name)];
+    if (!onclick) return el("span", properties, content);
+    return button([content, el("b", {}, value)], onclick, {...properties, title: "Show the lines"});
+}
+
+/** @type {(box: HTMLElement, draw: (width: number) => HTMLElement) => HTMLElement} draws for each width, until the box is removed */
+export function fitted(box, draw) {
+    const observer = new ResizeObserver(() => {
+        if (!box.isConnected) observer.disconnect();
+        if (box.clientWidth) box.replaceChildren(draw(box.clientWidth));
+    });
+    observer.observe(box);
+    return box;
 }
 
 /**

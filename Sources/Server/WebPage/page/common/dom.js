@@ -12,6 +12,19 @@ export function el(name, properties, ...children) {
     return element;
 }
 
+/** The attributes of an input whose text the browser must not correct. */
+export const verbatim = {autocomplete: "off", autocapitalize: "off", spellcheck: "false"};
+
+/** @type {(content: unknown, onclick: (event: Event) => unknown, properties?: object) => HTMLButtonElement} */
+export const button = (content, onclick, properties) => el("button", {type: "button", onclick, ...properties}, content);
+
+/** @type {(choices: Iterable<string[]>, selected?: string, properties?: object) => HTMLSelectElement} a choice is a value and its text */
+export const dropDown = (choices, selected, properties) =>
+    el("select", properties, [...choices].map(([value, text]) => el("option", {value, selected: value === selected}, text)));
+
+/** @type {(titles: string[]) => HTMLElement} a column without a title holds buttons */
+export const tableHead = (titles) => el("thead", {}, el("tr", {}, titles.map((title) => (title ? el("th", {scope: "col"}, title) : el("td", {})))));
+
 export function svg(name, attributes, ...children) {
     const element = document.createElementNS("http://www.w3.org/2000/svg", name);
     for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, value);

@@ -1,5 +1,5 @@
 // Menus, panels and dialogs over the page.
-import { el } from "./dom.js";
+import { button, el } from "./dom.js";
 
 /**
  * Puts a panel below its opener, and removes it on Escape or a click elsewhere.
@@ -52,6 +52,7 @@ export function menuKeys(menu) {
 /** @type {(title: string, children: any, onclose?: () => void) => any} a modal dialog */
 export function dialog(title, children, onclose = () => {}) {
     const close = () => box.close();
+    const cross = { class: "quiet", "aria-label": "Close", title: "Close" };
     const box = el(
         "dialog",
         {
@@ -64,25 +65,26 @@ export function dialog(title, children, onclose = () => {}) {
                 if (event.target === box) close();
             },
         },
-        el(
-            "div",
-            { class: "title" },
-            el("h2", {}, title),
-            el(
-                "button",
-                {
-                    type: "button",
-                    class: "quiet",
-                    "aria-label": "Close",
-                    title: "Close",
-                    onclick: close,
-                },
-                "×",
-            ),
-        ),
+        el("div", { class: "title" }, el("h2", {}, title), button("×", close, cross)),
         children,
     );
     document.body.append(box);
     box.showModal();
     return box;
 }
+
+/**
+ * Returns the submit handler of a form. It disables the button meanwhile, and shows a failure.
+ * @type {(submit: HTMLButtonElement, problem: HTMLElement, save: () => Promise<unknown>) =>
+ *     (event: Event) => Promise<void>}
+ */
+export const submitting = (submit, problem, save) => async (event) => {
+    event.preventDefault();
+    submit.disabled = true;
+    try {
+        await save();
+    } catch (error) {
+        problem.textContent = /** @type {Error} */ (error).message;
+    }
+    submit.disabled = false;
+};

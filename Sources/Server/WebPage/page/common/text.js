@@ -28,6 +28,16 @@ export function appendText(parent, text, breaks = false) {
     if (from < text.length) parent.append(text.slice(from));
 }
 
+/**
+ * An element with text from a log, whose invisible characters are shown.
+ * @type {(name: string, properties: object, text: string) => HTMLElement}
+ */
+export function quoted(name, properties, text) {
+    const element = el(name, properties);
+    appendText(element, text);
+    return element;
+}
+
 /// A line as its author's terminal would have coloured it.
 export function appendLine(parent, text, breaks = false) {
     if (!text.includes("\u001b")) return appendText(parent, text, breaks);

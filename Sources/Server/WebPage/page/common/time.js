@@ -6,6 +6,8 @@ const days = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
 export const browserZone = Intl.DateTimeFormat().resolvedOptions().timeZone || "UTC";
 export const nowNanoseconds = () => BigInt(Date.now()) * 1_000_000n;
+/** @param {string} time RFC 3339 */
+export const instant = (time) => BigInt(Date.parse(time)) * 1_000_000n;
 const toMs = (instant) => Number(instant / 1_000_000n);
 
 const formats = new Map();

@@ -1,5 +1,5 @@
 // Shows a dashboard: its panels under one time range and one filter, also for a wall screen.
-import { byId, el } from "../common/dom.js";
+import { button, byId, el } from "../common/dom.js";
 import { copyLink, linkTo, moved, rangeState, states } from "../common/state.js";
 import { addPanel, boardMenu, copyBoard, makeMovable, panelMenu } from "./edit.js";
 import { fillPanel, widthOf } from "./panels.js";
@@ -17,10 +17,6 @@ const concurrency = 3;
 /** @type {(name: string) => string} */
 export const variable = (name) => states.dashboards.variables[name]?.[0] ?? "";
 
-/** @type {(text: string, onclick: () => unknown, kind?: string) => HTMLElement} */
-const button = (text, onclick, kind) =>
-    el("button", { type: "button", class: kind, onclick }, text);
-
 /** @type {(name: string, value: string) => object} the change of state that sets a variable */
 const setting = (name, value) => ({
     variables: { ...states.dashboards.variables, [name]: value ? [value] : [] },
@@ -35,7 +31,7 @@ function wallHead(board, { filter, zone, go }) {
     return [
         el("h2", {}, board.name),
         el("span", {}, facts),
-        button("Exit wall view", leave, "quiet"),
+        button("Exit wall view", leave, { class: "quiet" }),
     ];
 }
 
@@ -60,7 +56,7 @@ function head(board, context) {
     return [
         el("div", { class: "board-name" }, list, el("h2", {}, board.name), author),
         filter,
-        board.editable && button("Add panel", () => addPanel(board, context), "strong"),
+        board.editable && button("Add panel", () => addPanel(board, context), { class: "strong" }),
         !board.editable && hasBoards() && button("Make a copy", () => copyBoard(board)),
         button("Copy link", () => copyLink()),
         boardMenu(board, context, views),

@@ -1,6 +1,6 @@
 // The dialogs that name a dashboard and edit a panel.
-import { el } from "../common/dom.js";
-import { dialog } from "../common/popups.js";
+import { dropDown, el } from "../common/dom.js";
+import { dialog, submitting } from "../common/popups.js";
 import { linkTo, rangeState } from "../common/state.js";
 import { fillPanel, widthOf, widths } from "./panels.js";
 import { saveBoard } from "./stored.js";
@@ -29,18 +29,10 @@ const examples = {
 function formDialog(title, content, save, onclose) {
     const problem = el("p", { class: "wrong", role: "alert" });
     const button = el("button", { class: "strong" }, "Save");
-    /** @param {Event} event */
-    async function onsubmit(event) {
-        event.preventDefault();
-        button.disabled = true;
-        try {
-            await save();
-            box.close();
-        } catch (error) {
-            problem.textContent = /** @type {Error} */ (error).message;
-        }
-        button.disabled = false;
-    }
+    const onsubmit = submitting(button, problem, async () => {
+        await save();
+        box.close();
+    });
     const form = el("form", { class: "board-form", onsubmit }, content, problem, button);
     const box = dialog(title, form, onclose);
     form.querySelector("input, textarea").focus();
@@ -72,10 +64,8 @@ export function editPanel(panel, context, save) {
     query.value = panel?.query ?? "";
     query.placeholder = "service=api is:failed | stats count() by operation";
     const title = el("input", { value: panel?.title, maxlength: titleMax, autocomplete: "off" });
-    const sizes = Object.entries({ "": "Automatic", ...widths }).map(([value, text]) =>
-        el("option", { value, selected: panel !== null && value === widthOf(panel) }, text),
-    );
-    const width = el("select", {}, sizes);
+    const sizes = Object.entries({ "": "Automatic", ...widths });
+    const width = dropDown(sizes, panel ? widthOf(panel) : "");
     const body = el("div", {});
     let request = new AbortController();
     let timer = 0;

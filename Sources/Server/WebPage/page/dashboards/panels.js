@@ -1,10 +1,10 @@
 // The content of a panel: the result of `stats`, the series of a metric query, or lines.
 import { stepFor } from "../charts/histogram.js";
-import { gridOf, instantOf, loadSeries, plot, topSeries } from "../charts/plot.js";
+import { gridOf, instantOf, legendKey, loadSeries, plot, topSeries } from "../charts/plot.js";
 import { formats } from "../charts/units.js";
 import { el, notice } from "../common/dom.js";
 import { noDataAdvice } from "../common/links.js";
-import { appendText, short } from "../common/text.js";
+import { short } from "../common/text.js";
 import { makeRow, missingFields } from "../lines/line.js";
 import { columnsOf, seriesEdits, translate, withDurations } from "../logql/plain.js";
 import { cursorOf, stream } from "../logql/search.js";
@@ -43,14 +43,7 @@ async function metric(panel, { query, search }, { from, to, zone, signal, go, sh
     // A step includes its start, as the range of lines does.
     const filled = await withDurations(query, { ...durations, offset: 1n }, signal);
     const { series, warnings } = await loadSeries(filled, grid, signal);
-    const all = topSeries(facts, series)
-        .map(({ labels, points }) => ({
-            name: Object.values(labels).join(", ") || "all",
-            labels,
-            points,
-            max: Math.max(...points.values()),
-        }))
-        .sort((a, b) => b.max - a.max);
+    const all = topSeries(facts, series, (labels) => Object.values(labels).join(", ") || "all");
     if (!all.length) return [el("p", {}, noDataAdvice()), ...warnings.map(note)];
     const drawn = all.slice(0, seriesMax).map((one, index) => ({ ...one, color: `c${index}` }));
     const format = formats[unitOf(panel) || facts.unit] ?? short;
@@ -63,18 +56,9 @@ async function metric(panel, { query, search }, { from, to, zone, signal, go, sh
             (error) => signal.aborted || notice(error.message),
         );
     }
-    const keys = drawn.map(({ name, color, labels, max }) => {
-        const text = el("span", {});
-        appendText(text, name);
-        const onclick = () => showLines(labels, from, to);
-        const properties = {
-            type: "button",
-            class: `key ${color}`,
-            title: "Show the lines",
-            onclick,
-        };
-        return el("button", properties, el("i", {}), text, el("b", {}, format(max)));
-    });
+    const keys = drawn.map(({ name, color, labels, max }) =>
+        legendKey(color, name, format(max), () => showLines(labels, from, to)),
+    );
     const rest = all.length - drawn.length;
     const picture = plot(drawn, {
         title: panel.title,

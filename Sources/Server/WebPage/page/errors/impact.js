@@ -1,11 +1,11 @@
 // How often an error occurs, and whom it affects.
-import { plot } from "../charts/plot.js";
-import { el } from "../common/dom.js";
+import { fitted, plot } from "../charts/plot.js";
+import { button, el } from "../common/dom.js";
 import { linkTo, range, rangeState, scope } from "../common/state.js";
-import { number, percent, plural, short } from "../common/text.js";
+import { number, percent, plural, quoted, short } from "../common/text.js";
 import { second } from "../common/time.js";
 import { phrase, termName } from "../logql/plain.js";
-import { ago, button, exactTime, headlineParts, origin, quoted } from "./parts.js";
+import { ago, exactTime, headlineParts, origin } from "./parts.js";
 
 /**
  * @typedef {import("./api.js").Detail} Detail
@@ -40,7 +40,7 @@ export function facts({ group }) {
 }
 
 /** @type {(detail: Detail, page: Context, pick: (at: string) => unknown) => HTMLElement} */
-export function trend({ group, start, end }, { go, signal }, pick) {
+export function trend({ group, start, end }, { go }, pick) {
     const box = el("section", { class: "over-time" });
     if (!group.count) {
         const last = BigInt(group.lastSeen);
@@ -66,10 +66,7 @@ export function trend({ group, start, end }, { go, signal }, pick) {
             zoom: (from, to) => go({ from, to }),
             pick: (_series, _from, to) => pick(`${to}`),
         });
-    const observer = new ResizeObserver(() => box.clientWidth && box.replaceChildren(draw()));
-    observer.observe(box);
-    signal.addEventListener("abort", () => observer.disconnect());
-    return box;
+    return fitted(box, draw);
 }
 
 /** @param {HTMLElement[]} items all but the first few are folded */

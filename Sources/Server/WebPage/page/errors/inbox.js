@@ -1,6 +1,6 @@
 // The inbox: the errors among the lines of a search.
 import { Refusal } from "../common/api.js";
-import { el, notice, say } from "../common/dom.js";
+import { button, dropDown, el, notice, say } from "../common/dom.js";
 import { manualLink, pageLink } from "../common/links.js";
 import { address, linkTo, range, rangeState, shownRange } from "../common/state.js";
 import { number, plural } from "../common/text.js";
@@ -9,7 +9,7 @@ import { edited } from "../logql/plain.js";
 import { groupsMax, loadGroups, showUnseen } from "./api.js";
 import { staleMutes } from "./mutes.js";
 import { notificationSwitch } from "./notifications.js";
-import { button, listen, problem, stylesWith } from "./parts.js";
+import { listen, problem, stylesWith } from "./parts.js";
 import { Table } from "./table.js";
 import { mute, resolution, seen, Triage } from "./triage.js";
 
@@ -243,13 +243,7 @@ class Inbox {
         const { sort } = this.question;
         /** @param {string} name */
         const sortBy = (name) => this.context.go({ sort: name === "priority" ? "" : name });
-        const menu = el(
-            "select",
-            { id: "sort", onchange: () => sortBy(menu.value) },
-            [...sorts].map(([value, text]) =>
-                el("option", { value, selected: value === sort }, text),
-            ),
-        );
+        const menu = dropDown(sorts, sort, { id: "sort", onchange: () => sortBy(menu.value) });
         const sortable = [...sorts].slice(1).map(([name, text]) => {
             const order = name === sort ? "descending" : null;
             const choose = () => sortBy(order ? "priority" : name);

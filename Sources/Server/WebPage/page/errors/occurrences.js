@@ -1,11 +1,12 @@
 // One occurrence of an error at a time: its trace, its request and its fields.
-import { copy, el } from "../common/dom.js";
+import { button, copy, el } from "../common/dom.js";
 import { copyLink } from "../common/state.js";
+import { quoted } from "../common/text.js";
 import { fieldsOf } from "../lines/line.js";
 import { traceView } from "../lines/trace.js";
 import { termName } from "../logql/plain.js";
 import { loadOccurrence } from "./api.js";
-import { button, exactTime, problem, quoted } from "./parts.js";
+import { exactTime, problem } from "./parts.js";
 import { rawView, requestSection } from "./request.js";
 import { secretOffer } from "./secrets.js";
 

@@ -1,8 +1,8 @@
 // What the inbox and an error's page have in common.
-import { el } from "../common/dom.js";
+import { button, el } from "../common/dom.js";
 import { scope } from "../common/state.js";
 import { loadStyles } from "../common/styles.js";
-import { appendText, number } from "../common/text.js";
+import { number, quoted } from "../common/text.js";
 import { lasting, nowNanoseconds, second, spoken } from "../common/time.js";
 
 /** @typedef {import("./api.js").Group} Group */
@@ -11,20 +11,6 @@ const commonStyles = loadStyles("errors/errors.css");
 
 /** @param {string} name of a style sheet that builds on the common one */
 export const stylesWith = (name) => Promise.all([commonStyles, loadStyles(name)]);
-
-/**
- * An element with text from a log, whose invisible characters are shown.
- * @type {(name: string, properties: object, text: string) => HTMLElement}
- */
-export function quoted(name, properties, text) {
-    const element = el(name, properties);
-    appendText(element, text);
-    return element;
-}
-
-/** @type {(text: string, onclick: () => unknown, properties?: object) => HTMLButtonElement} */
-export const button = (text, onclick, properties) =>
-    el("button", { type: "button", onclick, ...properties }, text);
 
 /** @type {(text: string, retry?: () => unknown) => HTMLElement} */
 export const problem = (text, retry) =>

@@ -1,14 +1,14 @@
 // The other lines of an occurrence's request, or else those of the same moment.
 import { el } from "../common/dom.js";
 import { linkTo, scope } from "../common/state.js";
-import { appendLine, plural, shortened } from "../common/text.js";
+import { appendLine, plural, quoted, shortened } from "../common/text.js";
 import { second } from "../common/time.js";
 import { makeRow } from "../lines/line.js";
 import { requestLines } from "../lines/related.js";
 import { traceView } from "../lines/trace.js";
 import { everything } from "../logql/query.js";
 import { cursorOf, read } from "../logql/search.js";
-import { problem, quoted } from "./parts.js";
+import { problem } from "./parts.js";
 
 /**
  * @typedef {import("../logql/search.js").Entry} Entry

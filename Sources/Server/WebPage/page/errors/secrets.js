@@ -1,8 +1,7 @@
 // Offers to mask the secrets that an occurrence has.
-import { el } from "../common/dom.js";
+import { button, el } from "../common/dom.js";
 import { scope } from "../common/state.js";
 import { may } from "./api.js";
-import { button } from "./parts.js";
 
 /** @type {Record<string, string>} by preset */
 const names = {

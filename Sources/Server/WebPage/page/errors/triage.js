@@ -1,8 +1,7 @@
 // Resolves and mutes errors, reports the outcome, and undoes it.
-import { el, notice } from "../common/dom.js";
+import { button, el, notice } from "../common/dom.js";
 import { plural } from "../common/text.js";
 import { changeGroups, groupsMax, may } from "./api.js";
-import { button } from "./parts.js";
 
 /**
  * @typedef {import("./api.js").Group} Group

@@ -1,7 +1,7 @@
 // The dialog that makes a field of a value in plain text, by adding an `extract:` term.
 import { styles } from "../alerts/api.js";
 import { Check } from "../alerts/checks.js";
-import { el } from "../common/dom.js";
+import { el, verbatim } from "../common/dom.js";
 import { dialog } from "../common/popups.js";
 import { largestTitle, wrapLines } from "./fields.js";
 import { phrase, translate } from "../logql/plain.js";
@@ -81,12 +81,7 @@ export async function openExtract(selected, narrow) {
     await styles;
     const first = suggest(selected);
     const examples = new Check();
-    const typing = {
-        required: true,
-        autocomplete: "off",
-        autocapitalize: "off",
-        spellcheck: "false",
-    };
+    const typing = { ...verbatim, required: true };
     const pattern = el("input", { ...typing, value: first.pattern });
     let capture = first.name;
     const name = el("input", {

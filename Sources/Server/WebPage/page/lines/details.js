@@ -1,7 +1,7 @@
 // An open line: its actions, its stack trace, and its fields.
-import { copy, el, svg } from "../common/dom.js";
+import { button, copy, el, svg } from "../common/dom.js";
 import { linkTo, rangeState, states } from "../common/state.js";
-import { appendText, lineMax } from "../common/text.js";
+import { lineMax, quoted } from "../common/text.js";
 import { clock, lasting, nowNanoseconds, written, zoneName } from "../common/time.js";
 import { termName } from "../logql/plain.js";
 import { fieldName } from "../logql/query.js";
@@ -36,23 +36,12 @@ function icon(name) {
     );
 }
 
-/** @type {(name: string, text: string, properties?: object) => HTMLElement} */
-function textBox(name, text, properties) {
-    const box = el(name, properties);
-    appendText(box, text);
-    return box;
-}
-
-/** @type {(content: unknown, onclick: () => unknown, properties?: object) => HTMLElement} */
-const button = (content, onclick, properties) =>
-    el("button", { type: "button", onclick, ...properties }, content);
-
 /** @type {(shown: string, name: string, value: {kind: string, text: string}, origin: Origin) => HTMLElement} */
 function field(shown, name, value, { act, source }) {
     const { kind, text } = value;
     const level = isLevelKey(shown.replace(/^log_/, "")) && numericLevel(text);
     const short = text.length > longValue ? `${text.slice(0, longValue / 2)}…` : text || '""';
-    const content = textBox("dd", level ? `${text} (${level})` : short, { class: kind });
+    const content = quoted("dd", { class: kind }, level ? `${text} (${level})` : short);
     /** @type {(sign: unknown, title: string, action: () => unknown) => HTMLElement} */
     const tool = (sign, title, action) => button(sign, action, { title, "aria-label": title });
     const filter = (/** @type {boolean} */ isNot) =>
@@ -69,7 +58,7 @@ function field(shown, name, value, { act, source }) {
         tool(icon("copy"), `Copy ${shown}`, () => copy(text, "Value copied")),
     ];
     content.append(el("span", { class: "do" }, tools));
-    const row = el("div", { class: "field" }, textBox("dt", shown, { title: name }), content);
+    const row = el("div", { class: "field" }, quoted("dt", { title: name }, shown), content);
     // A finger has no hover: it picks the field whose buttons it wants.
     row.addEventListener("click", () => row.classList.toggle("picked"));
     return row;
@@ -81,9 +70,9 @@ function folded(name, value, members) {
     if (names.length > 4) names.splice(4, names.length, "…");
     const summary =
         value.kind === "array" ? `[ ${value.items.length} ]` : `{ ${names.join(", ")} }`;
-    const box = el("details", {}, textBox("summary", summary));
+    const box = el("details", {}, quoted("summary", {}, summary));
     box.addEventListener("toggle", () => box.append(el("dl", {}, members())), { once: true });
-    return el("div", { class: "field" }, textBox("dt", name), el("dd", {}, box));
+    return el("div", { class: "field" }, quoted("dt", {}, name), el("dd", {}, box));
 }
 
 /** @type {(pairs: [string, Value][], path: string[], origin: Origin) => HTMLElement[]} */
@@ -156,7 +145,7 @@ function longValues({ metadata }, fields) {
 function block([name, text]) {
     const content = el("pre", {});
     fillLine(content, { text }, null, openMax, true);
-    return el("section", { class: "block" }, textBox("h2", name), content);
+    return el("section", { class: "block" }, quoted("h2", {}, name), content);
 }
 
 /** @type {(entry: Entry, zone: string) => HTMLElement} */

@@ -3,7 +3,7 @@ import {el} from "../common/dom.js";
 import {readObject, readWrapped} from "../common/json.js";
 import {isFailure, levelOf, messageOf, readFields} from "./message.js";
 import {fieldName} from "../logql/query.js";
-import {appendLine, appendText, bytes, lineMax, shortened} from "../common/text.js";
+import {appendLine, appendText, bytes, lineMax, quoted, shortened} from "../common/text.js";
 import {clock} from "../common/time.js";
 
 /// A key as Fields and the server name it.
@@ -78,10 +78,6 @@ export function makeRow(entry, view) {
     return el("div", {role: "row", class: `row ${level}${isFailure(entry) ? " failed" : ""}`},
         el("span", {role: "gridcell", class: "time"}, clock(BigInt(entry.time), view.zone, {date: view.hasDates})),
         el("span", {role: "gridcell", class: "level"}, isFailure(entry) ? "fail" : level === "unknown" ? "–" : level.replace("critical", "crit")),
-        view.columns.map((name) => {
-            const cell = el("span", {role: "gridcell", class: "column"});
-            appendText(cell, shortened(valueOf(entry, name), lineMax));
-            return cell;
-        }),
+        view.columns.map((name) => quoted("span", {role: "gridcell", class: "column"}, shortened(valueOf(entry, name), lineMax))),
         line);
 }

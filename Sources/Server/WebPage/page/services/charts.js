@@ -1,5 +1,5 @@
 // Traffic, failures, latency and volume over time, with deployments and incidents marked.
-import { plot } from "../charts/plot.js";
+import { fitted, legendKey, plot } from "../charts/plot.js";
 import { el } from "../common/dom.js";
 import { manualLink } from "../common/links.js";
 import { scope } from "../common/state.js";
@@ -71,15 +71,9 @@ function picture({ title, lines, hasBars, format, series }, subject, width) {
 
 /** @type {(chart: Chart, subject: Subject) => HTMLElement} */
 function figure(chart, subject) {
-    const { health, service, operation, context } = subject;
+    const { health, service, operation } = subject;
     const href = linesLink(service, chart.lines, rangeOf(health), operation);
-    const area = el("div", { class: "area" });
-    const observer = new ResizeObserver(() => {
-        const width = area.clientWidth;
-        if (width) area.replaceChildren(picture(chart, subject, width));
-    });
-    observer.observe(area);
-    context.signal.addEventListener("abort", () => observer.disconnect());
+    const area = fitted(el("div", { class: "area" }), (width) => picture(chart, subject, width));
     const caption = el(
         "figcaption",
         {},
@@ -89,10 +83,6 @@ function figure(chart, subject) {
     );
     return el("figure", {}, caption, area);
 }
-
-/** @type {(color: string, text: string) => HTMLElement} */
-const key = (color, text) =>
-    el("span", { class: `key ${color}` }, el("i", {}), el("span", {}, text));
 
 /** @type {(title: string, text: string) => HTMLElement} */
 const missing = (title, text) =>
@@ -164,8 +154,8 @@ export function outcomeCharts(subject) {
             title: "Latency (p95)",
             value: timeTaken(outcomes.p95),
             note: outcomes.p50 != null && [
-                key("c0", `p50 ${timeTaken(outcomes.p50)}`),
-                key("c9", `p99 ${timeTaken(outcomes.p99)}`),
+                legendKey("c0", `p50 ${timeTaken(outcomes.p50)}`),
+                legendKey("c9", `p99 ${timeTaken(outcomes.p99)}`),
             ],
             lines: "slowest",
             format: timeTaken,

@@ -1,12 +1,11 @@
 // What has happened to services: incidents, other alerts, deployments and new errors.
-import { alertLink, get, instant, leadOf } from "../alerts/api.js";
+import { alertLink, get, leadOf } from "../alerts/api.js";
 import { loadHistory, withCurrent } from "../alerts/history.js";
 import { roughly, timeText } from "../alerts/status.js";
 import { el } from "../common/dom.js";
 import { linkTo, rangeState } from "../common/state.js";
-import { number, plural, shortened } from "../common/text.js";
-import { lasting, nowNanoseconds, second } from "../common/time.js";
-import { quoted } from "../errors/parts.js";
+import { number, plural, quoted, shortened } from "../common/text.js";
+import { instant, lasting, nowNanoseconds, second } from "../common/time.js";
 import { serviceLink } from "./api.js";
 import { deploymentTitle, verdictOf } from "./deployments.js";
 import { firstRows, isProduction, nameOf, optional, workOf } from "./parts.js";

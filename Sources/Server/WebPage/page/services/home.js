@@ -4,9 +4,9 @@ import { getJSON } from "../common/api.js";
 import { byId, card, el } from "../common/dom.js";
 import { pageLink } from "../common/links.js";
 import { linkTo, range } from "../common/state.js";
-import { plural } from "../common/text.js";
+import { plural, quoted } from "../common/text.js";
 import { loadGroups, showUnseen } from "../errors/api.js";
-import { problem, quoted } from "../errors/parts.js";
+import { problem } from "../errors/parts.js";
 import { emptyStore } from "../shell/states.js";
 import { keyOf, loadDeployments, loadHealth, rangeOf } from "./api.js";
 import {

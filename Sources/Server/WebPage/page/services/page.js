@@ -2,10 +2,10 @@
 import { el } from "../common/dom.js";
 import { pageLink } from "../common/links.js";
 import { address, linkTo, rangeState } from "../common/state.js";
-import { short } from "../common/text.js";
+import { quoted, short } from "../common/text.js";
 import { second } from "../common/time.js";
 import { loadGroups } from "../errors/api.js";
-import { ago, headlineParts, problem, quoted } from "../errors/parts.js";
+import { ago, headlineParts, problem } from "../errors/parts.js";
 import { keyOf, linesLink, loadDeployments, loadHealth, rangeOf, serviceLink } from "./api.js";
 import { outcomeCharts, volumeChart } from "./charts.js";
 import { deploymentEvent, eventList, loadAlerts } from "./events.js";

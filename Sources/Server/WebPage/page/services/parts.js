@@ -2,9 +2,9 @@
 import { withUnit } from "../charts/units.js";
 import { el, svg } from "../common/dom.js";
 import { loadStyles } from "../common/styles.js";
-import { plural, short } from "../common/text.js";
+import { plural, quoted, short } from "../common/text.js";
 import { lasting, second } from "../common/time.js";
-import { ago, quoted, stylesWith } from "../errors/parts.js";
+import { ago, stylesWith } from "../errors/parts.js";
 
 /**
  * @typedef {import("./api.js").Service} Service

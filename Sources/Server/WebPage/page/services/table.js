@@ -1,7 +1,8 @@
 // The list of services, with a table for each environment.
-import { el } from "../common/dom.js";
+import { el, tableHead } from "../common/dom.js";
 import { linkTo, rangeState } from "../common/state.js";
-import { ago, quoted } from "../errors/parts.js";
+import { quoted } from "../common/text.js";
+import { ago } from "../errors/parts.js";
 import { linesLink, serviceLink } from "./api.js";
 import {
     blank,
@@ -84,12 +85,11 @@ export function serviceTables(services, range) {
         const body = el("tbody", {});
         const more = firstRows(body, own, (service) => row(service, range), rowsAtFirst);
         const title = name || (environments.length > 1 ? "No environment" : "");
-        const titles = heads.map((text) => el("th", { scope: "col" }, text));
         const table = el(
             "table",
             { class: "health-table", "aria-label": title || "Services" },
             title && quoted("caption", {}, title),
-            el("thead", {}, el("tr", {}, titles)),
+            tableHead(heads),
             body,
         );
         return [table, more];

@@ -1,6 +1,6 @@
 // The requests and changed settings that will delete or mask lines.
 import { send } from "../common/api.js";
-import { el, toast } from "../common/dom.js";
+import { button, el, tableHead, toast, withCode } from "../common/dom.js";
 import { number } from "../common/text.js";
 import { lasting, nowNanoseconds, spoken } from "../common/time.js";
 
@@ -11,10 +11,7 @@ import { lasting, nowNanoseconds, spoken } from "../common/time.js";
  */
 
 /** @type {(text: string) => (string | HTMLElement)[]} shows words in backticks as code */
-const sentence = (text) =>
-    (text[0].toUpperCase() + text.slice(1))
-        .split("`")
-        .map((part, index) => (index % 2 ? el("code", {}, part) : part));
+const sentence = (text) => withCode(text[0].toUpperCase() + text.slice(1));
 
 /** @type {(error: unknown) => HTMLElement} */
 const failure = (error) =>
@@ -53,13 +50,8 @@ function cancelButton(item, done) {
             status.replaceChildren(failure(error));
         }
     };
-    const properties = {
-        type: "button",
-        class: "small",
-        "aria-label": `Cancel request ${item.id}`,
-        onclick,
-    };
-    return el("div", {}, el("button", properties, "Cancel request"), status);
+    const properties = { class: "small", "aria-label": `Cancel request ${item.id}` };
+    return el("div", {}, button("Cancel request", onclick, properties), status);
 }
 
 /** @type {(item: Item, zone: string, done: () => void) => HTMLElement} */
@@ -83,16 +75,9 @@ function row(item, zone, done) {
 /** @type {(box: HTMLElement, zone: string) => void} */
 export function showDestruction(box, zone) {
     const status = el("p", {}, "Loading…");
-    const heads = ["Request or setting", "Lines", "Takes effect"].map((name) =>
-        el("th", { scope: "col" }, name),
-    );
+    const head = tableHead(["Request or setting", "Lines", "Takes effect"]);
     const body = el("tbody", {});
-    const table = el(
-        "table",
-        { class: "running destruction", hidden: true },
-        el("thead", {}, el("tr", {}, heads)),
-        body,
-    );
+    const table = el("table", { class: "running destruction", hidden: true }, head, body);
     const load = async () => {
         try {
             const response = await send("sigyn/api/v1/pending_destruction", {

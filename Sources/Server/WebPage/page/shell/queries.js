@@ -1,6 +1,6 @@
 // Running queries, and cancelling them.
 import {send} from "../common/api.js";
-import {el, toast} from "../common/dom.js";
+import {el, tableHead, toast} from "../common/dom.js";
 import {bytes} from "../common/text.js";
 import {lasting} from "../common/time.js";
 
@@ -51,8 +51,7 @@ function update([what, time, memory], query) {
 /** @type {(box: HTMLElement, seesAll: boolean) => void} `seesAll`: the server lists other users' queries too */
 export function showQueries(box, seesAll) {
     const status = el("p", {}, "Loading…"), body = el("tbody", {});
-    const heads = ["Query", "Time", "Memory"].map((name) => el("th", {scope: "col"}, name));
-    const table = el("table", {class: "running", hidden: true}, el("thead", {}, el("tr", {}, heads, el("td", {}))), body);
+    const table = el("table", {class: "running", hidden: true}, tableHead(["Query", "Time", "Memory", ""]), body);
     /** @type {Map<string, HTMLTableRowElement>} a row stays in place, so that the pointer and the focus stay on its button */
     const rows = new Map();
     let timer = 0;

@@ -1,6 +1,6 @@
 // Masks a text in the stored lines of a search.
 import { send } from "../common/api.js";
-import { el, toast } from "../common/dom.js";
+import { dropDown, el, toast, verbatim } from "../common/dom.js";
 import { dialog } from "../common/popups.js";
 import { iso } from "../common/state.js";
 import { plural } from "../common/text.js";
@@ -26,23 +26,9 @@ const rangeNote = "lines outside this time range are not masked: widen it to inc
  *     presets?: string[]}} search
  */
 export function openRedact({ query, from, to, zone, done, presets }) {
-    const kind = el(
-        "select",
-        {},
-        kinds.map(([value, text]) => el("option", { value }, text)),
-    );
-    const secret = el("input", {
-        required: true,
-        autocomplete: "off",
-        autocapitalize: "off",
-        spellcheck: "false",
-    });
-    const labels = el(
-        "select",
-        {},
-        el("option", { value: "" }, "Stop"),
-        el("option", { value: "true" }, "Leave it there"),
-    );
+    const kind = dropDown(kinds);
+    const secret = el("input", { ...verbatim, required: true });
+    const labels = dropDown(Object.entries({ "": "Stop", true: "Leave it there" }));
     const result = el("div", { "aria-live": "polite" });
     let request = new AbortController();
 

@@ -1,6 +1,6 @@
 // Pushes that the server has rejected.
 import {Refusal, send} from "../common/api.js";
-import {el} from "../common/dom.js";
+import {el, tableHead} from "../common/dom.js";
 import {plural} from "../common/text.js";
 import {spoken} from "../common/time.js";
 
@@ -47,8 +47,7 @@ export async function showRejections(box, zone) {
             : "No pushes that you may see were rejected in the last 24 hours, or since the server started.";
         status.replaceChildren(summary, el("span", {class: "wrong"}, ` ${warnings.join("; ")}`));
         if (!rejections.length) return;
-        const heads = ["Reason and client", "Rejected", "Latest"].map((name) => el("th", {scope: "col"}, name));
-        status.after(el("table", {class: "running"}, el("thead", {}, el("tr", {}, heads)), el("tbody", {}, rejections.map((rejection) => row(rejection, zone)))));
+        status.after(el("table", {class: "running"}, tableHead(["Reason and client", "Rejected", "Latest"]), el("tbody", {}, rejections.map((rejection) => row(rejection, zone)))));
     } catch (error) {
         if (error instanceof Refusal && error.status === 401) throw error;
         status.replaceChildren(el("span", {class: "wrong"}, /** @type {Error} */ (error).message));

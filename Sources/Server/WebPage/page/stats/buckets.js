@@ -1,4 +1,5 @@
 // The histogram of `stats … by bucket(FIELD)`.
+import { legendKey } from "../charts/plot.js";
 import { el } from "../common/dom.js";
 import { unitInName } from "../charts/named-units.js";
 import { sizeSymbols, withUnit } from "../charts/units.js";
@@ -69,14 +70,7 @@ export function histogram({ measures, rows: all }, width, pick) {
             ),
         ];
     });
-    const keys = columns.map((index) =>
-        el(
-            "span",
-            { class: `key ${color(index)}` },
-            el("i", {}),
-            el("span", {}, measures[index].name),
-        ),
-    );
+    const keys = columns.map((index) => legendKey(color(index), measures[index].name));
     return el(
         "figure",
         { class: "stats-chart" },

@@ -2,11 +2,11 @@
 import { send } from "../common/api.js";
 import { el } from "../common/dom.js";
 import { noDataAdvice } from "../common/links.js";
-import { gridOf, instantOf, plot } from "../charts/plot.js";
+import { gridOf, instantOf, legendKey, plot } from "../charts/plot.js";
 import { boundsOf, histogram, isHistogram } from "./buckets.js";
 import { figure } from "../charts/figure.js";
 import { scope } from "../common/state.js";
-import { appendText, number, short, shortened } from "../common/text.js";
+import { number, quoted, short, shortened } from "../common/text.js";
 import { parseDuration } from "../common/timeinput.js";
 import { formats, withUnit } from "../charts/units.js";
 
@@ -58,11 +58,8 @@ const groupTexts = ({ by }, row) =>
     row.by.map((value, index) => (by[index].bucket ? boundsOf(row).join(" – ") : value));
 
 /** @param {string} value */
-function valueText(value) {
-    const span = el("span", { class: !value && "none" });
-    appendText(span, shortened(value, 500) || "(none)");
-    return span;
-}
+const valueText = (value) =>
+    quoted("span", { class: !value && "none" }, shortened(value, 500) || "(none)");
 
 /** @type {(stats: Stats, context: Context) => HTMLElement} */
 function table(stats, { show, sort }) {
@@ -208,17 +205,8 @@ function chart(stats, { from, to, zone, width, isPanel, go, show }, columns) {
             ),
     };
     const keys = drawn.map((series) =>
-        el(
-            "button",
-            {
-                type: "button",
-                class: `key ${series.color}`,
-                title: "Show the lines",
-                onclick: () => showLines(series, from, to),
-            },
-            el("i", {}),
-            valueText(series.name),
-            el("b", {}, withUnit(series.overall, unit)),
+        legendKey(series.color, shortened(series.name, 500), withUnit(series.overall, unit), () =>
+            showLines(series, from, to),
         ),
     );
     const content = isPanel

@@ -25,10 +25,6 @@ struct ActivateCommand: ParsableCommand {
 
     func run() throws {
         let loaded = try store.load()
-        try CommandFailure.wrapping { try activate(loaded) }
-    }
-
-    private func activate(_ loaded: LoadedConfig) throws {
         let admin = try StoreAdmin(loaded.config)
         let rules = try admin.records()
         let original = try Original(in: rules)

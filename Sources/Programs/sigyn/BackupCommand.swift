@@ -56,11 +56,9 @@ struct BackupCommand: ParsableCommand {
         guard keep ?? 1 > 0 else { throw CommandFailure(sentence: "--keep expects a number above 0", isUsage: true) }
         if segments && versions { throw CommandFailure(sentence: "--segments cannot be combined with --versions", isUsage: true) }
         let (config, location) = (try store.load().config, target.location)
-        let backups = try CommandFailure.wrapping { try target.open(config) }
-        let policy = try CommandFailure.wrapping {
-            try backups.commandPolicy(keep: keep, segments: segments ? .copy : versions ? .versions : nil, isQuick: quick)
-        }
-        let (name, outcome) = try CommandFailure.wrapping { try backups.backUp(policy) }
+        let backups = try target.open(config)
+        let policy = try backups.commandPolicy(keep: keep, segments: segments ? .copy : versions ? .versions : nil, isQuick: quick)
+        let (name, outcome) = try backups.backUp(policy)
         let content =
             outcome.includesSegments
             ? "\(plural(outcome.segments, "segment")) (\(outcome.added) new, \(outcome.copied) of them copied)"
@@ -158,21 +156,19 @@ struct RestoreCommand: ParsableCommand {
         }
         let loaded = try store.load()
         if repair { return try repairSegments(loaded.config) }
-        try CommandFailure.wrapping {
-            let backups = try source.open(loaded.config)
-            var restoring = try backups.select(at)
-            restoring.skipsDamaged = skipDamaged
-            if passive { restoring.storeOfPassiveCopy = loaded.config.storage.store }
-            var restore = StoreRestore(
-                restoring, from: backups, to: loaded, tagKeys: RewriteLedger.tagKeys, report: Self.printNow,
-                warn: { StandardError.print("warning: \($0)") })
-            restore.mode = mode
-            restore.isDryRun = dryRun
-            restore.trustsBackup = trustBackup
-            restore.cancelling = cancel
-            restore.contacts = { OutsideContacts.list(loaded.config, rules: $0) }
-            try restore.run()
-        }
+        let backups = try source.open(loaded.config)
+        var restoring = try backups.select(at)
+        restoring.skipsDamaged = skipDamaged
+        if passive { restoring.storeOfPassiveCopy = loaded.config.storage.store }
+        var restore = StoreRestore(
+            restoring, from: backups, to: loaded, tagKeys: RewriteLedger.tagKeys, report: Self.printNow,
+            warn: { StandardError.print("warning: \($0)") })
+        restore.mode = mode
+        restore.isDryRun = dryRun
+        restore.trustsBackup = trustBackup
+        restore.cancelling = cancel
+        restore.contacts = { OutsideContacts.list(loaded.config, rules: $0) }
+        try restore.run()
     }
 
     /// The plan must reach a pipe before the work begins.
@@ -181,8 +177,8 @@ struct RestoreCommand: ParsableCommand {
         fflush(nil)
     }
 
-    private func repairSegments(_ config: Config) throws(CommandFailure) {
-        let (repaired, unrepaired) = try CommandFailure.wrapping { try source.open(config).repair() }
+    private func repairSegments(_ config: Config) throws {
+        let (repaired, unrepaired) = try source.open(config).repair()
         for name in repaired { print("repaired: \(name)") }
         for name in unrepaired { print("no intact copy: \(name)") }
         if repaired.isEmpty && unrepaired.isEmpty { print("no segment is damaged") }

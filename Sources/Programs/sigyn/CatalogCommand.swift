@@ -21,7 +21,7 @@ struct CatalogCommand: ParsableCommand {
         func run() throws {
             var rebuild = CatalogRebuild(try store.load().config)
             (rebuild.takesOver, rebuild.includesErased) = (takeOver, includeErased)
-            try saying { try rebuild.run().joined(separator: "\n") }
+            for line in try rebuild.run() { print(line) }
         }
     }
 
@@ -37,11 +37,9 @@ struct CatalogCommand: ParsableCommand {
             guard damaged == objects.isEmpty else {
                 throw CommandFailure(sentence: "expected either object names or --damaged", isUsage: true)
             }
-            try saying {
-                let admin = try StoreAdmin(store.load().config)
-                let names = try damaged ? Array(admin.check { _ in }.damagedObjects) : objects
-                return try names.isEmpty ? "nothing to drop" : admin.drop(names).joined(separator: "\n")
-            }
+            let admin = try StoreAdmin(store.load().config)
+            let names = try damaged ? Array(admin.check { _ in }.damagedObjects) : objects
+            print(try names.isEmpty ? "nothing to drop" : admin.drop(names).joined(separator: "\n"))
         }
     }
 
@@ -50,7 +48,7 @@ struct CatalogCommand: ParsableCommand {
         @OptionGroup var store: StoreOptions
 
         func run() throws {
-            try saying { try SharedCatalogAdmin(store.load().config).show().joined(separator: "\n") }
+            for line in try SharedCatalogAdmin(store.load().config).show() { print(line) }
         }
     }
 
@@ -73,7 +71,7 @@ struct CatalogCommand: ParsableCommand {
             abstract: "Move the shared catalog to the data directory; segments stay in the bucket. All nodes must be stopped.")
         @OptionGroup var store: StoreOptions
 
-        func run() throws { try saying { try SharedCatalogAdmin(store.load().config).export() } }
+        func run() throws { print(try SharedCatalogAdmin(store.load().config).export()) }
     }
 
     struct Forget: ParsableCommand {
@@ -83,17 +81,8 @@ struct CatalogCommand: ParsableCommand {
         @Argument(help: "Node ID, from `sigyn catalog show` or the error message.") var node: UInt64
 
         func run() throws {
-            try saying {
-                try SharedCatalogAdmin(store.load().config).forget(node)
-                return "node \(node) is forgotten"
-            }
+            try SharedCatalogAdmin(store.load().config).forget(node)
+            print("node \(node) is forgotten")
         }
-    }
-}
-
-extension ParsableCommand {
-    /// Prints what was done, or fails with what was wrong.
-    fileprivate func saying(_ body: () throws -> String) throws {
-        print(try CommandFailure.wrapping(body))
     }
 }

@@ -31,18 +31,16 @@ struct CheckCommand: ParsableCommand {
         if prometheusRules { return print(HealthAlert.prometheusRules, terminator: "") }
         let loaded = try deep ? options.orInstalled.load() : options.loadAsServerUser()
         if deep { return try checkSegments(loaded.config) }
-        do throws(ServerError) {
-            let server = try Server(loaded)
-            try server.review()
-            print(loaded.yaml(), terminator: "")
-            if server.lacksCredentials {
-                print("\n# Note: a server without credentials is closed. Run `sigyn init` or `sigyn setup-link`.")
-            }
-        } catch { throw CommandFailure(sentence: error.description) }
+        let server = try Server(loaded)
+        try server.review()
+        print(loaded.yaml(), terminator: "")
+        if server.lacksCredentials {
+            print("\n# Note: a server without credentials is closed. Run `sigyn init` or `sigyn setup-link`.")
+        }
     }
 
-    private func checkSegments(_ config: Config) throws(CommandFailure) {
-        let outcome = try CommandFailure.wrapping { try StoreAdmin(config).check { print($0) } }
+    private func checkSegments(_ config: Config) throws {
+        let outcome = try StoreAdmin(config).check { print($0) }
         print(
             "verified \(plural(outcome.segments, "segment")): \(plural(outcome.blocks, "block")), \(plural(outcome.rows, "line")), \(outcome.storedBytes) bytes"
         )

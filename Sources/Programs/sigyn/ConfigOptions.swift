@@ -9,5 +9,5 @@ struct ConfigOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Listen address (server.listen) [127.0.0.1:3100].", valueName: "host:port"))
     var listen: String?
 
-    func load() throws(CommandFailure) -> LoadedConfig { try store.load(listen: listen) }
+    func load() throws -> LoadedConfig { try store.load(listen: listen) }
 }

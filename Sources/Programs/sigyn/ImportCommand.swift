@@ -142,13 +142,8 @@ struct ImportCommand: ParsableCommand {
     private func client(
         _ address: String, _ headers: String?, retries: RetryPolicy = ImportSource.retries, timeout: Double = 120,
         pushes: Bool = false
-    ) throws(CommandFailure) -> LokiClient {
-        var lines: [String] = []
-        if let headers {
-            do throws(ConfigError) {
-                lines = try TextFile.read(headers).split(whereSeparator: \.isNewline).map(String.init)
-            } catch { throw CommandFailure(sentence: error.description) }
-        }
+    ) throws -> LokiClient {
+        var lines = try headers.map(TextFile.read)?.split(whereSeparator: \.isNewline).map(String.init) ?? []
         if pushes { lines.append(ImportHeader.name + ": 1") }
         var transport = Transport()
         transport.caFile = getenv("SSL_CERT_FILE").map { String(cString: $0) }

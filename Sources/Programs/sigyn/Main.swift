@@ -46,12 +46,11 @@ enum Main {
 
     /// One sentence, then the exit status; help and version go to stdout.
     private static func end(_ error: any Error) -> Never {
-        if let failure = error as? CommandFailure {
-            StandardError.print("sigyn: \(failure.sentence)", isLast: true)
-            exit(failure.isUsage ? ExitCode.validationFailure.rawValue : 1)
-        }
         let code = Sigyn.exitCode(for: error)
-        if code == .success {
+        if code == .failure {
+            StandardError.print("sigyn: \(error)", isLast: true)
+            if (error as? CommandFailure)?.isUsage == true { exit(ExitCode.validationFailure.rawValue) }
+        } else if code == .success {
             print(Sigyn.fullMessage(for: error))
         } else {
             StandardError.print("sigyn: \(Sigyn.message(for: error)) (`sigyn --help` lists commands and flags)")

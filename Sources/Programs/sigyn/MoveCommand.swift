@@ -26,13 +26,13 @@ struct MoveCommand: ParsableCommand {
         let config = try store.load().config
         guard estimate else { return try Self.move(config, keepsLocalSegments: keepLocal) }
         let move = StoreMove(config) { StandardError.print($0) }
-        print(try CommandFailure.wrapping(move.estimate))
+        print(try move.estimate())
     }
 
-    static func move(_ config: Config, keepsLocalSegments: Bool) throws(CommandFailure) {
+    static func move(_ config: Config, keepsLocalSegments: Bool) throws {
         var move = StoreMove(config) { StandardError.print($0) }
         move.tagKeys = RewriteLedger.tagKeys
         move.keepsLocalSegments = keepsLocalSegments
-        for line in try CommandFailure.wrapping(move.run) { print(line) }
+        for line in try move.run() { print(line) }
     }
 }

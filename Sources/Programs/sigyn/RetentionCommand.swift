@@ -19,9 +19,9 @@ struct RetentionCommand: ParsableCommand {
 
         func run() throws {
             let loaded = try store.load()
-            let admin = try CommandFailure.wrapping { try StoreAdmin(loaded.config) }
-            let overrides = try CommandFailure.wrapping { try loaded.startingOverrides(with: admin.records()) }
-            let status = try CommandFailure.wrapping { try admin.retentionStatus(overrides.retention) }
+            let admin = try StoreAdmin(loaded.config)
+            let overrides = try loaded.startingOverrides(with: admin.records())
+            let status = try admin.retentionStatus(overrides.retention)
             let pending = loaded.pendingDestruction(in: status, under: overrides)
             for item in pending { print(item) }
             if pending.contains(where: { $0.kind == .ageRule }) { print("for rules, `logq usage age-rules` shows what they will change") }
@@ -40,9 +40,9 @@ struct RetentionCommand: ParsableCommand {
 
         func run() throws {
             let loaded = try store.load()
-            let admin = try CommandFailure.wrapping { try StoreAdmin(loaded.config) }
-            let overrides = try CommandFailure.wrapping { try loaded.startingOverrides(with: admin.records()) }
-            let status = try CommandFailure.wrapping { try admin.confirmRetention(overrides.retention) }
+            let admin = try StoreAdmin(loaded.config)
+            let overrides = try loaded.startingOverrides(with: admin.records())
+            let status = try admin.confirmRetention(overrides.retention)
             let pending = loaded.pendingDestruction(in: status, under: overrides)
             for var item in pending where item.kind.waitsForGracePeriod {
                 if item.takesEffect != nil { item.takesEffect = status.now }

@@ -20,12 +20,7 @@ struct ServeCommand: AsyncParsableCommand {
 
     func run() async throws {
         StandardErrorLog.startQueue()
-        let loaded = try options.load()
-        let reread: @Sendable () throws -> LoadedConfig = { [options] in
-            do throws(CommandFailure) { return try options.load() } catch { throw ServerError(error.sentence) }
-        }
-        do throws(ServerError) { try await Server(loaded, pageFolder: page).run(rereading: reread) } catch {
-            throw CommandFailure(sentence: error.description)
-        }
+        let server = try Server(options.load(), pageFolder: page)
+        try await server.run { [options] in try options.load() }
     }
 }

@@ -26,9 +26,7 @@ struct SetupLinkCommand: ParsableCommand {
 
     func run() throws {
         let host = HostAccess(try options.orInstalled.load().config)
-        try CommandFailure.wrapping {
-            if try ifOpen && host.isClosed() { return }
-            print(try host.newSetupLink(at: url ?? host.publicURL ?? host.serverURL))
-        }
+        if try ifOpen && host.isClosed() { return }
+        print(try host.newSetupLink(at: url ?? host.publicURL ?? host.serverURL))
     }
 }

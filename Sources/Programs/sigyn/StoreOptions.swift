@@ -17,13 +17,8 @@ struct StoreOptions: ParsableArguments {
     var store: String?
 
     /// - Parameter listen: the flag of who also serves.
-    func load(listen: String? = nil) throws(CommandFailure) -> LoadedConfig {
-        var file: (text: String, name: String)?
-        if let config {
-            do throws(ConfigError) { file = (try TextFile.read(config), config) } catch {
-                throw CommandFailure(sentence: error.description)
-            }
-        }
+    func load(listen: String? = nil) throws -> LoadedConfig {
+        let file = try config.map { (text: try TextFile.read($0), name: $0) }
         var flags: [(key: String, value: String, flag: String)] = []
         if let listen { flags.append(("server.listen", listen, "--listen")) }
         if let data { flags.append(("storage.directory", data, "--data")) }

@@ -1,3 +1,4 @@
+import LogModel
 // `Setting` is part of this module's API.
 @_exported import Settings
 
@@ -15,7 +16,7 @@ extension Setting<Config> {
 
     /// Sets the value in `config`, or returns what is wrong with the text. Commas separate the items of a list.
     func set(_ text: String, in config: inout Config) -> String? {
-        let items = kind.isList ? text.split(separator: ",").map(Self.trimmed).filter { !$0.isEmpty } : [text]
+        let items = kind.isList ? text.split(separator: ",").map { $0.trimmingSpaces() }.filter { !$0.isEmpty } : [text]
         do throws(InvalidValue) { try kind.assign(items, &config) } catch {
             switch error {
             case .unexpected(let text, let expected): return "invalid \(key) `\(text)`: expected \(expected)"
@@ -27,11 +28,4 @@ extension Setting<Config> {
 
     /// The value in the form that ``set(_:in:)`` reads, except that secrets are redacted.
     func text(in config: Config) -> String { kind.items(config).joined(separator: ",") }
-
-    /// Without spaces at either end.
-    private static func trimmed(_ item: Substring) -> String {
-        var item = item.drop { $0 == " " }
-        while item.last == " " { item.removeLast() }
-        return String(item)
-    }
 }

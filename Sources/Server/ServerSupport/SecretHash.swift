@@ -27,19 +27,8 @@ public enum SecretHash {
 
     /// `$2y$10$` and 53 characters of base64; `$2a$` and `$2b$` are other programs' names of the same.
     public static func isBcrypt(_ text: String) -> Bool {
-        let bytes = Array(text.utf8)
-        guard bytes.count == 60, bytes[0] == UInt8(ascii: "$"), bytes[1] == UInt8(ascii: "2"),
-            [UInt8(ascii: "y"), UInt8(ascii: "a"), UInt8(ascii: "b")].contains(bytes[2]), bytes[3] == UInt8(ascii: "$"),
-            bytes[6] == UInt8(ascii: "$"), let cost = Int(String(decoding: bytes[4..<6], as: UTF8.self)), costs.contains(cost)
-        else { return false }
-        return bytes[7...].allSatisfy { byte in
-            switch byte {
-            case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "0")...UInt8(ascii: "9"),
-                UInt8(ascii: "."), UInt8(ascii: "/"):
-                true
-            default: false
-            }
-        }
+        let match = text.wholeMatch(of: #/\$2[aby]\$([0-9]{2})\$[./A-Za-z0-9]{53}/#)
+        return text.utf8.count == 60 && costs.contains(match.flatMap { Int($0.1) } ?? 0)
     }
 
     /// In a time that does not depend on where they differ.

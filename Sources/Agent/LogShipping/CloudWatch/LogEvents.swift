@@ -10,10 +10,6 @@ struct LogEvents: Equatable, Sendable {
         /// Milliseconds since 1970.
         var milliseconds: Int64
         var message: String
-
-        init(identifier: String, milliseconds: Int64, message: String) {
-            (self.identifier, self.milliseconds, self.message) = (identifier, milliseconds, message)
-        }
     }
 
     /// The account.

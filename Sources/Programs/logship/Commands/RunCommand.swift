@@ -32,7 +32,7 @@ struct RunCommand: ParsableCommand {
         Resources.raiseOpenFileLimit()
         let config = try read()
         let (metrics, running) = (Metrics(), Running())
-        let show: Agent.Show? = dryRun ? { @Sendable (record: Record) in StandardOutput.write(RecordText.json(record) + "\n") } : nil
+        let show: Agent.Show? = dryRun ? { @Sendable (record: Record) in Self.printNow(record) } : nil
         var agent: Agent
         do {
             agent = try Agent(config, metrics: metrics, show: show)
@@ -70,6 +70,12 @@ struct RunCommand: ParsableCommand {
         if isBuffered { StandardError.say("undelivered batches stay in the disk buffer, and the next start sends them") }
         if left > 0 { throw CommandFailure("\(left) batches were not delivered within the shutdown_timeout") }
         if isBuffered && !comesBack { throw CommandFailure("some batches were not delivered within the shutdown_timeout") }
+    }
+
+    /// A pipe must get each record at once.
+    private static func printNow(_ record: Record) {
+        print(RecordText.json(record))
+        fflush(nil)
     }
 
     private func makeReporter(_ config: ShipConfig, _ delivery: Delivery) -> AgentReporter {

@@ -1,5 +1,6 @@
 import APIClient
 import ArgumentParser
+import Delivery
 import Glibc
 import LogModel
 import LokiAPI
@@ -40,11 +41,13 @@ struct DemoCommand: ParsableCommand {
     }
 
     func run() throws {
+        // About 30 seconds in all.
+        let retries = RetryPolicy(attemptsMax: 8, baseSeconds: 1, capSeconds: 8)
         let client: LokiClient
         let importer: LokiClient
         do throws(LokiClientError) {
-            client = try LokiClient(addr)
-            importer = try LokiClient(addr, headers: ["\(ImportHeader.name): 1"])
+            client = try LokiClient(addr, retries: retries)
+            importer = try LokiClient(addr, headers: ["\(ImportHeader.name): 1"], retries: retries)
         } catch {
             throw CommandFailure(sentence: error.description, isUsage: true)
         }
@@ -55,32 +58,21 @@ struct DemoCommand: ParsableCommand {
         var feed = DemoFeed(traffic: traffic, clock: clock) { batches in
             // Rules do not evaluate imported lines as late ones.
             let isPast = batches.contains { $0.entries.timestamps.contains { $0 < beginning } }
-            do throws(LokiClientError) {
-                try (isPast ? importer : client).push(batches)
-                return .stored
-            } catch {
-                return error.isTransient ? .notNow(error.description) : .refused(error.description)
-            }
+            try (isPast ? importer : client).push(batches)
         }
-        do throws(DemoFeed.Failure) {
-            if monitoring { try feed.pushEarlierErrors() }
-            let end = try feed.pushLastHour()
-            do throws(LokiClientError) {
-                if monitoring {
-                    let rules = DemoRules(client: client, end: end)
-                    try rules.markErrorsAsSeen(before: beginning)
-                    try rules.install()
-                }
-            } catch {
-                throw DemoFeed.Failure(sentence: "cannot add the demo's rules: \(error)")
-            }
-            if once {
-                print("pushed \(feed.lines) lines of the last hour")
-            } else {
-                try feed.pushLive(from: end)
-            }
-        } catch {
-            throw CommandFailure(sentence: error.sentence)
+        if monitoring { try feed.pushEarlierErrors() }
+        let end = try feed.pushLastHour()
+        if monitoring {
+            let rules = DemoRules(client: client, end: end)
+            do {
+                try rules.markErrorsAsSeen(before: beginning)
+                try rules.install()
+            } catch { throw CommandFailure(sentence: "cannot add the demo's rules: \(error)") }
+        }
+        if once {
+            print("pushed \(feed.lines) lines of the last hour")
+        } else {
+            try feed.pushLive(from: end)
         }
     }
 }

@@ -30,16 +30,12 @@ struct DemoRules {
                 ("alert", .text(alert.name)), ("expr", .text(expression)), ("labels", .members([("severity", .text(alert.severity))])),
                 ("annotations", .members([("summary", .text("{{ $value }} \(alert.summary) in 5 minutes"))])),
             ])
-            let source = JSONValue.members([
-                ("search", .text(#"service=\#(alert.service) "\#(alert.text)""#)), ("query", .text(query)), ("window", .text("5m")),
-                ("groups", .array([])), ("op", .text(">")), ("threshold", .number("\(Self.threshold)")),
-            ])
-            guard try add(rule, name: alert.name, source: source) else { continue }
+            guard try add(rule, name: alert.name) else { continue }
             let labels = Labels([Label("__alert__", alert.name), Label("alertname", alert.name), Label("severity", alert.severity)])
             try push(try past(of: expression).map { history($0.times, labels: labels, group: alert.name) })
         }
         for (name, expression) in Self.recorded {
-            guard try add(.members([("record", .text(name)), ("expr", .text(expression))]), name: name, source: nil) else { continue }
+            guard try add(.members([("record", .text(name)), ("expr", .text(expression))]), name: name) else { continue }
             let streams = try past(of: expression).map { series in
                 var batch = StreamBatch(labels: Labels(series.labels.pairs + [Label("__metric__", name)]))
                 for (time, value) in zip(series.times, series.values) { batch.entries.append(time: time, line: "value=\(value)") }
@@ -65,7 +61,7 @@ struct DemoRules {
     }
 
     /// Returns false if the rule exists.
-    private func add(_ rule: JSONValue, name: String, source: JSONValue?) throws(LokiClientError) -> Bool {
+    private func add(_ rule: JSONValue, name: String) throws(LokiClientError) -> Bool {
         let known: AlertList = try client.decode(client.get("/sigyn/api/v1/alerts"))
         if known.rules.contains(where: { $0.namespace == Self.namespace && $0.group == name }) { return false }
         var form = FormValues()
@@ -73,7 +69,6 @@ struct DemoRules {
         form.append("namespace", Self.namespace)
         form.append("group", name)
         form.append("definition", JSONValue.members([("name", .text(name)), ("interval", .text("10s")), ("rules", .array([rule]))]).text)
-        if let source { form.append("source", source.text) }
         _ = try client.post("/sigyn/api/v1/alerts/rule", form)
         return true
     }

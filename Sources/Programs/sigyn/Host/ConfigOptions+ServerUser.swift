@@ -4,7 +4,7 @@ import ServerSupport
 
 extension ConfigOptions {
     /// Loads the configuration and, as root, becomes the server's user, who can open fewer files.
-    func loadAsServerUser() throws(CommandFailure) -> LoadedConfig {
+    func loadAsServerUser() throws -> LoadedConfig {
         let options = orInstalled
         let loaded = try options.load()
         let path = options.store.config

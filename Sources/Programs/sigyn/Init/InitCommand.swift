@@ -74,6 +74,6 @@ struct InitCommand: AsyncParsableCommand {
             return try await LocalServer.serveTemporarily(installation, at: temporaryServer)
         }
         let console = Console(isInteractive: !yes && isatty(STDIN_FILENO) == 1)
-        try CommandFailure.wrapping { try Setup(self, installation, console).run() }
+        try Setup(self, installation, console).run()
     }
 }

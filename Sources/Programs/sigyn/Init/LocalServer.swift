@@ -62,15 +62,13 @@ struct LocalServer {
             flags: unset.map { ($0, "", $0) } + set.map { ($0.key, $0.value, $0.key) })
         try SystemUser.ofServer(directory: loaded.config.storage.directory, configFile: path)
             .become()
-        do throws(ServerError) {
-            let server = try Server(loaded)
-            OwnThread.start {
-                var byte: UInt8 = 0
-                while read(STDIN_FILENO, &byte, 1) < 0 && errno == EINTR {}
-                kill(getpid(), SIGTERM)
-            }
-            try await server.run { loaded }
-        } catch { throw CommandFailure(sentence: error.description) }
+        let server = try Server(loaded)
+        OwnThread.start {
+            var byte: UInt8 = 0
+            while read(STDIN_FILENO, &byte, 1) < 0 && errno == EINTR {}
+            kill(getpid(), SIGTERM)
+        }
+        try await server.run { loaded }
     }
 
     /// Lets a service that has just been started create its store.

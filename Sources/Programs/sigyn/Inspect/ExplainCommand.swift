@@ -21,19 +21,13 @@ struct ExplainCommand: AsyncParsableCommand {
     @Option(help: "Maximum entries of a log query.") var limit = 1000
 
     func run() async throws {
-        let parsed: Query
-        do throws(SyntaxError) { parsed = try Query(parsing: query) } catch { throw CommandFailure(sentence: error.description) }
-        let config = try options.load().config
-        let snapshot = try CommandFailure.wrapping {
-            let admin = try StoreAdmin(config)
-            return Inspector.snapshot(try admin.catalog(), objects: admin.objects, tenant: tenant)
-        }
+        let parsed = try Query(parsing: query)
+        let admin = try StoreAdmin(options.load().config)
+        let snapshot = Inspector.snapshot(try admin.catalog(), objects: admin.objects, tenant: tenant)
         var limits = QueryLimits()
         (limits.series, limits.timeout) = (0, 0)
-        do throws(QueryError) {
-            let (_, statistics) = try await QueryEngine(threads: 1, limits: limits).run(try plan(parsed), over: snapshot, explains: true)
-            for line in statistics.explanation { print(line) }
-        } catch { throw CommandFailure(sentence: error.message) }
+        let (_, statistics) = try await QueryEngine(threads: 1, limits: limits).run(try plan(parsed), over: snapshot, explains: true)
+        for line in statistics.explanation { print(line) }
     }
 
     private func plan(_ query: Query) throws(QueryError) -> QueryPlan {

@@ -19,13 +19,12 @@ struct InspectCommand: ParsableCommand {
 
         func run() throws {
             // A path alone needs no valid configuration.
-            if let path, !path.hasPrefix("wal/") { return try InspectCommand.inspect(path, Inspector.wal) }
+            if let path, !path.hasPrefix("wal/") { return try Inspector.wal(path) { print($0) } }
             let config = try options.load().config
-            guard !config.catalog.store.isEmpty, let bucket = try CommandFailure.wrapping(config.readableBucket) else {
-                return try InspectCommand.inspect(path ?? config.storage.directory + "/wal", Inspector.wal)
+            guard !config.catalog.store.isEmpty, let bucket = try config.readableBucket() else {
+                return try Inspector.wal(path ?? config.storage.directory + "/wal") { print($0) }
             }
-            try InspectCommand.inspect(path ?? "wal/") { (prefix, line) throws(StorageError) in try Inspector.wal(prefix, in: bucket, line)
-            }
+            try Inspector.wal(path ?? "wal/", in: bucket) { print($0) }
         }
     }
 
@@ -38,9 +37,9 @@ struct InspectCommand: ParsableCommand {
 
         func run() throws {
             guard let objects = try options.load().config.readableBucket() else {
-                return try InspectCommand.inspect(path, Inspector.segment)
+                return try Inspector.segment(path) { print($0) }
             }
-            try InspectCommand.inspect(path) { (name, line) throws(StorageError) in try Inspector.segment(name, in: objects, line) }
+            try Inspector.segment(path, in: objects) { print($0) }
         }
     }
 
@@ -50,12 +49,8 @@ struct InspectCommand: ParsableCommand {
         @OptionGroup var options: StoreOptions
 
         func run() throws {
-            if let path { return try InspectCommand.inspect(path, Inspector.catalog) }
-            Inspector.catalog(try CommandFailure.wrapping { try StoreAdmin(options.load().config).catalog() }) { print($0) }
+            if let path { return try Inspector.catalog(path) { print($0) } }
+            Inspector.catalog(try StoreAdmin(options.load().config).catalog()) { print($0) }
         }
-    }
-
-    private static func inspect(_ path: String, _ read: (String, (String) -> Void) throws(StorageError) -> Void) throws(CommandFailure) {
-        do throws(StorageError) { try read(path) { print($0) } } catch { throw CommandFailure(sentence: error.message) }
     }
 }

@@ -35,12 +35,6 @@ public final class TenantTable: Sendable {
 
     public func limits(of tenant: String) -> TenantLimits { overrides.limits(of: tenant) }
 
-    /// The default limits, and those of each tenant that the file names.
-    public var all: [TenantLimits] {
-        let overrides = overrides
-        return [overrides.others] + overrides.tenants.values
-    }
-
     /// The limits of a tenant without its stored settings.
     public func configuredLimits(of tenant: String) -> TenantLimits {
         file.value.overrides.limits(of: tenant)

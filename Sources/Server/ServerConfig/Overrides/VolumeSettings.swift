@@ -52,10 +52,9 @@ public struct VolumeSettings: Equatable, Codable, Sendable {
     /// Reads a period with the checks of `retention.period`.
     public static func retentionPeriod(parsing text: String) throws(ConfigError) -> Int64 {
         var config = Config()
-        let node = try ConfigNode(parsing: "period: " + GoQuote.quoted(text), file: "", example: "")
-        guard let setting = SettingsTable.byKey["retention.period"], let value = node["period"]
+        guard let setting = SettingsTable.byKey["retention.period"]
         else { preconditionFailure("the setting retention.period is missing") }
-        if let problem = setting.set(try ConfigFile.value(value, of: setting), in: &config) {
+        if let problem = setting.set(text, in: &config) {
             throw ConfigError("period", problem)
         }
         return config.retention.period

@@ -1,5 +1,5 @@
 /// Why a command ends: the sentence its user reads.
-public struct CommandFailure: Error {
+public struct CommandFailure: Error, CustomStringConvertible {
     public var sentence: String
     /// Wrong arguments (exit status 64) rather than a failure of the work itself (1).
     public var isUsage = false
@@ -9,8 +9,5 @@ public struct CommandFailure: Error {
         self.isUsage = isUsage
     }
 
-    /// Runs work whose errors describe themselves in one sentence.
-    public static func wrapping<T>(_ body: () throws -> T) throws(CommandFailure) -> T {
-        do { return try body() } catch { throw error as? CommandFailure ?? CommandFailure(sentence: "\(error)") }
-    }
+    public var description: String { sentence }
 }

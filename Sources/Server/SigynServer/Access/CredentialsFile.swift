@@ -190,19 +190,8 @@ struct CredentialsFile {
     }
 
     private static func hexadecimal(_ text: String) -> [UInt8]? {
-        let digits = Array(text.utf8)
-        guard digits.count == 64 else { return nil }
-        var bytes: [UInt8] = []
-        for pair in stride(from: 0, to: 64, by: 2) {
-            guard
-                let byte = UInt8(
-                    String(decoding: digits[pair..<pair + 2], as: UTF8.self), radix: 16),
-                digits[pair] != UInt8(ascii: "+")
-            else {
-                return nil
-            }
-            bytes.append(byte)
-        }
-        return bytes
+        let digits = text.utf8.compactMap(Hex.value)
+        guard text.utf8.count == 64, digits.count == 64 else { return nil }
+        return stride(from: 0, to: 64, by: 2).map { digits[$0] << 4 | digits[$0 + 1] }
     }
 }

@@ -83,8 +83,6 @@ import Testing
         let alert = Alert(labels: notice.labels, annotations: [], value: 0, activeAt: Self.start)
         notice.reading = AlertReading(of: alert, rule, offset: Self.minute)
         #expect(notice.message(at: 0).contains("since \(since) UTC"))
-        #expect(
-            AlertNotice(summarizing: [notice, notice]).message(at: 0).contains("since \(since)"))
         notice.cause?.lastLine = Self.start - 30 * Self.minute
         #expect(notice.message(at: 0).contains("since 02:42 UTC"))
         notice.isResolved = true

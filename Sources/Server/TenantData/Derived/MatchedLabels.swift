@@ -1,3 +1,4 @@
+import IngestRules
 import LineRules
 import LogModel
 import LogScan

@@ -1,3 +1,4 @@
+import IngestRules
 import LogCatalog
 import LogEngine
 import LogModel

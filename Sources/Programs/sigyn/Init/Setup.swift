@@ -4,6 +4,7 @@ import LogModel
 import ObjectStores
 import ServerConfig
 import ServerSupport
+import SigynAPI
 import SigynServer
 import StoreAdmin
 
@@ -145,9 +146,8 @@ struct Setup {
             return console.report("rules", "not installed: load config/rules for each tenant")
         }
         func installedAlerts(_ method: HTTPRequest.Method) throws -> [String] {
-            let groups = try server.call(method, "recommended_rules")["groups"]?.array ?? []
-            let installed = groups.filter { $0["installed"] == .boolean(true) }
-            let names = installed.flatMap { $0["alerts"]?.array ?? [] }.compactMap(\.string)
+            let list: RecommendedList = try server.call(method, "recommended_rules")
+            let names = list.groups.filter(\.installed).flatMap(\.alerts)
             return names.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
         }
         // After a complete run, a missing group was deleted on purpose.
@@ -207,4 +207,14 @@ struct Setup {
         if !findings.isEmpty { print("\nStill missing for production:") }
         for finding in findings { print("- " + finding.text) }
     }
+}
+
+/// The part of the response of `recommended_rules` that the setup reads.
+private struct RecommendedList: APIResponse {
+    struct Group: Codable {
+        let installed: Bool
+        let alerts: [String]
+    }
+
+    let groups: [Group]
 }

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from cluster import cluster_node
 from proxy import TCPProxy
-from server_process import ROOT, ServerError, die_with_parent
+from server_process import DIE_WITH_PARENT, ROOT, ServerError
 
 
 def main():
@@ -49,8 +49,8 @@ def main():
         print("To create the first administrator, open " + link.strip())
         sys.stdout.flush()
         if a.demo != "0" and required != "true":
-            demo = subprocess.Popen([binary, "demo", "--monitoring", "--addr", "http://" + a.listen],
-                                    stdin=subprocess.DEVNULL, preexec_fn=die_with_parent)
+            demo = subprocess.Popen([*DIE_WITH_PARENT, binary, "demo", "--monitoring", "--addr", "http://" + a.listen],
+                                    stdin=subprocess.DEVNULL)
         while any(node.is_running for node in nodes):
             time.sleep(0.5)
     except ServerError as error:

@@ -9,9 +9,10 @@ import threading
 import time
 import zlib
 from dataclasses import dataclass
-from http.server import BaseHTTPRequestHandler
+from socketserver import StreamRequestHandler
 from typing import Any, Literal, NamedTuple
 from urllib.parse import parse_qsl, quote, unquote, urlsplit
+from wsgiref.handlers import format_date_time
 
 from listener import Listener
 
@@ -219,21 +220,33 @@ class FakeAWS(Listener):
         return Reply(200, json.dumps(result).encode())
 
 
-class _Handler(BaseHTTPRequestHandler):
+class _Handler(StreamRequestHandler):
+    """A cluster sends hundreds of requests a second, and `http.server` would spend most of the time on their headers."""
+
     server: FakeAWS
-    protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
 
-    def respond(self) -> None:
-        start, length = time.monotonic(), int(self.headers.get("Content-Length", 0))
-        body = self.rfile.read(length)
-        if len(body) < length or "Authorization" not in self.headers:
-            # The client was killed while it was sending.
-            self.close_connection = True
-            return
-        reply = self.server.handle(self.command, self.path, {name.lower(): value for name, value in self.headers.items()}, body, start)
-        standard = (("Content-Length", len(reply.body)), ("Date", self.date_time_string()))
-        headers = "".join(f"{name}: {value}\r\n" for name, value in (*standard, *reply.headers))
-        self.wfile.write(f"HTTP/1.1 {reply.status} -\r\n{headers}\r\n".encode() + (b"" if self.command == "HEAD" else reply.body))
+    def handle(self) -> None:
+        while self._respond():
+            pass
 
-    do_GET = do_HEAD = do_PUT = do_POST = do_DELETE = respond
+    def _respond(self) -> bool:
+        """Returns false when the client has closed the connection, or was killed while it was sending."""
+        lines = []
+        while (line := self.rfile.readline()) != b"\r\n":
+            if not line:
+                return False
+            lines.append(line.decode("latin-1"))
+        method, target, _ = lines[0].split()
+        headers = {name.lower(): value.strip() for name, _, value in (field.partition(":") for field in lines[1:])}
+        if "expect" in headers:
+            self.wfile.write(b"HTTP/1.1 100 Continue\r\n\r\n")
+        start, length = time.monotonic(), int(headers.get("content-length", 0))
+        body = self.rfile.read(length)
+        if len(body) < length or "authorization" not in headers:
+            return False
+        reply = self.server.handle(method, target, headers, body, start)
+        standard = (("Content-Length", len(reply.body)), ("Date", format_date_time(time.time())))
+        fields = "".join(f"{name}: {value}\r\n" for name, value in (*standard, *reply.headers))
+        self.wfile.write(f"HTTP/1.1 {reply.status} -\r\n{fields}\r\n".encode() + (b"" if method == "HEAD" else reply.body))
+        return True

@@ -1,8 +1,7 @@
 """Starts, calls and stops any HTTP server. Sigyn itself is started through node.py."""
-import contextlib
-import ctypes
 import http.client
 import os
+import shutil
 import signal
 import socket
 import ssl
@@ -18,8 +17,12 @@ from processes import children_cpu_seconds
 ROOT = str(Path(__file__).resolve().parents[2])
 LOOPBACK = "127.0.0.1"
 NO_INSTANCE_METADATA = {"AWS_EC2_METADATA_DISABLED": "true"}
+# Programs in Go would spend much of their CPU time on garbage collection.
+RARE_GO_COLLECTION = {"GOGC": "off", "GOMEMLIMIT": "512MiB"}
 # The limit of every wait, in seconds. It only catches hangs, so it is far above what a busy machine needs.
 PATIENCE = int(os.environ.get("SIGYN_TEST_PATIENCE", "300"))
+# Precedes a command, which then receives SIGTERM when this script is killed. A `preexec_fn` would copy this whole process.
+DIE_WITH_PARENT = (shutil.which("setpriv") or "setpriv", "--pdeathsig=TERM", "--")
 
 
 class ServerError(Exception):
@@ -91,7 +94,7 @@ def wait_for(condition: Callable[[], object], seconds: float = PATIENCE, interva
         elapsed = time.monotonic() - start
         if elapsed > seconds:
             return False
-        time.sleep(interval or min(0.5, 0.02 + elapsed / 10))
+        time.sleep(interval or min(0.5, 0.02 + elapsed / 4))
     return True
 
 
@@ -138,12 +141,6 @@ def isolated_environment(home: Path) -> dict[str, str]:
     return inherited | NO_INSTANCE_METADATA | {"HOME": str(home)}
 
 
-def die_with_parent() -> None:
-    """Runs in the child: it receives SIGTERM when this script is killed, so that no server is left behind (Linux)."""
-    with contextlib.suppress(OSError, AttributeError):
-        ctypes.CDLL(None).prctl(1, signal.SIGTERM)
-
-
 class ServerProcess:
     """A process that will listen at `url`. Its output is appended to `log`."""
 
@@ -153,8 +150,8 @@ class ServerProcess:
         self.program = command[0]
         with log.open("ab") as output:
             self.process = subprocess.Popen(
-                command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, cwd=directory, start_new_session=True,
-                env=os.environ | NO_INSTANCE_METADATA if environment is None else environment, preexec_fn=die_with_parent)
+                [*DIE_WITH_PARENT, *command], stdin=subprocess.DEVNULL, stdout=output, stderr=output, cwd=directory,
+                start_new_session=True, env=os.environ | NO_INSTANCE_METADATA if environment is None else environment)
         self.pid = self.process.pid
 
     def startup_problem(self, seconds: float, path: str = "/ready", statuses: Container[int] = (200,)) -> str | None:

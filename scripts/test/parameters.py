@@ -20,3 +20,7 @@ def seed(default=None):
 
 def is_set(name):
     return os.environ.get(name, "") not in ("", "0")
+
+
+# Set by `make check SUITE=all`: seeded tests play more rounds.
+HAS_ALL_SEEDS = is_set("SIGYN_TEST_ALL_SEEDS")

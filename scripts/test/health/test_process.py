@@ -10,7 +10,7 @@ import time
 from client import Client
 from harness import ProcessTest
 from node import BINARIES, Node
-from server_process import LOOPBACK, PATIENCE, die_with_parent, free_port
+from server_process import DIE_WITH_PARENT, LOOPBACK, PATIENCE, free_port
 
 # Lets `[::]` fail as on such a kernel, and moves `0.0.0.0` to loopback, so that the test opens no port to the network.
 WITHOUT_IPV6 = """
@@ -48,7 +48,7 @@ class DaemonTests(ProcessTest):
         return {"sigyn": node.serve_command, "logship": [BINARIES / "logship", "run", "--config", config]}
 
     def start(self, command, stderr):
-        process = subprocess.Popen(command, env=self.environment, stdin=subprocess.DEVNULL, stderr=stderr, preexec_fn=die_with_parent)
+        process = subprocess.Popen([*DIE_WITH_PARENT, *command], env=self.environment, stdin=subprocess.DEVNULL, stderr=stderr)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
         return process

@@ -1,8 +1,9 @@
-"""With --durations, also lists the files whose tests used the most CPU time.
+"""Makes garbage collection rare, and with --durations lists the files that used the most CPU time.
 
 On a busy machine, a test's duration says little about its cost.
 """
 
+import gc
 import os
 from collections import Counter
 
@@ -19,8 +20,14 @@ def cpu_seconds():
 last_seconds = cpu_seconds()
 
 
+def pytest_configure():
+    # Imports and generated logs create millions of objects, but hardly any cycles.
+    gc.set_threshold(100_000)
+
+
 def pytest_collection_finish():
     global last_seconds
+    gc.freeze()
     last_seconds = cpu_seconds()
 
 

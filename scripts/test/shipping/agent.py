@@ -11,7 +11,7 @@ from client import CATEGORIZED, HOUR
 from harness import ProcessTest
 from node import BINARIES
 from proxy import HTTPProxy, Reply
-from server_process import LOOPBACK, PATIENCE, die_with_parent, free_port, request
+from server_process import DIE_WITH_PARENT, LOOPBACK, PATIENCE, free_port, request
 
 
 class ShippingTest(ProcessTest):
@@ -50,9 +50,9 @@ class ShippingTest(ProcessTest):
         (self.directory / "logship.yaml").write_text(text)
 
     def start_agent(self, **variables):
+        command = [*DIE_WITH_PARENT, BINARIES / "logship", "run", "--config", self.directory / "logship.yaml"]
         with (self.directory / "logship.log").open("ab") as log:
-            self.agent = subprocess.Popen([BINARIES / "logship", "run", "--config", self.directory / "logship.yaml"], stdin=subprocess.PIPE,
-                                          stdout=log, stderr=log, env=self.environment | variables, preexec_fn=die_with_parent)
+            self.agent = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=log, stderr=log, env=self.environment | variables)
         self.until(lambda: self.metrics() is not None, "the agent starts")
 
     def stop_agent(self, number=signal.SIGTERM):

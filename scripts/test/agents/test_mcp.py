@@ -6,9 +6,6 @@ import socket
 import subprocess
 import time
 
-from mcp import Client as MCPClient
-from mcp import StdioServerParameters
-
 from client import MINUTE, SECOND
 from node import BINARIES
 from server_process import PATIENCE
@@ -40,6 +37,10 @@ class MCPTest(SharingTest):
         return self.environment | {"LOKI_ADDR": self.server.url, "LOKI_BEARER_TOKEN": TOKEN_PREFIX + token}
 
     def session(self, body, token="agent"):
+        # This takes seconds, which the other workers need not spend.
+        from mcp import Client as MCPClient
+        from mcp import StdioServerParameters
+
         async def run():
             program = StdioServerParameters(command=str(BINARIES / "logq"), args=["mcp"], env=self.variables(token))
             async with MCPClient(program) as client:

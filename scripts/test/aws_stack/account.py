@@ -1,23 +1,21 @@
 """An account in moto for packaging/aws/deploy, with the parts of CloudFormation and ECS that moto lacks."""
 
+import atexit
+import functools
 import gzip
 import json
 import re
 import shutil
 import sys
+import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from unittest import mock
 
-from moto.cloudformation.models import Stack, cloudformation_backends
-from moto.cloudformation.parsing import ResourceMap, clean_json
-from moto.core.base_backend import BackendDict
-
-from aws_stack.cloud import ACCOUNT, REGION, Cloud
+from aws_stack.names import ACCOUNT, REGION
 from client import timestamp
 from harness import ProcessTest
-from server_process import LOOPBACK, ROOT, free_port
+from server_process import LOOPBACK, ROOT, ServerProcess, free_port, isolated_environment, until
 
 TOOLS = Path(sys.executable).parent
 STAND_INS = Path(__file__).parent / "stand_ins"
@@ -34,43 +32,30 @@ def guide_command(word):
     return re.search(f"^packaging/aws/deploy (.*{word}.*)", guide, re.MULTILINE)[1]
 
 
-def update_in_place(resources, template, parameters):
-    """moto would replace resources that AWS keeps. Tests read the new values with `properties`."""
-    resources.input_parameters = parameters
-    resources.load_parameters()
-    resources.load_conditions()
-    resources.create(template)
-    if "Configuration" in parameters:
-        resources["Pointer"].value = parameters["Configuration"]
+def start_cloud(test):
+    """Returns an empty account, which ends with the test."""
+    from aws_stack.cloud import empty_cloud
+
+    return test.enterContext(empty_cloud())
 
 
-def resolve(value, resources):
-    """moto would leave AWS::NoValue in a list."""
-    resolved = clean_json(value, resources)
-    return (
-        [item for item in resolved if item is not None] if isinstance(resolved, list) else resolved
-    )
-
-
-def described_parameters(stack):
-    """moto would describe a list in Python's syntax."""
-    return [
-        {"ParameterKey": key, "ParameterValue": value} for key, value in stack.parameters.items()
-    ]
+@functools.cache
+def aws_cli_socket():
+    """Starts the server of the AWS CLI, which all tests of this process share."""
+    directory = Path(tempfile.mkdtemp())
+    atexit.register(shutil.rmtree, directory)
+    socket = directory / "aws.socket"
+    command = [sys.executable, STAND_INS / "aws_server.py", socket]
+    server = ServerProcess(command, "", directory / "aws.log", isolated_environment(directory))
+    atexit.register(server.stop, kill=True)
+    until(lambda: "listening" in server.log.read_text(), f"the AWS CLI starts (see {server.log})")
+    return socket
 
 
 class AccountTest(ProcessTest):
     def setUp(self):
         super().setUp()
-        BackendDict.reset()
-        self.addCleanup(BackendDict.reset)
-        self.enterContext(mock.patch.object(ResourceMap, "update", update_in_place))
-        self.enterContext(mock.patch("moto.cloudformation.parsing.clean_json", resolve))
-        self.enterContext(
-            mock.patch.object(Stack, "parameter_list", property(described_parameters))
-        )
-        self.cloud = Cloud()
-        self.addCleanup(self.cloud.server.shutdown)
+        self.cloud = start_cloud(self)
         self.s3, self.ec2 = self.cloud.client("s3"), self.cloud.client("ec2")
         self.s3.create_bucket(
             Bucket="acme-logs", CreateBucketConfiguration={"LocationConstraint": REGION}
@@ -126,11 +111,8 @@ class AccountTest(ProcessTest):
         # Version 1 of the CLI ignores AWS_ENDPOINT_URL for some services.
         arguments = f'--endpoint-url {self.cloud.url} "$@"'
         self.add_program("aws-alone", f"exec {sys.executable} {STAND_INS}/aws.py {arguments}")
-        socket = self.directory / "aws.socket"
-        server = self.spawn("aws", sys.executable, STAND_INS / "aws_server.py", socket)
-        client = f"{sys.executable} -S {STAND_INS}/aws_client.py {socket}"
+        client = f"{sys.executable} -S {STAND_INS}/aws_client.py {aws_cli_socket()}"
         self.add_program("aws", f"exec {client} {arguments}")
-        self.until(lambda: "listening" in server.log.read_text(), "the AWS CLI has started")
 
     def add_default_route(self, table, **target):
         self.ec2.create_route(
@@ -154,9 +136,7 @@ class AccountTest(ProcessTest):
 
         def hold(_):
             if submitted and not is_settled:
-                self.stack = cloudformation_backends[ACCOUNT][REGION].get_stack(
-                    submitted[0]["StackName"]
-                )
+                self.stack = self.cloud.stack(submitted[0]["StackName"])
                 self.stack.status = "CREATE_IN_PROGRESS"
 
         is_settled = False
@@ -203,9 +183,7 @@ class AccountTest(ProcessTest):
         return output
 
     def properties(self, name):
-        return clean_json(
-            self.stack.template_dict["Resources"][name]["Properties"], self.stack.resource_map
-        )
+        return self.cloud.properties(self.stack, name)
 
     def buckets(self):
         return [bucket["Name"] for bucket in self.s3.list_buckets()["Buckets"]]

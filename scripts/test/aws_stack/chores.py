@@ -13,7 +13,7 @@ from pathlib import Path
 import boto3
 
 from aws_stack.account import guide_command
-from aws_stack.cloud import ADMINISTRATOR
+from aws_stack.names import ADMINISTRATOR
 from aws_stack.node_case import URL, NodeCase
 from fake_oidc import FakeProvider
 from harness import make_certificate

@@ -1,20 +1,25 @@
 """moto on loopback, behind a check of IAM policies. moto's own check knows neither resources nor S3's action names."""
 import ast
+import contextlib
 import fnmatch
 import io
 import json
 import re
 import secrets
 import urllib.parse
+from unittest import mock
 
 import boto3
-from moto.cloudformation.models import cloudformation_backends
+from moto.backends import get_backend
+from moto.cloudformation.models import Stack, cloudformation_backends
+from moto.cloudformation.parsing import ResourceMap, clean_json
+from moto.core.base_backend import BackendDict
 from moto.core.common_models import CloudFormationModel
 from moto.secretsmanager.models import secretsmanager_backends
 
+from aws_stack.names import ACCOUNT, ADMINISTRATOR, REGION
 from moto_server import MotoServer
 
-REGION, ACCOUNT, ADMINISTRATOR = "eu-central-1", "123456789012", "administrator"
 BUCKET_ACTIONS = {"list-type": "ListBucket", "uploads": "ListBucketMultipartUploads", "versioning": "GetBucketVersioning",
                   "lifecycle": "GetLifecycleConfiguration", "location": "GetBucketLocation", "versions": "ListBucketVersions"}
 EC2_RESOURCES = {"InstanceId": "instance", "VolumeId": "volume", "NetworkInterfaceId": "network-interface",
@@ -40,6 +45,31 @@ class Secret(CloudFormationModel):
         stored, _ = secretsmanager_backends[account][region]._add_secret(name, secrets.token_hex(length // 2))
         secret.physical_resource_id = stored.arn
         return secret
+
+
+def update_in_place(resources, template, parameters):
+    """moto would replace resources that AWS keeps. Tests read the new values with `properties`."""
+    resources.input_parameters = parameters
+    resources.load_parameters()
+    resources.load_conditions()
+    resources.create(template)
+    if "Configuration" in parameters:
+        resources["Pointer"].value = parameters["Configuration"]
+
+
+def resolve(value, resources):
+    """moto would leave AWS::NoValue in a list."""
+    resolved = clean_json(value, resources)
+    return (
+        [item for item in resolved if item is not None] if isinstance(resolved, list) else resolved
+    )
+
+
+def described_parameters(stack):
+    """moto would describe a list in Python's syntax."""
+    return [
+        {"ParameterKey": key, "ParameterValue": value} for key, value in stack.parameters.items()
+    ]
 
 
 def listed(value):
@@ -107,6 +137,15 @@ class Cloud(MotoServer):
         self.environment(role)
         return boto3.client(service, REGION, endpoint_url=self.url, aws_access_key_id=role, aws_secret_access_key="secret")
 
+    def backend(self, service, region=REGION):
+        return get_backend(service)[ACCOUNT][region]
+
+    def stack(self, name):
+        return self.backend("cloudformation").get_stack(name)
+
+    def properties(self, stack, name):
+        return clean_json(stack.template_dict["Resources"][name]["Properties"], stack.resource_map)
+
     def allows(self, role, action, resource):
         effects = {statement["Effect"] for statement in self.statements[role]
                    if any(fnmatch.fnmatchcase(action, pattern) for pattern in listed(statement["Action"]))
@@ -134,3 +173,16 @@ class Cloud(MotoServer):
             environ |= {"wsgi.input": io.BytesIO(body), "CONTENT_LENGTH": str(len(body))}
             return list(self.moto(environ, start_response))
         return super().respond(environ, start_response)
+
+
+@contextlib.contextmanager
+def empty_cloud():
+    with contextlib.ExitStack() as cleanup:
+        BackendDict.reset()
+        cleanup.callback(BackendDict.reset)
+        cleanup.enter_context(mock.patch.object(ResourceMap, "update", update_in_place))
+        cleanup.enter_context(mock.patch("moto.cloudformation.parsing.clean_json", resolve))
+        cleanup.enter_context(mock.patch.object(Stack, "parameter_list", property(described_parameters)))
+        cloud = Cloud()
+        cleanup.callback(cloud.server.shutdown)
+        yield cloud

@@ -5,16 +5,12 @@ import time
 from datetime import UTC, datetime
 from pathlib import Path
 
-import botocore.session
-from botocore.validate import validate_parameters
-
-from aws_stack.cloud import REGION, Cloud
+from aws_stack.account import start_cloud
+from aws_stack.names import REGION
 from client import CATEGORIZED, SECOND
 from harness import ProcessTest
 from listener import Handler, Listener
 from server_process import LOOPBACK, ROOT
-
-MODEL = botocore.session.get_session().get_service_model("cloudwatch")
 
 
 def stored(server):
@@ -39,8 +35,7 @@ class MetricsTest(ProcessTest):
         return sorted((round((self.minute - at) / 60), value) for _, at, value in stored(self.server))
 
     def test_late_and_revised_points_across_a_crash(self):
-        cloud = Cloud()
-        self.addCleanup(cloud.server.shutdown)
+        cloud = start_cloud(self)
 
         def put(minutes_ago, value, *more):
             dimensions = [{"Name": "FunctionName", "Value": "checkout"}, *more]
@@ -72,6 +67,10 @@ class MetricsTest(ProcessTest):
         self.until(self.points, equals=[(10, 1), (20, 4), (25, 6)])
 
     def test_paging_throttling_and_the_default_metrics(self):
+        from botocore.session import get_session
+        from botocore.validate import validate_parameters
+
+        model = get_session().get_service_model("cloudwatch")
         panels = json.loads(Path(ROOT, "dashboards/cloudwatch.json").read_text())["panels"]
         targets = [target for panel in panels for target in panel.get("targets", []) if "metricName" in target]
         dimensions = {(target["namespace"], target["metricName"]): next(iter(target["dimensions"])) for target in targets}
@@ -103,14 +102,14 @@ class MetricsTest(ProcessTest):
                 # The body is empty if logship is killed meanwhile.
                 request = json.loads(self.body() or "{}")
                 prefix, name = self.headers["X-Amz-Target"].split(".")
-                operation = MODEL.operation_model(name)
+                operation = model.operation_model(name)
                 if len(mishaps) == 2:
                     mishaps.pop()
                     return self.reply(400, b'{"__type": "com.amazon.coral.availability#ThrottlingException"}')
                 try:
                     assert (prefix, self.headers["Content-Type"]) == (
-                        MODEL.metadata["targetPrefix"], "application/x-amz-json-" + MODEL.metadata["jsonVersion"])
-                    assert f"/{MODEL.signing_name}/" in self.headers["Authorization"]
+                        model.metadata["targetPrefix"], "application/x-amz-json-" + model.metadata["jsonVersion"])
+                    assert f"/{model.signing_name}/" in self.headers["Authorization"]
                     validate_parameters(request, operation.input_shape)
                     response = (list_metrics if name == "ListMetrics" else get_metric_data)(request)
                     validate_parameters(response, operation.output_shape)

@@ -8,7 +8,7 @@ import time
 from pathlib import Path
 
 from aws_stack.account import AccountTest
-from aws_stack.cloud import REGION
+from aws_stack.names import REGION
 from client import DAY, LOKI, SIGYN
 from fake_aws import xml_reply
 from harness import ProcessTest

@@ -4,10 +4,8 @@ import gzip
 import time
 from datetime import UTC, datetime, timedelta
 
-from moto.s3.models import s3_backends
-
 from aws_stack.account import AccountTest
-from aws_stack.cloud import ACCOUNT, REGION
+from aws_stack.names import REGION
 from server_process import ServerProcess
 
 
@@ -30,7 +28,7 @@ class SourcesTest(AccountTest):
 
     def put(self, key: str, days_ago: float) -> None:
         self.s3.put_object(Bucket="acme-logs", Key=key, Body=gzip.compress(key.encode()))
-        stored = s3_backends[ACCOUNT]["aws"].get_object("acme-logs", key)
+        stored = self.cloud.backend("s3", "aws").get_object("acme-logs", key)
         stored.last_modified -= timedelta(days=days_ago)
 
     def test_start_from_exceeds_the_look_back_and_a_dump_is_skipped(self) -> None:

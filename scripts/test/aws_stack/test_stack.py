@@ -6,10 +6,8 @@ import re
 import time
 from pathlib import Path
 
-from moto.sqs.models import sqs_backends
-
 from aws_stack.account import TOOLS, AccountTest, guide_command
-from aws_stack.cloud import ACCOUNT, REGION
+from aws_stack.names import ACCOUNT, REGION
 from harness import ProcessTest
 from listener import Handler, Listener
 from server_process import LOOPBACK, PATIENCE, ROOT, request
@@ -102,7 +100,7 @@ class StackTest(AccountTest):
         [mapping] = functions.list_event_source_mappings()["EventSourceMappings"]
         self.assertEqual(mapping["EventSourceArn"].rpartition(":")[2], self.resources["Queue"].rpartition("/")[2])
         # Otherwise moto would run the function itself, with Docker.
-        sqs_backends[ACCOUNT][REGION].queues[self.resources["Queue"].rpartition("/")[2]].lambda_event_source_mappings.clear()
+        self.cloud.backend("sqs").queues[self.resources["Queue"].rpartition("/")[2]].lambda_event_source_mappings.clear()
         received = self.subscribe()
 
         first = self.first

@@ -8,7 +8,9 @@ import pytest
 # Ends the description of such a marker in pytest.ini.
 ON_REQUEST = "only if selected"
 # These folders have single tests that take minutes. xdist itself starts the groups before them.
-SLOW_FOLDERS = {"accidents", "aws_stack", "health", "kubernetes", "sharing"}
+SLOW_FOLDERS = {"accidents", "health", "kubernetes", "sharing"}
+# Only one worker imports the large packages of each of these folders.
+GROUPED_FOLDERS = {"agents", "aws_stack"}
 # `-m core` imports only these folders, because others need more than `make test` installs.
 CORE_FOLDERS = {"shipping", "upgrades", "web"}
 LEFT_OUT = pytest.StashKey[set[str]]()
@@ -32,7 +34,9 @@ def has_class_fixture(test_class):
 
 
 def pytest_itemcollected(item):
-    if has_class_fixture(item.cls):
+    if item.path.parent.name in GROUPED_FOLDERS:
+        item.add_marker(pytest.mark.xdist_group(item.path.parent.name))
+    elif has_class_fixture(item.cls):
         item.add_marker(pytest.mark.xdist_group(item.cls.__name__))
 
 

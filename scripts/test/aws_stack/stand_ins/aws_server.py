@@ -1,6 +1,6 @@
 """Runs the real AWS CLI for aws_client.py:  aws_server.py SOCKET
 
-Imports take most of a call's CPU time, so each call is a fork of this process.
+Imports and API models take most of a call's CPU time, so each call is a fork of this process.
 """
 
 import gc
@@ -10,6 +10,8 @@ import os
 import socket
 import socketserver
 import sys
+
+SERVICES = ["cloudformation", "ec2", "ecs", "logs", "s3", "secretsmanager", "ssm", "sts"]
 
 
 class Call(socketserver.StreamRequestHandler):
@@ -24,7 +26,9 @@ class Call(socketserver.StreamRequestHandler):
         os.environ.clear()
         os.environ.update(environment)
         sys.argv[1:] = arguments
-        status = cli.main()
+        driver = cli.create_clidriver()
+        driver.session.register_component("data_loader", loader)
+        status = driver.main()
         sys.stdout.flush()
         sys.stderr.flush()
         self.wfile.write(bytes([status or 0]))
@@ -37,7 +41,10 @@ class Server(socketserver.ForkingMixIn, socketserver.UnixStreamServer):
 gc.disable()
 cli = importlib.import_module("awscli.clidriver")
 # The first driver imports the modules of all commands.
-cli.create_clidriver()
+session = cli.create_clidriver().session
+loader = session.get_component("data_loader")
+for service in SERVICES:
+    session.create_client(service, "us-east-1", aws_access_key_id="a", aws_secret_access_key="b")
 server = Server(sys.argv[1], Call)
 print("listening", flush=True)
 server.serve_forever()

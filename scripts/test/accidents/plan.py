@@ -27,9 +27,12 @@ class Accident:
 
 
 class Plan:
-    def __init__(self, seed: int, catalog: str) -> None:
-        """Consecutive seeds begin with each kind in turn. An empty `catalog` allows all."""
-        self.seed, self.catalog = seed, catalog
+    def __init__(self, seed: int, catalog: str, is_short: bool = False) -> None:
+        """Consecutive seeds begin with each kind in turn. An empty `catalog` allows all.
+
+        A short round has at most two nodes, and leaves out later accidents unless they overlap: other rounds begin with those.
+        """
+        self.seed, self.catalog, self.is_short = seed, catalog, is_short
         chance, kinds = Random(seed), kinds_for(catalog)
         kind = kinds[seed % len(kinds)]
         self.layout = chance.choice([layout for layout in kind.layouts if layout in _layouts(catalog)])
@@ -43,6 +46,9 @@ class Plan:
             self.accidents.append(Accident(kind, overlapping))
             remaining -= 2 if overlapping else 1
             kind = chance.choice(kinds)
+        if is_short:
+            self.node_count = min(self.node_count, 2)
+            self.accidents[1:] = [accident for accident in self.accidents[1:] if accident.overlapping]
 
     def __str__(self) -> str:
         nodes = f", {self.node_count} node{'s' if self.node_count > 1 else ''}" if self.layout.is_cluster else ""
@@ -64,8 +70,11 @@ class Plan:
     def carry_out(self, round: Round) -> None:
         if not self.has_cache:
             round.deployment.settings["s3.cache_size"] = 0
+        if self.is_short and self.layout.is_cluster:
+            # Each pass sends dozens of requests, and a busy machine would do little else.
+            round.deployment.settings["storage.maintenance_interval"] = "600ms"
         round.start()
-        round.workload.query_in_background(0.2)
+        round.workload.query_in_background(0.6 if self.is_short else 0.2)
         chance = self._chance("first lines")
         for tenant, ages in AGES.items():
             round.push_to(chance.choice(round.nodes), tenant, list(ages))

@@ -17,9 +17,10 @@ from entries.doors import Doors
 from entries.layouts import parts_of
 from entries.protocols import PROTOCOLS, Record
 from harness import ProcessTest
-from parameters import seed
+from parameters import HAS_ALL_SEEDS, seed
 from server_process import LOOPBACK
 
+DIVIDED_PROTOCOLS = ["loki-json", "bulk"]
 SECRET = "PLUM4711"
 RULES = [
     {"name": "details", "action": "redact", "expression": "^DETAIL: (.*)"},
@@ -78,13 +79,17 @@ def outcomes(server, service):
     return {sample["metric"]["outcome"]: int(sample["value"][1]) for sample in result}
 
 
-@pytest.mark.parametrize("protocol", ["loki-json", "bulk"])
+@pytest.mark.parametrize("protocol", DIVIDED_PROTOCOLS)
 def test_any_division_with_retries_and_kills_gives_the_whole_log(tmp_path, protocol):
     own_seed = seed(default=1)
     rng = random.Random(f"{own_seed} {protocol}")
     overrides = tmp_path / "overrides.yaml"
     overrides.write_text(json.dumps({"defaults": {"ingest_rules": RULES}}))
-    paths = [composed_log(tmp_path), *sorted(own_logs.FIXTURES.glob("crashes/*.log"))]
+    crashes = sorted(own_logs.FIXTURES.glob("crashes/*.log"))
+    if not HAS_ALL_SEEDS:
+        # Lines are joined after decoding, so each protocol takes its share of these.
+        crashes = crashes[DIVIDED_PROTOCOLS.index(protocol) :: len(DIVIDED_PROTOCOLS)]
+    paths = [composed_log(tmp_path), *crashes]
     paths += rng.sample(own_logs.write_runtime_logs(tmp_path), 2)
     if directory := os.environ.get("FILES"):
         paths += sorted(Path(directory).iterdir())

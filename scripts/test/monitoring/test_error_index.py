@@ -1,16 +1,19 @@
 """The error index gives the results of a plain scan, whatever has happened to the lines."""
 
+import itertools
 import os
 import random
 import time
 
 from client import DAY, HOUR, LOKI, MINUTE, SECOND, SIGYN
 from erasure.search import files_below
+from parameters import HAS_ALL_SEEDS
 from sharing.users import SharingTest, User
 
 SEED = int(os.environ.get("SEED", "1"))
 PLAIN = {"X-Sigyn-Plain": "1"}
 PENDING = "sigyn_error_index_pending_segments"
+READERS = ("admin", "shop", "recent")
 LINES = [
     "ERROR order {n} timed out",
     "ERROR the vault is sealed version={v}",
@@ -118,10 +121,10 @@ class ErrorIndexTest(SharingTest):
             user.get(LOKI + "query_range", headers, query=COUNTS[1], **steps)["data"]["result"],
         ]
 
-    def compare(self, nodes):
+    def compare(self, nodes, readers=READERS):
         for node in nodes:
             self.until(lambda node=node: User(node).metric(PENDING), equals=0)
-        for name in "admin", "shop", "recent":
+        for name in readers:
             user = User(self.random.choice(nodes), name)
             expected = self.results(user, PLAIN)
             self.assertTrue(all(expected[:3]), f"seed {SEED}")
@@ -146,11 +149,13 @@ class ErrorIndexTest(SharingTest):
         ]["totalBytesProcessed"]
 
     def churn(self, nodes):
+        # The plain scans are costly, so by default the readers take turns.
+        turns = itertools.cycle([READERS] if HAS_ALL_SEEDS else [[name] for name in READERS])
         for number in range(6):
             node = self.random.choice(nodes)
             self.push_round(node, number)
             if number % 2:
-                self.compare(nodes)
+                self.compare(nodes, next(turns))
             User(node).flush()
             if number == 3:
                 self.delete(node, '{pod="1"} |~ "order 1|sealed"')
@@ -158,7 +163,7 @@ class ErrorIndexTest(SharingTest):
                     lambda: [len(User(other).get(LOKI + "delete")) for other in nodes],
                     equals=[1] * len(nodes),
                 )
-                self.compare(nodes)
+                self.compare(nodes, next(turns))
                 # In a bucket, a request is processed an hour after its segments were rewritten.
                 self.until(
                     lambda: sum(
@@ -166,7 +171,7 @@ class ErrorIndexTest(SharingTest):
                     )
                 )
         self.until(lambda: sum(User(node).metric("sigyn_merges_total") for node in nodes))
-        self.compare(nodes)
+        self.compare(nodes, next(turns))
 
     def settings(self):
         return {
@@ -179,7 +184,7 @@ class ErrorIndexTest(SharingTest):
         self.churn([self.node(**self.settings())])
 
     def test_a_cluster(self):
-        self.churn(self.cluster(2, **self.settings()))
+        self.churn(self.cluster(2, **self.settings() | {"storage__maintenance_interval": "500ms"}))
 
     def indexes(self, node):
         directory = node.data / "error-index"

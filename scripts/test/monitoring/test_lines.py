@@ -43,8 +43,14 @@ class LinesTest(SharingTest):
         found = self.client.entries(f'{{row="{number}"}} {stages}')
         return found[0][1] if found else None
 
+    def shipped_levels(self, line):
+        file = self.write("sample.log", line + "\n")
+        output = self.run_program("logship", "once", "--dry-run", file, status=0).stdout
+        entries = map(json.loads, output.splitlines())
+        return " ".join(entry["metadata"].get("detected_level", "-") for entry in entries)
+
     def read(self, number):
-        """What each reader makes of a row, in the spelling of the table."""
+        """What each of the server's readers makes of a row, in the spelling of the table."""
         own = self.labels(number)
         fields = {
             name: value
@@ -53,17 +59,9 @@ class LinesTest(SharingTest):
         }
         error = self.labels(number, "| errors | fingerprint")
         patterns = self.client.get(SIGYN + "patterns", query=f'{{row="{number}"}}')["data"]
-        file = self.write("sample.log", self.rows[number]["line"] + "\n")
-        shipped = [
-            json.loads(line)
-            for line in self.run_program(
-                "logship", "once", "--dry-run", file, status=0
-            ).stdout.splitlines()
-        ]
         return {
             "line": self.rows[number]["line"],
             "level": own["detected_level"],
-            "logship": " ".join(entry["metadata"].get("detected_level", "-") for entry in shipped),
             "fields": " ┆ ".join(f"{name}={value}" for name, value in sorted(fields.items()))
             or "-",
             "pattern": patterns[0]["pattern"] if patterns else "-",
@@ -73,12 +71,13 @@ class LinesTest(SharingTest):
     def test_each_reader_reads_each_row_before_and_after_a_flush(self):
         self.maxDiff = None
         self.assertGreater(len(self.rows), 40)
+        shipped = [{"logship": self.shipped_levels(row["line"])} for row in self.rows]
         for is_flushed in (False, True):
             if is_flushed:
                 self.client.send("POST", "/flush").checked("the flush")
             for number, row in enumerate(self.rows):
                 with self.subTest(row["line"][:60], is_flushed=is_flushed):
-                    self.assertEqual(self.read(number), row)
+                    self.assertEqual(self.read(number) | shipped[number], row)
 
     def test_a_search_for_errors_and_its_negation_divide_the_lines(self):
         def rows(search):

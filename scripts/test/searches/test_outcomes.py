@@ -6,6 +6,7 @@ import time
 
 from client import LOKI, MINUTE, PLAIN, SECOND, SIGYN
 from harness import ProcessTest
+from parameters import HAS_ALL_SEEDS
 
 ALL = '{service_name=~".+"}'
 RESULTS = {200: "ok", 403: "rejected", 499: "abandoned", 502: "failed"}
@@ -83,7 +84,7 @@ class OutcomeTermTests(ProcessTest):
         self.assertEqual((rate["unit"], slow["unit"]), ("ratio", "seconds"))
 
     def test_random_searches_and_measures_equal_a_model(self):
-        for _ in range(60):
+        for _ in range(60 if HAS_ALL_SEEDS else 20):
             (search, holds), (condition, counts) = (random_search(self.dice) for _ in range(2))
             expected = [line for line in self.lines if holds(line)]
             with self.subTest(search=search, condition=condition):

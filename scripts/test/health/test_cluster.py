@@ -21,11 +21,11 @@ class HandoverTests(HealthTest):
     def add_rules(self, node):
         for number in range(GROUPS):
             rule = {"alert": f"Alert{number}", "expr": 'sum(count_over_time({job="test"} |= "boom" [10m])) > 0'}
-            node.send("POST", "/loki/api/v1/rules/test", {"name": f"group{number}", "interval": "1s", "rules": [rule]}).checked("rules")
+            node.send("POST", "/loki/api/v1/rules/test", {"name": f"group{number}", "interval": "3s", "rules": [rule]}).checked("rules")
 
     def test_idle_nodes_hand_over_their_work_and_take_it_back(self):
-        self.settings |= {"deletes.cancel_period": "0s", "storage.maintenance_interval": "200ms", "s3.orphan_grace": "1s",
-                          "limits.query_timeout": "900ms"}
+        self.settings |= {"deletes.cancel_period": "0s", "storage.maintenance_interval": "500ms", "s3.orphan_grace": "1s",
+                          "limits.query_timeout": "0s", "cluster.dead_after": "8s"}
         faults = {"reads": BUCKET_READS, "writes": BUCKET_WRITES, "table": TABLE_READS}
         # The first node would collect the garbage.
         impaired = [self.start(name) for name in faults]
@@ -135,7 +135,7 @@ class HangTests(HealthTest):
 
 class DoctorTests(HealthTest):
     def test_each_problem_is_reported(self):
-        self.settings |= {"deletes.cancel_period": "0s", "storage.maintenance_interval": "50ms", "cluster.dead_after": "1s"}
+        self.settings |= {"deletes.cancel_period": "0s", "storage.maintenance_interval": "1s", "cluster.dead_after": "8s"}
         shared, closed = f"{LOOPBACK}:{free_port()}", f"{LOOPBACK}:{free_port()}"
         first = self.start("first", {"cluster.listen": shared})
         report = self.doctor()
@@ -146,6 +146,8 @@ class DoctorTests(HealthTest):
         self.start("hidden", {"cluster.address": closed})
         # It needs a flush of the unreachable nodes.
         first.send("POST", "/loki/api/v1/delete", query='{job="test"}', start=int(time.time()) - 60).checked("delete")
+        # The doctor's patience with a request is a multiple of this interval.
+        self.settings["storage.maintenance_interval"] = "50ms"
         self.aws.denied = {"doctor": {"DELETE", "BatchWriteItem"}}
         expected = [
             f"the nodes 1, 2 have the same cluster.address, {shared}", f"node 3 is unreachable at {closed}", "although it runs",

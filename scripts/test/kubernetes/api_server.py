@@ -3,7 +3,15 @@ import json
 import ssl
 
 from harness import conda_tools, make_certificate
-from server_process import LOOPBACK, ServerProcess, free_ports, request, until
+from server_process import (
+    LOOPBACK,
+    RARE_GO_COLLECTION,
+    ServerProcess,
+    free_ports,
+    isolated_environment,
+    request,
+    until,
+)
 
 ADMIN = "admin-token"
 
@@ -14,6 +22,7 @@ class Cluster:
         client, peer, self.port = free_ports(3)
         self.url, self.etcd_url, peer_url = f"https://{LOOPBACK}:{self.port}", f"http://{LOOPBACK}:{client}", f"http://{LOOPBACK}:{peer}"
         self.certificate, self.key = make_certificate(directory, "cert", is_rsa=True)
+        self.tls = ssl.create_default_context(cafile=self.certificate)
         (directory / "tokens.csv").write_text(f"{ADMIN},admin,admin,system:masters\n")
         self.etcd = ServerProcess([self.programs / "etcd", f"--data-dir={directory}/etcd", f"--listen-client-urls={self.etcd_url}",
                                    f"--advertise-client-urls={self.etcd_url}", f"--listen-peer-urls={peer_url}"], self.etcd_url,
@@ -43,14 +52,14 @@ class Cluster:
             "--authorization-mode=RBAC",
             f"--service-account-key-file={certificate}", f"--service-account-signing-key-file={key}",
             f"--service-account-issuer={self.url}",
-            "--service-cluster-ip-range=10.0.0.0/24", "--disable-admission-plugins=ServiceAccount"], self.url, self.directory / "api.log")
+            "--service-cluster-ip-range=10.0.0.0/24", "--disable-admission-plugins=ServiceAccount"], self.url, self.directory / "api.log",
+            isolated_environment(self.directory) | RARE_GO_COLLECTION)
         until(lambda: self.send("GET", "/readyz").is_success, f"the API server is ready (see {self.api.log})")
 
     def send(self, method, path, body=None):
         kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
         headers = {"Authorization": f"Bearer {ADMIN}", "Content-Type": kind}
-        tls = ssl.create_default_context(cafile=self.certificate)
-        return request(self.url, method, path, body and json.dumps(body).encode(), headers, tls=tls)
+        return request(self.url, method, path, body and json.dumps(body).encode(), headers, tls=self.tls)
 
     def call(self, method, path, body=None):
         return self.send(method, path, body).checked(f"{method} {path}")

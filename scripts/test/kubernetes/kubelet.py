@@ -97,7 +97,7 @@ class Pod:
 
     def get(self, path, port="http", scheme="http", token=None):
         """Returns the status and the body. Like a kubelet, it does not verify certificates."""
-        context = ssl.create_default_context()
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         headers = {"Authorization": f"Bearer {token}"} if token else {}
         response = request(f"http://{LOOPBACK}:{self.ports[port][1]}", "GET", path, None, headers,

@@ -18,7 +18,7 @@ from kubernetes.kubelet import NODE, Kubelet, Pod
 from listener import Handler, Listener
 from manual.pages import ROOT, block
 from node import BINARIES
-from server_process import LOOPBACK, PATIENCE
+from server_process import LOOPBACK, PATIENCE, RARE_GO_COLLECTION
 
 PAGE = "how-to/kubernetes.md"
 CHART = "config/helm/sigyn"
@@ -47,7 +47,7 @@ class ChartTests(ProcessTest):
             "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}],
             "clusters": [{"name": "test", "cluster": {"server": cls.cluster.url, "certificate-authority": str(home / "cert.pem")}}]}))
         cls.tools = {"HOME": str(home), "KUBECONFIG": str(home / "kubeconfig"),
-                     "PATH": f"{BINARIES}:{cls.cluster.programs}:{os.environ['PATH']}"}
+                     "PATH": f"{BINARIES}:{cls.cluster.programs}:{os.environ['PATH']}"} | RARE_GO_COLLECTION
         subprocess.run(["bash", "-ec", block(PAGE, "sh", "create namespace")], env=cls.tools, check=True, stdout=subprocess.DEVNULL)
         cls.cluster.call("POST", "/api/v1/namespaces",
                          {"metadata": {"name": "strict", "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}})
@@ -57,15 +57,18 @@ class ChartTests(ProcessTest):
         (self.directory / "config").symlink_to(ROOT / "config")
         self.kubelet = Kubelet(self.cluster, self.get, self.directory)
         self.url = f"http://{LOOPBACK}:{self.kubelet.port}"
-        self.addCleanup(self.remove_backup_claim)
-        self.addCleanup(self.shell, "helm uninstall sigyn --namespace sigyn --ignore-not-found")
+        self.is_installed = False
+        self.addCleanup(self.uninstall)
 
-    def remove_backup_claim(self):
-        """Helm keeps it, and no controller removes its finalizer."""
-        claim = "kubectl -n sigyn delete pvc/sigyn-backups --ignore-not-found --wait=false"
-        release = """kubectl -n sigyn patch pvc/sigyn-backups -p '{"metadata": {"finalizers": null}}'"""
-        self.shell(claim)
-        self.shell(release, status=None)
+    def uninstall(self):
+        if not self.is_installed:
+            return
+        self.shell("helm uninstall sigyn --namespace sigyn --ignore-not-found")
+        # Helm keeps this claim, and no controller removes its finalizer.
+        claim = "/api/v1/namespaces/sigyn/persistentvolumeclaims/sigyn-backups"
+        if self.cluster.send("GET", claim).status != 404:
+            self.cluster.call("DELETE", claim)
+            self.cluster.call("PATCH", claim, {"metadata": {"finalizers": None}})
 
     def shell(self, script, status=0):
         return super().shell(script, status, LOKI_ADDR=self.url, **self.tools)
@@ -75,6 +78,7 @@ class ChartTests(ProcessTest):
         self.assertCountEqual(self.shell(command).splitlines(), lines)
 
     def install(self, values, *more, status=0):
+        self.is_installed = True
         self.write("values.yaml", values)
         flags = "".join(f" --values {self.write(f'more-{index}.yaml', text)}" for index, text in enumerate(more))
         output = self.shell(INSTALL + flags, status)

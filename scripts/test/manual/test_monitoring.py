@@ -5,7 +5,7 @@ import shutil
 from client import Client
 from harness import ProcessTest, installed
 from manual.pages import ROOT, block
-from server_process import LOOPBACK, free_port
+from server_process import LOOPBACK, RARE_GO_COLLECTION, free_port
 
 PROGRAMS = ROOT / ".clients/prometheus/usr/bin"
 RULES = ROOT / "config/prometheus/sigyn.rules.yaml"
@@ -41,7 +41,7 @@ class MonitoringTests(ProcessTest):
         installed("test/clients/install")
 
     def promtool(self, *arguments):
-        self.run_program(PROGRAMS / "promtool", *arguments, status=0)
+        self.run_program(PROGRAMS / "promtool", *arguments, status=0, **RARE_GO_COLLECTION)
 
     def test_every_rule_is_tested_firing_and_quiet(self):
         self.promtool("test", "rules", *TESTS)

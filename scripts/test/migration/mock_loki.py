@@ -1,5 +1,6 @@
 """The part of Loki's API that an import uses, with the limits and the additions that Loki 3.5 shows by default."""
 import bisect
+import functools
 import json
 import re
 import urllib.parse
@@ -39,11 +40,19 @@ def compile_query(query):
                 for operator, _, _, text in stages if operator]
     on_fields = [(name, matcher(operator, text)) for _, name, operator, text in stages if name]
 
+    @functools.cache
+    def selects(pairs):
+        labels = dict(pairs)
+        return all(test(labels.get(name, "")) for name, test in on_labels)
+
     def matches(entry):
         _, labels, line, metadata = entry
-        return (all(test(labels.get(name, "")) for name, test in on_labels)
-                and all(bool(pattern.search(line)) == wanted for pattern, wanted in on_lines)
-                and all(test((metadata | labels).get(name, "")) for name, test in on_fields))
+        if not selects(tuple(labels.items())):
+            return False
+        for pattern, wanted in on_lines:
+            if bool(pattern.search(line)) != wanted:
+                return False
+        return not on_fields or all(test((metadata | labels).get(name, "")) for name, test in on_fields)
 
     return matches
 

@@ -106,7 +106,7 @@ class ImportTest(ProcessTest):
 
             loki.interfere = interfere
             if attempt < 8:
-                wait_for(functools.partial(is_due, importer.process, remaining), interval=0.001)
+                wait_for(functools.partial(is_due, importer.process, remaining), interval=0.01)
                 time.sleep(rng.random() * 0.05)
                 importer.process.kill()
             status = importer.process.wait(PATIENCE)

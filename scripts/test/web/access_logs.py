@@ -3,8 +3,7 @@
 import itertools
 import json
 
-import pytest
-from browser import push, shared, test
+from browser import push, test
 
 STATUSES = [200] * 7 + [404, 502, 502]
 COMMON = '10.0.0.7 - - [01/Mar/2026:10:00:03 +0000] "GET PATH HTTP/1.1" CODE 12'
@@ -45,7 +44,6 @@ def requests(template):
     ]
 
 
-@shared
 def filled(web):
     server = web.server("access-logs")
     for service, template in (UNTIMED | TIMED).items():
@@ -54,9 +52,9 @@ def filled(web):
 
 
 def figures(view, server, service):
-    view.visit(f"{server.url}/#/services/{service}")
-    view.page.locator(".charts figcaption a").first.wait_for()
+    view.go(f"{server.url}/#/services/{service}")
     view.settled()
+    view.page.locator(".charts figcaption a").first.wait_for()
     assert view.texts(".services .problem") == []
     return view.texts(".services > .charts figcaption > a")
 
@@ -67,12 +65,12 @@ def is_near(text, milliseconds):
 
 
 @test
-@pytest.mark.parametrize("formats", [UNTIMED, TIMED], ids=["untimed", "timed"])
-def every_format(web, formats):
+def every_format(web):
     """each format has the same counts, routes and latency"""
-    view = web.view("about:blank")
-    for service in formats:
-        count, rate, *latency = figures(view, filled(web), service)
+    server = filled(web)
+    view = web.view(server.url + "/#/dashboards")
+    for service in UNTIMED | TIMED:
+        count, rate, *latency = figures(view, server, service)
         assert (count, rate) == ("10", "20%"), service
         assert [is_near(text, 250) for text in latency] == [True] * (service in TIMED), service
         assert "GET /orders/:id" in view.texts(".operations th a"), service
@@ -88,6 +86,6 @@ def scanned(web):
     words = map("".join, itertools.product("abcdefghij", repeat=4))
     lines = [template.replace("PATH", f"/{word}") for word in itertools.islice(words, 3000)]
     push(server, lines, {"service": "edge"})
-    view = web.view("about:blank")
+    view = web.view(server.url + "/#/dashboards")
     assert figures(view, server, "edge")[:2] == ["3,000", "0%"]
     assert len(view.texts(".operations tbody tr")) <= 1

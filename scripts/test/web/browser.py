@@ -20,11 +20,9 @@ WAIT_SECONDS = min(server_process.PATIENCE, 120)
 until = functools.partial(server_process.until, seconds=WAIT_SECONDS)
 expect.set_options(timeout=WAIT_SECONDS * 1000)
 
-# The address bar's popups are web pages, and cost a third of each window's CPU. The flag replaces Playwright's list, which follows them.
-DISABLED_FEATURES = """WebUIOmniboxPopup WebUIOmniboxAimPopup AimEnabled AvoidCorsURLLoaderRestartOnRedirect
-    AvoidUnnecessaryBeforeUnloadCheckSync DestroyProfileOnBrowserClose HttpsFirstBalancedModeAutoEnable HttpsUpgrades LensOverlay
-    MediaRouter NetworkTimeServiceQuerying OptimizationHints PaintHolding PreconnectToSearch ThirdPartyStoragePartitioning"""
-CHROMIUM_FLAGS = ["--host-resolver-rules=MAP logs.test 127.0.0.1", "--disable-features=" + ",".join(DISABLED_FEATURES.split())]
+# Without a GPU, Chromium would emulate one. A limited frame rate wakes three threads 60 times a second while a page waits for the CPU.
+CHROMIUM_FLAGS = ["--host-resolver-rules=MAP logs.test 127.0.0.1", "--disable-gpu", "--disable-software-rasterizer",
+                  "--disable-frame-rate-limit"]
 # In seconds. The demo has an incident at the start of each period, and the hour of `fresh_demo` ends between two.
 DEMO_PERIOD, DEMO_PHASE = 1800, 900
 # A toast disappears after seconds, which a test on a busy machine can miss.
@@ -77,7 +75,7 @@ class Web:
         self.directory = directory
         self.takes_pictures = takes_pictures
         self.latency = latency
-        self.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=CHROMIUM_FLAGS)
+        self.browser = playwright.chromium.launch(executable_path=shutil.which("chromium-headless-shell"), args=CHROMIUM_FLAGS)
         self.servers = Servers(directory, binaries, ["--page", page_folder] if page_folder else [])
         self.views = []
 
@@ -95,7 +93,7 @@ class Web:
     @shared
     def demo(self):
         """Returns a server with the last hour of the demo's logs. Its lines differ in each run, unlike those of `fresh_demo`."""
-        return fill_demo(self.server("demo"))
+        return fill_demo(self.server("demo"), "--rate", "3")
 
     @shared
     def fresh_demo(self):
@@ -107,7 +105,9 @@ class Web:
     def view(self, url, width=1280, height=800, allow=(), context=None, zone="Europe/Berlin", others=(), **options):
         """Opens a window. `allow` has the statuses that the test provokes (0: a failed connection), and `others` origins it may visit."""
         if context is None:
-            context = self.browser.new_context(viewport={"width": width, "height": height}, timezone_id=zone, locale="en-GB", **options)
+            # An animation would draw frames for as long as a test waits.
+            context = self.browser.new_context(
+                viewport={"width": width, "height": height}, timezone_id=zone, locale="en-GB", reduced_motion="reduce", **options)
             context.set_default_timeout(WAIT_SECONDS * 1000)
             context.add_init_script(RECORD_TOASTS)
         view = View(context, url, set(allow), others, self.latency)
@@ -165,6 +165,10 @@ class View:
         self.origin = "/".join(url.split("/")[:3])
         self.allowed = set(allow)
         self.page.goto(url)
+
+    def go(self, url):
+        """Opens an address as a link in the page does, which costs far less than `visit`. The old result stays until `settled`."""
+        self.page.evaluate("url => { history.pushState(null, '', url); dispatchEvent(new PopStateEvent('popstate')); }", url)
 
     def _console(self, message):
         if message.type not in ("error", "warning"):

@@ -1,11 +1,13 @@
 """Tests of "What changed?" without a zoom, and of the patterns of access logs."""
 
 import random
+import re
 import time
 import urllib.parse
 
 from browser import push, test
 from oncall import counted
+from searching import chips, typed
 
 from client import SECOND
 
@@ -26,7 +28,7 @@ def compared(view):
 
 @test
 def demo_incident(web):
-    """B1: without a zoom, the demo's first "What changed?" offers its spikes, and begins with the cause and its service"""
+    """B1: without a zoom, the demo's first "What changed?" offers its spikes, and begins with the cause, whose search takes more terms"""
     view = web.view(web.fresh_demo())
     view.rows()
     view.settled()
@@ -37,6 +39,12 @@ def demo_incident(web):
     assert page.get_by_role("group", name="Range").get_by_role("button", name="errors").count() >= 1
     first.get_by_role("button").click()
     view.wait("/q=error.*payments/.test(location.hash)")
+    finding = typed(view)
+    assert re.fullmatch(r"error:[0-9a-f.]+@payments", finding), finding
+    view.ask(finding + " waiting>50")
+    assert page.locator("#mistake").is_hidden() and chips(view)[-1] == "waiting>50"
+    waiting = [int(re.search(r"waiting=(\d+)", row)[1]) for row in view.texts("#lines > .row")]
+    assert waiting and min(waiting) > 50
 
 
 @test

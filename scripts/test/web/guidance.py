@@ -69,7 +69,8 @@ def empty_pages(web):
         ("/alerts", "Add a receiver", "sigyn setup-link"),
     ]
     for fragment, name, text in steps:
-        view.visit(f"{url}/#{fragment}")
+        view.go(f"{url}/#{fragment}")
+        view.settled()
         link = view.page.get_by_role("link", name=name).first
         link.wait_for()
         if text:

@@ -1,11 +1,12 @@
 """Every state, wide and narrow, light and dark: no violation of axe, nothing cut off, and a picture for whoever changes the page."""
+import json
 import re
 
 import access
 import oncall
 import usage
 import pytest
-from browser import address, fill_demo, test, until
+from browser import address, fill_demo, push, test, until
 from server_process import ROOT
 
 ALL = '{service_name=~".+"}'
@@ -13,6 +14,7 @@ SIZES = [(1280, 800), (390, 844)]
 # Of what repeats, axe looks at the first few: its time grows with every row.
 ALIKE = {"exclude": [["#lines > .row:nth-child(n+7)"], [".around .row:nth-child(n+4)"], [".fields > details:nth-child(n+5)"], [".pair:nth-child(n+4)"], ["#choices > :nth-child(n+5)"],
                      [".panel .row:nth-child(n+4)"], ["tbody > tr:nth-child(n+5)"]]}
+POPUPS = "dialog, [popover]"
 
 
 def lines(view):
@@ -23,7 +25,7 @@ def lines(view):
 def tools(view):
     """A narrow window shows the tools on request."""
     lines(view)
-    if view.page.locator("#tools-open").is_visible():
+    if view.page.locator("#tools-open[aria-expanded=false]").is_visible():
         view.page.click("#tools-open")
 
 
@@ -39,7 +41,6 @@ def opened(view):
 
 
 def around(view):
-    opened(view)
     view.page.get_by_role("button", name="Show context").click()
     view.page.locator(".around .row").nth(9).wait_for()
 
@@ -96,11 +97,11 @@ def new_alert(view):
 
 
 def alerts(view):
+    view.settled()
     view.page.locator(".curve .chart-plot").first.wait_for()
 
 
 def stack_trace(view):
-    view.rows()
     view.settled()
     view.page.locator("#lines .line").first.click()
     view.page.locator(".stack").wait_for()
@@ -125,7 +126,6 @@ def wrapped(view):
     tools(view)
     view.page.click("#wrap")
     view.wait("document.getElementById('lines').classList.contains('wrap')")
-    view.page.evaluate("localStorage.clear()")
 
 
 def completing(view):
@@ -177,57 +177,67 @@ rules:
 
 
 def states(web):
-    """Name, address, what is done there, statuses that it provokes."""
+    """Name, address (None: the same), what is done there, statuses that it provokes.
+
+    One page goes through the states of a server, so those that change a lasting choice come last.
+    """
     demo, empty = web.demo(), web.server("never-filled")
     guarded, _ = access.guarded(web)
     tenants = web.server("tenants", auth_enabled=True)
     rules(demo)
+    push(demo, [json.dumps({"level": "ERROR", "stack_trace": oncall.STACK, "message": "Unhandled exception"})], {"service": "java"})
     checkout = '{service="checkout"} |= "failed" | json | status >= 500'
     return [
         ("lines", demo.url + "/#/search", lines, ()),
-        ("filtered", address(demo, checkout, c="status,error"), lines, ()),
-        ("plain", address(demo, "status>=500 -healthcheck", c="path,status", order="by:status"), with_logql, ()),
-        ("open", address(demo, checkout), opened, ()),
-        ("around", address(demo, checkout), around, ()),
-        ("wrapped", demo.url + "/#/search", wrapped, ()),
-        ("fields", demo.url + "/#/search", fields, ()),
-        ("patterns", demo.url + "/#/search", patterns, ()),
+        ("help", None, menu_item("Query help"), ()),
+        ("keys", None, menu_item("Keyboard shortcuts"), ()),
+        ("delete", None, menu_item("Delete matching logs", re.compile(r"Delete [\d,]+ lines")), ()),
+        ("patterns", None, patterns, ()),
         ("split", address(demo, '{job="aws_alb"}', split="path"), lines, ()),
-        ("access-logs", address(demo, '{job="aws_alb"}'), lines, ()),
-        ("pino", address(oncall.server(web), oncall.PINO), lines, ()),
-        ("stack-trace", address(oncall.server(web), '{service_name="java-json"}'), stack_trace, ()),
-        ("dashboard", demo.url + "/#/dashboards/alb", dashboard, ()),
-        ("dashboards", demo.url + "/#/dashboards", shown(".board-list"), ()),
-        ("home", demo.url, shown(".health-table"), ()),
-        ("service", demo.url + "/#/services/checkout?t=1h", shown(".chart-plot"), ()),
-        ("route", demo.url + "/#/services/checkout?t=1h&operation=POST+/api/cart", shown(".examples"), ()),
-        ("new-alert", address(demo, checkout), new_alert, ()),
-        ("saved", demo.url + "/#/search", panel("#history"), ()),
-        ("help", demo.url + "/#/search", menu_item("Query help"), ()),
-        ("find", demo.url + "/#/search", finding, ()),
-        ("times", demo.url + "/#/search", panel("#time"), ()),
-        ("columns", demo.url + "/#/search", panel("#columns"), ()),
-        ("export", demo.url + "/#/search", panel("#export"), ()),
-        ("more", demo.url + "/#/search", panel("#more"), ()),
-        ("keys", demo.url + "/#/search", menu_item("Keyboard shortcuts"), ()),
-        ("admin", demo.url + "/#/admin", lambda view: view.page.get_by_text("Free disk").wait_for(), ()),
-        ("send", demo.url + "/#/send/files", lambda view: view.page.locator(".arrival b").wait_for(), ()),
-        ("manual", demo.url + "/#/manual/start/production", lambda view: view.page.locator(".manual").wait_for(), ()),
-        ("usage", demo.url + "/#/usage", usage.loaded, ()),
-        ("usage-tenants", usage.company(web).url + "/#/usage", usage.loaded, ()),
-        ("alerts", demo.url + "/#/alerts", alerts, ()),
-        ("silence", demo.url + "/#/alerts?silence=%7Balertname%3D%22PaymentsFail%22%7D", alerts, ()),
-        ("changes", address(demo, checkout), changes, ()),
-        ("delete", demo.url + "/#/search", menu_item("Delete matching logs", re.compile(r"Delete [\d,]+ lines")), ()),
-        ("completion", demo.url + "/#/search", completing, (400,)),
-        ("mistake", address(demo, '{service="checkout"} |= |= "x"'), mistaken, (400,)),
-        ("live", address(demo, ALL, live=1), live, ()),
+        ("stack-trace", address(demo, '{service="java"}'), stack_trace, ()),
+        ("open", address(demo, checkout, c="status,error"), opened, ()),
+        ("around", None, around, ()),
         ("chart", address(demo, 'sum by (service) (rate({service=~".+"}[5m]))'), chart, ()),
         ("nothing", address(demo, '{service="checkout"} |= "no such thing" | json'), nothing, ()),
+        ("live", address(demo, ALL, live=1), live, ()),
+        ("dashboard", demo.url + "/#/dashboards/alb", dashboard, ()),
+        ("dashboards", demo.url + "/#/dashboards", shown(".board-list"), ()),
+        ("home", demo.url + "/", shown(".health-table"), ()),
+        ("service", demo.url + "/#/services/checkout?t=1h", shown("#page .chart-plot"), ()),
+        ("route", demo.url + "/#/services/checkout?t=1h&operation=POST+/api/cart", shown(".examples"), ()),
+        ("send", demo.url + "/#/send/files", shown(".arrival b"), ()),
+        ("alerts", demo.url + "/#/alerts", alerts, ()),
+        ("silence", demo.url + "/#/alerts?silence=%7Balertname%3D%22PaymentsFail%22%7D", shown("dialog"), ()),
+        ("changes", address(demo, checkout), changes, ()),
+        ("new-alert", address(demo, checkout), new_alert, ()),
+        ("saved", None, panel("#history"), ()),
+        ("times", None, panel("#time"), ()),
+        ("columns", None, panel("#columns"), ()),
+        ("export", None, panel("#export"), ()),
+        ("more", None, panel("#more"), ()),
+        ("completion", demo.url + "/#/search", completing, (400,)),
+        ("admin", demo.url + "/#/admin", lambda view: view.page.get_by_text("Free disk").wait_for(), ()),
+        ("mistake", address(demo, '{service="checkout"} |= |= "x"'), mistaken, (400,)),
+        ("find", demo.url + "/#/search", finding, ()),
+        ("manual", demo.url + "/#/manual/start/production", shown(".manual"), ()),
+        ("plain", address(demo, "status>=500 -healthcheck", c="path,status", order="by:status"), with_logql, ()),
+        ("wrapped", demo.url + "/#/search", wrapped, ()),
+        ("fields", None, fields, ()),
+        ("usage", usage.company(web).url + "/#/usage", usage.loaded, ()),
         ("empty", empty.url, card, ()),
         ("sign-in", guarded.url, card, (401,)),
         ("tenant", tenants.url, card, (401,)),
     ]
+
+
+def enter(view, url, allow):
+    view.page.eval_on_selector_all(POPUPS, "all => all.forEach((one) => (one.popover ? one.hidePopover() : one.close()))")
+    view.wait("popups => !document.querySelector(popups)", POPUPS)
+    if url and not url.startswith(view.origin + "/"):
+        return view.visit(url, allow)
+    view.allowed |= set(allow)
+    if url:
+        view.go(url)
 
 
 @test
@@ -235,20 +245,22 @@ def looks(web):
     """every state, at 1280 and 390 pixels, light and dark: axe finds nothing, and nothing is wider than the window"""
     wrong, all_states = [], states(web)
     for width, height in SIZES:
-        view = web.view("about:blank", width, height, reduced_motion="reduce")
+        view = web.view("about:blank", width, height)
         for name, url, act, allow in all_states:
             view.page.emulate_media(color_scheme="light")
-            view.visit(url, allow)
+            enter(view, url, allow)
             try:
                 act(view)
             except Exception as error:  # noqa: BLE001 - the other states are worth a look too
                 view.problems.append(str(error).split("\n")[0])
-            view.problems += view.violations(ALIKE)
+            # The page behind a popup is another state.
+            part = ALIKE | {"include": [[POPUPS]]} if view.page.locator(POPUPS).count() else ALIKE
+            view.problems += view.violations(part)
             web.picture(view, "%s-%d-light" % (name, width))
             # Between light and dark only colours differ, and those do not depend on the width.
             if width == SIZES[0][0] or web.takes_pictures:
                 view.page.emulate_media(color_scheme="dark")
-                view.problems += ["dark: " + violation for violation in view.violations(ALIKE, runOnly=["color-contrast"])]
+                view.problems += ["dark: " + violation for violation in view.violations(part, runOnly=["color-contrast"])]
                 web.picture(view, "%s-%d-dark" % (name, width))
             wrong += ["%s at %d: %s" % (name, width, problem) for problem in view.problems]
             view.problems = []

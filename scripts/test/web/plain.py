@@ -37,10 +37,8 @@ def values(view, module, name, args):
         "async ([module, name, args]) => (await import(new URL(`ui/${module}.js`, location.href)))[name](...args)", [module, name, args])
 
 
-@test
-def times(web):
+def times(view):
     """B24: times are understood as people write them, as logq does"""
-    view = web.view(web.demo().url)
     with open(os.path.join(ROOT, "Tests", "Shared", "LokiAPITests", "Fixtures", "time-expressions.json")) as file:
         fixture = json.load(file)
     found = view.page.evaluate("""async ({now, zone, ranges}) => {
@@ -55,10 +53,8 @@ def times(web):
     assert values(view, "common/time", "lasting", [239_600_000_000]) == "4 min"
 
 
-@test
-def queries(web):
+def queries(view):
     """queries are changed by clicks without breaking them, and taken apart"""
-    view = web.view(web.demo().url)
     wrong = []
     for name, args, expected in QUERIES:
         got = values(view, "logql/query", name, args)
@@ -80,10 +76,8 @@ def queries(web):
     assert not wrong, "\n".join(wrong)
 
 
-@test
-def texts(web):
+def texts(view):
     """cells of a spreadsheet, colours of terminals, JSON with large numbers and odd names"""
-    view = web.view(web.demo().url)
     for text, expected in [("=1+1", "'=1+1"), ("@x", "'@x"), ("-5", "-5"), ("-5+x", "'-5+x"), ('a "b", c', '"a ""b"", c"'), ("plain", "plain")]:
         assert values(view, "lines/export", "cell", [text]) == expected, text
     tree = values(view, "common/json", "readJSON", ['{"a":9007199254740993,"__proto__":{"x":[1,null]},"b":"\\u202e"}'])
@@ -100,18 +94,14 @@ def texts(web):
     assert shown == [["a-bold a-fg1", "red"], ["", " "], ["", "link"], ["", " "], ["odd", "\\u202e"], ["", "evil"]], shown
 
 
-@test
-def units(web):
+def units(view):
     """sizes are shown as the server and logq show them"""
-    view = web.view(web.demo().url)
     for count, expected in [(1000, "1000 B"), (2048, "2 KiB"), (1_500_000, "1.43 MiB")]:
         assert values(view, "charts/units", "withUnit", [count, "bytes"]) == expected
 
 
-@test
-def mistakes(web):
+def mistakes(view):
     """the place of a mistake is found, also where the server names no line"""
-    view = web.view(web.demo().url)
     for message, text, expected in [
         ("parse error at line 1, col 8: syntax error: unexpected IDENTIFIER", "ab 😀 x foo", [8, 11]),
         ("parse error at line 3, col 7: syntax error: unexpected IDENTIFIER", "{}\n| json\n| foo bar", [16, 19]),
@@ -121,3 +111,11 @@ def mistakes(web):
         place = values(view, "editor/editor", "mistakeAt", [message, text])
         assert [place["start"], place["end"]] == expected, "%s: %s" % (message, place)
     assert values(view, "editor/editor", "mistakeAt", ["parse error : stage", "{}"]) is None
+
+
+@test
+def functions(web):
+    """each table of cases holds"""
+    view = web.view(web.server("unused").url + "/#/nowhere")
+    for check in times, queries, texts, units, mistakes:
+        check(view)

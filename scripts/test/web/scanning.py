@@ -128,7 +128,7 @@ def whole_range_stages(web):
     ]:
         lines = [(at + n, f"level={levels[n % 3]} id={n} part=p{n % 20}") for n in numbers]
         push(server, lines, {"service": service})
-    view = web.view(server.url + "/ready", zone="Asia/Kathmandu", allow=(404,))
+    view = web.view(server.url + "/#/dashboards", zone="Asia/Kathmandu")
     everything = '{service=~".+"} | logfmt'
     queries = [
         f'{everything} | id in ({{service="front"}} | logfmt)',
@@ -143,8 +143,7 @@ def whole_range_stages(web):
             (12_000 * HOUR, "", ["400"] * 3),
         ]:
             limits = {"from": end - length, "to": end, "split": split}
-            view.visit(f"{server.url}/#/search?{urlencode({'q': query, **limits})}")
-            view.rows()
+            view.go(f"{server.url}/#/search?{urlencode({'q': query, **limits})}")
             view.settled()
             assert view.texts("#found b") == ["1,200 lines"], (query, limits)
             assert sorted(view.texts("#legend b")) == parts, (query, limits)

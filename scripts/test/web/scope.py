@@ -131,7 +131,8 @@ def scope_keeps_meaning(web):
     view = web.view(server.url + "/#/search")
     formatted = '{service_name="shop"} | line_format "x"'
     for search in "", "*", "not found", ID, "cart OR a AND b", '|= "cart"', formatted:
-        view.visit(address(server, search, page="errors"))
+        view.go(address(server, search, page="errors"))
+        view.settled()
         view.page.locator(".inbox tbody a").first.click()
         view.page.get_by_title("Show these lines").click()
         view.rows()

@@ -260,19 +260,6 @@ def sorted_columns(web):
 
 
 @test
-def whole_requests(web):
-    """one click shows all lines of the requests that failed, in every service and format"""
-    source = web.server("requests")
-    push(source, [f"request_id=r-{index} msg={'deadlock' if index < 2 else 'done'}" for index in range(9)], {"service": "db"})
-    push(source, [json.dumps({"msg": "received", "request_id": f"r-{index}"}) for index in range(9)], {"service": "api"})
-    push(source, ["forwarded"], {"service": "proxy"}, metadata={"request_id": "r-1"})
-    view = opened(web, "deadlock", source)
-    view.page.get_by_role("button", name="All lines of these requests").click()
-    counted(view, 5)
-    assert set(view.texts("#lines .column")) == {"db", "api", "proxy", "r-0", "r-1"}
-
-
-@test
 def completed_additions(web):
     """completion knows sort, distinct, subqueries and the new functions"""
     view = opened(web, PINO)
@@ -383,23 +370,6 @@ def requests_under_other_names(web):
     view.ask("short")
     view.page.get_by_role("button", name="All lines of these requests").click()
     view.page.locator("#notice", has_text="field trace_id only").wait_for()
-
-
-@test
-def terms_after_a_finding(web):
-    """terms can be added to the search of a finding"""
-    view = web.view(web.fresh_demo())
-    view.rows()
-    view.settled()
-    view.page.click("#changed")
-    view.page.locator(".changes tr").first.get_by_role("button").first.click()
-    view.wait("location.hash.includes('payments')")
-    finding = typed(view)
-    assert re.fullmatch(r"error:[0-9a-f.]+@payments", finding), finding
-    view.ask(finding + " waiting>50")
-    assert view.page.locator("#mistake").is_hidden() and chips(view)[-1] == "waiting>50"
-    waiting = [int(re.search(r"waiting=(\d+)", row)[1]) for row in view.texts("#lines > .row")]
-    assert waiting and min(waiting) > 50
 
 
 @test

@@ -238,14 +238,15 @@ def beanstalk(account):
 
 
 @test
-@pytest.mark.parametrize("others", ["", "/ecs/*", "/aws/lambda/shop,/ecs/*"])
-def lambda_by_one_node(account, others):
+def lambda_by_one_node(account):
     """the stack keeps its other log groups"""
     group = account.add_function("shop")
-    account.add_stack(others)
     (commands,) = account.blocks("Lambda", **{"lambda": "shop"})
-    groups = f"{group},/ecs/*" if others else group
-    assert account.shell(commands) == f"deploy --name sigyn LogGroups={groups}\n"
+    for others in "", "/ecs/*", "/aws/lambda/shop,/ecs/*":
+        account.add_stack(others)
+        groups = f"{group},/ecs/*" if others else group
+        assert account.shell(commands) == f"deploy --name sigyn LogGroups={groups}\n"
+        account.client("cloudformation").delete_stack(StackName="sigyn")
 
 
 @test
@@ -325,8 +326,10 @@ def balancer_by_instance(account):
 def looks(web):
     """the AWS snippets are accessible and fit a phone, and warn of an address on localhost"""
     url = web.server("unused").url
+    view = web.view(url + "/#/send")
     for name in "fargate", "lambda", "beanstalk", "alb":
-        view = web.view(f"{url}/#/send/{name}")
+        view.go(f"{url}/#/send/{name}")
+        view.settled()
         view.page.get_by_role("heading", name="If nothing arrives").wait_for()
         warnings = view.page.get_by_text("AWS cannot reach")
         expect(warnings).to_have_count(1 if name in ("fargate", "beanstalk") else 0)

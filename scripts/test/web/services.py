@@ -32,7 +32,7 @@ def row(view, name):
 
 @test
 def is_everything_ok(web):
-    """the worst service comes first, a stopped one says so, and staging stands apart"""
+    """the worst service is first, staging stands apart, and a deployment has what followed it"""
     view = opened(web)
     assert view.texts(".verdict h2") == ["api is failing, and mailer has stopped"]
     assert view.texts(".health-table caption") == ["production", "staging"]
@@ -40,21 +40,14 @@ def is_everything_ok(web):
     assert "load balancer" in row(view, "edge").inner_text()
     assert row(view, "api").locator(".version").inner_text() == "2.0.0"
     assert "No alert rule exists" in view.page.inner_text(".caution")
+    events = view.page.locator(".events li")
+    harmful = events.filter(has_text="api deployed 2.0.0").inner_text()
+    assert "failure rate rose from 0% to 2" in harmful and "1 new error appeared" in harmful
+    assert "No harm seen" in events.filter(has_text="catalog deployed").inner_text()
     for width, scheme in (1280, "dark"), (390, "light"):
         view.page.set_viewport_size({"width": width, "height": 844})
         view.page.emulate_media(color_scheme=scheme)
         assert view.violations() == []
-
-
-@test
-def did_the_deployment_hurt(web):
-    """a deployment is listed with what followed it"""
-    view = opened(web)
-    harmful = view.page.locator(".events li", has_text="api deployed 2.0.0").inner_text()
-    assert "failure rate rose from 0% to 2" in harmful and "1 new error appeared" in harmful
-    assert (
-        "No harm seen" in view.page.locator(".events li", has_text="catalog deployed").inner_text()
-    )
 
 
 @test

@@ -166,7 +166,8 @@ let folders: KeyValuePairs<String, [Target]> = [
         module(
             "ErrorResponses", .warm,
             uses: ["LineReading", "LogAnalysis", "LogEngine", "LogModel", "LogQL", "LokiAPI", "PlainSearch", "SigynAPI"]),
-        module("IngestRules", .warm, uses: ["LineReading", "LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "SigynAPI"]),
+        module(
+            "IngestRules", .warm, uses: ["LineReading", "LineRules", "LogEngine", "LogModel", "LogQL", "LogScan", "LokiAPI", "SigynAPI"]),
         module(
             "Rules", .warm,
             uses: [

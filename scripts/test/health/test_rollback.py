@@ -3,7 +3,7 @@
 import time
 
 from client import LOKI
-from health.faulty_aws import BUCKET, TABLE_READS, HealthTest
+from health.faulty_aws import BUCKET, BUCKET_READS, TABLE_READS, HealthTest
 
 SELECTOR = '{job="test"}'
 JOURNAL = "logs/store/catalog/journal/"
@@ -37,9 +37,12 @@ class RollbackTests(HealthTest):
 
     def lose_join(self):
         roll_back = self.snapshot()
+        # On a slow machine, the reader's next poll would find the join.
+        self.aws.denied = {"reader": TABLE_READS | BUCKET_READS}
         joiner = self.start("joiner")
         joiner.push_line("line").checked("the push")
         roll_back()
+        self.aws.denied = {}
         return joiner
 
     def test_a_query_fails_after_a_lost_join(self):
@@ -64,9 +67,7 @@ class RollbackTests(HealthTest):
     def test_a_tail_ends_after_a_lost_join(self):
         reader = self.start("reader", {"storage.maintenance_interval": "100ms"})
         tail = self.closing(reader.tail(query=SELECTOR))
-        self.aws.denied = {"reader": TABLE_READS}
         self.lose_join()
-        self.aws.denied = {}
         self.until(lambda: tail.close_frame, "the tail is closed")
         self.assertEqual(tail.close_frame[0], LINES_MAY_BE_MISSING)
         self.assertIn("restored or replaced", tail.close_frame[1])

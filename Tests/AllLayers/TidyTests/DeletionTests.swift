@@ -20,7 +20,7 @@ import Testing
         ]
         let users = [
             "LogStorage/Lifecycle/GarbageCollector", "LogStorage/Derived/DerivedWriter", "StoreTools/Backup/BackupRepository",
-            "StoreTools/Backup/Restoring",
+            "StoreTools/Backup/Restoring", "StoreAdmin/StoreBackups",
         ]
         #expect(sources(containing: "DeletableStore").symmetricDifference(definitions + passingItOn + users) == [])
     }
@@ -28,17 +28,17 @@ import Testing
     @Test func `only listed files delete or overwrite an object`() {
         let stores = ["ObjectStores/S3/S3Store", "ObjectStores/Cache/CachedStore", "LogStorage/Lifecycle/GarbageCollector"]
         let backups = ["BackupRepository", "SegmentBackup", "WALBackup", "Restoring"].map { "StoreTools/Backup/" + $0 }
-        // These delete only below `catalog/` and `probe/`, table items, queue messages, a running query, a mute or a resolution.
+        // These delete only below `catalog/` and `probe/`, table items and queue messages, or send requests to the API.
         let catalog = [
             "Places/AccessProbe", "Places/BucketBytes", "Places/BucketJournal", "Places/ConditionProbe", "Places/TableJournal",
             "Journal/JournalStorage",
         ]
-        let commands = ["logq/Commands/QueriesCommand", "logq/Commands/ErrorsCommand"]
-        let others = catalog.map { "SharedCatalog/" + $0 } + ["LogShipping/Objects/QueueSource"] + commands
+        let commands = ["Commands/QueriesCommand", "Commands/ErrorsCommand", "Commands/SilencesCommand", "Accounts/AccountCommands"]
+        let others = catalog.map { "SharedCatalog/" + $0 } + ["LogShipping/Objects/QueueSource"] + commands.map { "logq/" + $0 }
         // Only its own unfinished copies, local files that are verified in the bucket (decision 0043), and probes.
         let move = ["StoreAdmin/SegmentMove", "StoreAdmin/MoveEstimate"]
-        // Only a corrupt derived object.
-        let derived = ["LogStorage/Derived/DerivedWriter"]
+        // Only a corrupt derived object, and the record of a copy's changes.
+        let derived = ["LogStorage/Derived/DerivedWriter", "StoreAdmin/StoreBackups+StandIn"]
         #expect(sources(containing: ".delete(", ".overwrite(").symmetricDifference(stores + backups + others + move + derived) == [])
     }
 }

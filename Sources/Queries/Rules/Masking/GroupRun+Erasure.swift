@@ -20,8 +20,9 @@ extension GroupRun {
         if erasure.isEmpty { return false }
         let (before, compiled) = (self, compiledRules)
         var isChanged = false
-        for index in rules.indices where rules[index].erase(erasure, scope, lastTime: lastTime) {
-            isChanged = true
+        for index in rules.indices {
+            if rules[index].erase(erasure, scope, lastTime: lastTime) { isChanged = true }
+            abandoned += exchange(&rules[index].kind.book.abandoned, with: [])
         }
         abandoned = abandoned.map { erasure.erased($0, of: compiled.first(named: $0.name)) }
         unrecordedEnds = erasure.erased(unrecordedEnds, rules: compiled)

@@ -87,8 +87,13 @@ package struct StateErasure: Sendable {
                 return own.ended(alert, of: rule, at: time)
             }
         }
-        var result = ActiveAlerts(alerts)
+        var result = ActiveAlerts()
         result.abandoned = book.abandoned
+        // An alert that has fired again gets the same masked labels as its predecessor. It replaces
+        // that one, because its own resolution may still be due.
+        for alert in alerts.sorted(by: { ($0.resolvedAt ?? .max) < ($1.resolvedAt ?? .max) }) {
+            _ = result.add(alert)
+        }
         return result
     }
 

@@ -14,7 +14,7 @@ OUTAGE = {
     "measure": "failure_rate",
     "by": "service",
     "above": "5%",
-    "window": "2m",
+    "window": "30m",
     "min_count": 10,
     "labels": {"severity": "page"},
 }
@@ -45,9 +45,8 @@ class SharedIncidentTest(SharingTest):
         }
         self.receivers = self.write("receivers.yaml", receivers)
         self.start()
-        for name, rule in ("outages", OUTAGE), ("errors", NEW_ERROR):
-            group = {"name": name, "interval": "1s", "rules": [rule]}
-            self.user.send("POST", LOKI + "rules/test", group).checked("the group")
+        self.load("outages", OUTAGE)
+        self.load("errors", NEW_ERROR)
         self.until(
             lambda: {rule["state"] for rule in self.user.get(SIGYN + "alerts")["rules"]},
             equals={"inactive"},
@@ -59,13 +58,17 @@ class SharedIncidentTest(SharingTest):
         )
         self.user = User(self.server, tenant="a")
 
+    def load(self, name: str, rule: dict[str, Any]) -> None:
+        group = {"name": name, "interval": "1s", "rules": [rule]}
+        self.user.send("POST", LOKI + "rules/test", group).checked("the group")
+
     def log(self, *lines: tuple[str, str, range | list[int]]) -> None:
         """Each has a service, a text, and its ages in seconds."""
         now = time.time_ns()
         entries = [
-            (now - age * SECOND, {"service_name": service}, text)
+            (now - age * SECOND + number, {"service_name": service}, text)
             for service, text, ages in lines
-            for age in ages
+            for number, age in enumerate(ages)
         ]
         self.user.push(sorted(entries, key=lambda entry: entry[0])).checked("the push")
 
@@ -97,16 +100,21 @@ class SharedIncidentTest(SharingTest):
         self.assertEqual(["Outage" in text for text in self.texts("chat")], [True])
 
     def test_one_failure_is_one_incident_with_a_lasting_address(self) -> None:
+        # An evaluation during a push may see only one service, so the alerts wait for all lines.
+        self.load("outages", OUTAGE | {"min_count": 1000})
         self.log(("api", DISK, [40]), ("api", access(500), [40, 41, 42]))
         time.sleep(3)
         self.server.stop()
         self.start()
+        # A second push of old lines would make `api` a late source, for which the rule waits.
+        current = [1] * 29
         self.log(
-            ("api", DISK, range(1, 30)),
-            ("api", access(500), range(1, 30)),
-            ("proxy", access(500), range(1, 30)),
-            ("proxy", access(200), range(1, 30)),
+            ("api", DISK, current),
+            ("api", access(500), current),
+            ("proxy", access(500), current),
+            ("proxy", access(200), current),
         )
+        self.load("outages", OUTAGE)
         self.until(lambda: "ENOSPC" in "".join(self.texts("warnings")), "the error is released")
         self.until(lambda: self.texts("chat") and self.to.bodies("pager"), "the incident is sent")
         [incident] = self.user.get(SIGYN + "incidents")["incidents"]
@@ -129,7 +137,7 @@ class SharedIncidentTest(SharingTest):
         self.assertEqual(stranger.get(SIGYN + "incidents")["incidents"], [])
 
         # The rate falls, but an ended incident shows that of its outage.
-        self.log(("api", access(201), range(1, 30)))
+        self.log(("api", access(201), current))
         self.until(lambda: float(self.user.get(path, cause="false")["members"][0]["value"]) < 1)
 
         # Without the groups, only the history has the members.

@@ -122,8 +122,9 @@ class TestOutage:
     def test_gives_one_chat_message(self, record: Record, outage: Outage) -> None:
         messages = record.phases[outage.name].messages
         alarms = [message.visible_text for message in messages if not message.is_resolution]
-        # Some repairs end the database's sessions, which is a new error of its own.
-        alarms = [text for text in alarms[1:] if "administrator command" not in text] + alarms[:1]
+        # Some repairs restart the database or end its sessions, which is a new error of its own.
+        of_repair = "administrator command", "database system is starting up"
+        alarms[1:] = [text for text in alarms[1:] if not any(part in text for part in of_repair)]
         assert len(alarms) == 1, alarms
 
     @each_outage

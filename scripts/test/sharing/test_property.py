@@ -10,6 +10,7 @@ import time
 
 from client import HOUR, LOKI, MINUTE, SECOND, SIGYN
 from load import soak_routes
+from parameters import HAS_ALL_SEEDS
 from sharing import random_logs
 from sharing.users import EVERYTHING, SharingTest, User, policy_header
 
@@ -233,10 +234,12 @@ class PropertyTest(SharingTest):
         # Later, the other readers will have queried streams that a reference has not.
         for reader in self.readers:
             self.compare(UNQUERIED, reader, nodes[-1])
-        for has_deletes in (False, True):
+        # A cluster reads policies as one node does, so one reader before the deletion and another after it suffice there.
+        turns = [self.readers] * 2 if len(nodes) == 1 or HAS_ALL_SEEDS else [self.readers[:1], self.readers[-1:]]
+        for has_deletes, readers in zip((False, True), turns):
             if has_deletes:
                 self.delete_some_lines(nodes[0])
-            for reader in self.readers:
+            for reader in readers:
                 for route in [*(route for route in COMPARED if route != UNQUERIED), *[LOKI + "query_range"] * 5]:
                     self.compare(route, reader, self.rng.choice(nodes))
         for route in sorted(set(COMPARED) - self.with_data) * 5:

@@ -14,7 +14,7 @@ check_running_services() {
     check "the manual is there" test -s /usr/share/doc/sigyn/docs/start/production.md \
         -a -s /usr/share/doc/sigyn/CHANGELOG.md -a -s /usr/share/bash-completion/completions/logq
     await "the server starts closed" is_closed
-    check "and says how to get in" mentions 'sudo sigyn init' journalctl -u sigyn
+    await "and says how to get in" mentions 'sudo sigyn init' journalctl -u sigyn
     check "the server's sandbox is tight" systemd-analyze security --threshold=25 sigyn
     check "the agent's sandbox is tight" systemd-analyze security --threshold=30 logship
 }

@@ -94,7 +94,8 @@ public struct BackupRepository: Sendable {
     /// A corrupt file proves nothing, so it counts as absent.
     func read<Record: Decodable>(_ type: Record.Type, from name: String) throws -> Record? {
         guard try store.contains(name) else { return nil }
-        let bytes = try store.open(name).readAll()
+        // One request, because a lease or heartbeat may be replaced between two.
+        let bytes = try store.readAll(name)
         guard ChecksummedJSON.isIntact(bytes) else { return nil }
         do { return try VersionedJSON.decode(type, version: Self.fileVersion, from: bytes) } catch {
             throw StorageError(.cannotOpen, "\(name) has a later format: use a newer sigyn")

@@ -59,4 +59,37 @@ struct StateErasureTests {
         let quotesName = run.allAlerts.flatMap(\.quotedTexts).contains { $0.contains("ivan") }
         #expect(!quotesName)
     }
+
+    @Test func `an erased series that waits for lines gets no end marker`() async throws {
+        let yaml = """
+            name: g
+            rules:
+            - record: declined
+              expr: 'sum by (customer) (count_over_time({app="pay"} | logfmt [10m]))'
+            """
+        let time: Timestamp = 1000 * Timestamp.nanosecondsPerSecond
+        let matchers = try Query.parseMatchers(#"{customer=~"ivan"}"#, allowEmpty: true)
+        var text = ErasedText(
+            id: "", time: .all, knownSince: time + 1, selector: try LabelMatching(matchers),
+            names: [])
+        text.foundLabel = (rule: "declined", name: "customer")
+        let erasure = StateErasure([text], externalLabels: Labels())
+        var run = try GroupRun(RuleGroupReader().group(Array(yaml.utf8)).group)
+        let found = ["ivan", "petra"].map { RuleSample(Labels([Label("customer", $0)]), 1) }
+        let before = RuleEvaluation(clock: WallClock { 0 }) { _, _ in .samples(found) }
+        let written = await run.evaluate(at: time, before).samples
+        let waiting = try JSONValue(parsing: #"{"undecided":{"unwritten":[{"of":{},"first":1}]}}"#)
+        let stored = StoredRule(json: waiting, type: "recording", alerts: [], time: time)
+        try run.rules[0].kind.restore(stored)
+
+        var samples = written
+        let isChanged = run.erase(erasure, samples: &samples, previous: time)
+        let after = RuleEvaluation(clock: WallClock { 0 }) { _, _ in .samples([]) }
+        let ends = await run.evaluate(at: time + Timestamp.nanosecondsPerSecond, after).samples
+
+        let ended: [String?] = ends.map { $0.labels["customer"] }
+        #expect(isChanged)
+        #expect(samples == written)
+        #expect(ended == ["petra"])
+    }
 }

@@ -39,7 +39,8 @@ extension GroupRun {
         _ erasure: StateErasure, samples: inout [RecordedSample], previous: Timestamp?
     ) -> Bool {
         guard let time = lastTime, !erasure.isEmpty else { return false }
-        let open = Set(rules.flatMap(\.series))
+        // The past samples of a waiting series come from the lines that remain.
+        let open = Set(rules.flatMap { $0.series.subtracting($0.waitingSeries) })
         let isChanged = erase(erasure, .evaluated(at: time, previous: previous))
         let closed = open.subtracting(rules.flatMap(\.series))
         // Hiding the lines has ended their series, and the end markers would name them again.
@@ -55,6 +56,12 @@ extension GroupRun {
 }
 
 extension RuleRun {
+    /// The open series whose latest steps wait for lines, so that no evaluation confirms them.
+    fileprivate var waitingSeries: Set<Labels> {
+        let waiting = kind.status.unwritten.keys
+        return series.filter { labels in waiting.contains { $0.agrees(with: labels) } }
+    }
+
     fileprivate mutating func erase(
         _ erasure: StateErasure, _ scope: StateErasure.Scope, lastTime: Timestamp?
     ) -> Bool {
@@ -76,6 +83,10 @@ extension RuleRun {
         } else if case .unconfirmed = scope {
             let unseen = erasure.unseen(at: lastTime)
             series = series.filter { !unseen.covers($0, of: rule) }
+        } else if case .evaluated(_, let previous) = scope {
+            // The wait may outlast the request, and an end marker would then name the series again.
+            let unseen = erasure.unseen(at: previous)
+            series.subtract(waitingSeries.filter { unseen.covers($0, of: rule) })
         }
         return hasChangedAlerts || hasForgotten || series != before.series
     }

@@ -7,18 +7,19 @@ import StoreTools
 extension StoreBackups {
     /// Returns whether the location has backups of this store, and no other instance uses it.
     ///
-    /// A replacement uses it as soon as its predecessor's heartbeat has expired. It becomes the
-    /// location's writer only later, with its first backup or lease.
+    /// A replacement uses it as soon as its predecessor is known to have stopped, or its heartbeat
+    /// has expired. It becomes the location's writer only later, with its first backup or lease.
     func isUsed(by writer: BackupWriter) throws -> Bool {
         let storeID = try StoreOwner.read(directory: config.storage.directory)?.store
         guard let user = try repository.writer, try repository.storeID == storeID
         else { return false }
         if user.id == writer.id { return true }
-        if try [.running, .stopped].contains(user.presence(ofStore: storeID)) { return false }
+        if try user.presence(ofStore: storeID) == .running { return false }
         guard let last = try repository.lastHeartbeat(), last.isLive(at: clock.now()),
             last.writer.id != writer.id, !last.writer.isCluster(in: config.storage.store)
         else { return true }
-        return try repository.presence(of: last.writer, at: clock.now()) == .gone
+        let presence = try repository.presence(of: last.writer, at: clock.now())
+        return presence == .stopped || presence == .gone
     }
 
     /// Returns whether this server has written to the location until now.

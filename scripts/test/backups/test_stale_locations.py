@@ -137,6 +137,21 @@ class SecondRecoveryTests(AccountTest):
         path = self.directory / "backups"
         self.revoke_between_two_recoveries(str(path), Directory(path))
 
+    def test_beside_the_data_directory_of_the_stopped_original(self) -> None:
+        original = self.serve(name="original")
+        self.set_up(original)
+        admin = basic(original, "root", PASSWORD)
+        self.on_host(original, "backup", "backups")
+        add_token(admin, "revoked")
+        original.stop()
+        self.assertIn('"revoked"', self.shell("sigyn restore backups --data second"))
+        second = self.serve(name="second")
+        remove(Client(second.url, admin.headers), "tokens/revoked")
+        # The heartbeat keeps other copies passive.
+        self.assertIn('/second"', (self.directory / "backups/heartbeat.json").read_text())
+        second.stop()
+        self.assertNotIn('"revoked"', self.shell("sigyn restore backups --data third --dry-run"))
+
     def test_a_recovery_keeps_the_other_locations_current(self) -> None:
         node = self.serve(settings=SHORT_HEARTBEAT)
         self.set_up(node)

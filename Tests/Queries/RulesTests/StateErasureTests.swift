@@ -92,4 +92,23 @@ struct StateErasureTests {
         #expect(samples == written)
         #expect(ended == ["petra"])
     }
+
+    @Test func `a merged alert returns only to the labels that receivers know`() {
+        func alert(_ key: String) -> Alert {
+            let labels = Labels([Label("key", key)])
+            var result = Alert(labels: labels, annotations: [], value: 1, activeAt: 0)
+            result.series = labels
+            return result
+        }
+        let originals: [Alert] = [alert("a"), alert("b"), alert("c")]
+        let succession = AlertSuccession([], externalLabels: Labels())
+        for original in originals {
+            var sent = original
+            sent.lastSentAt[.direct("hook")] = 1
+            let merged = succession.continuing(sent, as: alert("[REDACTED]"))
+            let heirs = succession.withoutRivals(originals.map { (new: $0, old: merged) })
+            let labels: [Labels] = heirs.map { $0.new.labels }
+            #expect(labels == [original.labels])
+        }
+    }
 }

@@ -43,6 +43,23 @@ struct AlertSuccession {
         }
     }
 
+    /// Leaves one original to each masked alert, preferably the one that receivers know it as.
+    /// They have been told that the others have ended, or nothing at all, so those fire anew.
+    func withoutRivals(_ heirs: [(new: Alert, old: Alert)]) -> [(new: Alert, old: Alert)] {
+        let known = heirs.filter { $0.old.incidentKeys.values.contains(fingerprint(of: $0.new)) }
+        let knownLabels = Set(known.map { $0.new.labels })
+        let others = heirs.filter { !knownLabels.contains($0.new.labels) }
+        var continued: Set<Labels> = []
+        return (known + others).filter { heir in
+            if isMasked(heir.new.series, of: heir.old) { return true }
+            return continued.insert(heir.old.labels).inserted
+        }
+    }
+
+    private func fingerprint(of alert: Alert) -> String {
+        Labels(externalLabels.pairs + alert.labels.pairs).fingerprint
+    }
+
     /// Whether a redaction masks text of a rule's query, which then finds no masked series.
     func changes(_ rule: Rule) -> Bool {
         masks.contains { $0.masked(rule.expression) != rule.expression }
@@ -80,7 +97,7 @@ struct AlertSuccession {
         heir.source = new.source
         // An Alertmanager knows an alert by its labels.
         heir.lastSentAt[.alertmanager] = nil
-        let key = Labels(externalLabels.pairs + old.labels.pairs).fingerprint
+        let key = fingerprint(of: old)
         for receiver in heir.lastSentAt.keys where heir.incidentKeys[receiver] == nil {
             heir.incidentKeys[receiver] = key
         }

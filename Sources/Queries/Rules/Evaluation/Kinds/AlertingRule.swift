@@ -92,13 +92,17 @@ struct AlertingRule: RuleKind {
         let succession = AlertSuccession(redactors, externalLabels: step.evaluation.externalLabels)
         let found = Set(present.map(\.labels))
         var factory = AlertFactory(compiled, step)
+        var heirs: [(new: Alert, old: Alert)] = []
         for (sample, old) in succession.heirs(among: present, of: book.active) {
             let new = try await factory.expand(sample, at: step.queryTime)
+            heirs.append((new: new, old: old))
+        }
+        for (new, old) in succession.withoutRivals(heirs) {
             guard book.add(succession.continuing(old, as: new)) else { continue }
             if let periods = review.state.series[old.series] {
-                review.state.series[sample.labels] = periods
+                review.state.series[new.series] = periods
             }
-            if !found.contains(old.series) && succession.isMasked(sample.labels, of: old) {
+            if !found.contains(old.series) && succession.isMasked(new.series, of: old) {
                 book.remove(old.labels)
                 review.state.series[old.series] = nil
             }

@@ -56,7 +56,8 @@ struct StateErasureTests {
         let others = histories.filter { $0 != twice }
         #expect(histories.count == all.count)
         #expect(others == [[false, true]])
-        let quotesName = run.allAlerts.flatMap(\.quotedTexts).contains { $0.contains("ivan") }
+        let texts: [String] = run.allAlerts.flatMap(\.quotedTexts)
+        let quotesName = texts.contains { $0.contains("ivan") }
         #expect(!quotesName)
     }
 

@@ -183,6 +183,10 @@ import Testing
             "a later alert without a cause", [api, Failure(.own, "api", 8..<9, onset: 7)], [],
             ["pager": "2+api 8+api 9-api 10-api"]),
         Row(
+            "an alert two minutes after an outage without a cause",
+            [Failure(.outage, "api", 2..<10, onset: 1), Failure(.own, "api", 4..<12, onset: 3)], [],
+            ["pager": "2+api 4+api 10-api 12-api"]),
+        Row(
             "a later alert with the outage's cause",
             [api, Failure(.own, "api", 8..<9, onset: 7, cause: "disk")], [],
             ["pager": "2+api 8~api 10-api"]),

@@ -112,7 +112,7 @@ struct OngoingIncident {
         // No page is lost if a warning joins the wrong incident.
         let isWarning = other.severity <= .warning
         let isNear = other.start.isWithin(IncidentMembership.forming, of: membership.start)
-        if isNear && (isWarning || !isExplained) { return true }
+        if other.isSymptom && isNear && (isWarning || !isExplained) { return true }
         guard let service = alert.service, failingServices.contains(service) else { return false }
         return other.start.isWithin(other.uncertainty, of: membership.start)
     }

@@ -23,8 +23,8 @@ class ColdReadsTest(ProcessTest):
         start = time.time_ns() - HOUR // 2
         node.push((start + n, {"job": "a"}, line) for n, line in enumerate([*lines, "took=3s"]))
         node.flush()
-        # Building it reads the segment too.
-        self.until(lambda: any("error-index/" in name for name in list(cloud.objects)))
+        # Building the error index and the outcome summary reads the segment too.
+        self.until(lambda: sum("error-index/" in name for name in list(cloud.objects)) >= 2)
         node.stop()
         (cache,) = self.directory.rglob("cache")
         shutil.rmtree(cache)

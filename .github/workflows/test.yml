@@ -57,6 +57,9 @@ jobs:
       - name: The weeks
         if: github.event_name != 'pull_request' && !cancelled()
         run: make weeks
+      - name: The recordings
+        if: github.event_name != 'pull_request' && !cancelled()
+        run: make recordings
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

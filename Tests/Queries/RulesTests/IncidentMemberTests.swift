@@ -187,6 +187,13 @@ import Testing
             [Failure(.outage, "api", 2..<10, onset: 1), Failure(.own, "api", 4..<12, onset: 3)], [],
             ["pager": "2+api 4+api 10-api 12-api"]),
         Row(
+            "an alert whose window has the outage's start",
+            [api, Failure(.own, "api", 5..<9, onset: 3)], [], ["pager": "2+api 5~api 10-api"]),
+        Row(
+            "an alert whose window begins after the outage",
+            [api, Failure(.own, "api", 8..<9, onset: 4)], [],
+            ["pager": "2+api 8+api 9-api 10-api"]),
+        Row(
             "a later alert with the outage's cause",
             [api, Failure(.own, "api", 8..<9, onset: 7, cause: "disk")], [],
             ["pager": "2+api 8~api 10-api"]),
@@ -229,6 +236,19 @@ import Testing
         let notices = world.sent["pager", default: []].map(\.notice)
         #expect(notices.map(\.summary) == [nil, "its own text"])
         #expect(Set(notices.map(\.incidentKey)).count == 1 && Set(notices.map(\.link)).count == 1)
+    }
+
+    @Test func `a late member shows its newest value until it resolves`() {
+        var alert = Alert(labels: Labels(), annotations: [], value: 0.5, activeAt: 1)
+        alert.state = .firing
+        alert.membership = IncidentMembership(id: "a", onset: nil, noticedAt: 1, value: 1)
+        alert.missingSince = 3
+        var member = IncidentMember(alert: alert)
+        #expect(member.shownValue == 1)
+        member.alert.valueAt = 2
+        #expect(member.shownValue == 0.5)
+        member.alert.state = .resolved
+        #expect(member.shownValue == 1)
     }
 
     @Test func `a first message on which another group relies is not withdrawn`() async throws {

@@ -49,6 +49,13 @@ public struct IncidentMember: Sendable {
 
     var firstValue: Double { alert.membership?.value ?? alert.value }
 
+    /// The newest value, or the first one after a recovery. A late alert is never known to be
+    /// failing at present.
+    var shownValue: Double {
+        let isLate = isFiring && alert.valueAt != nil
+        return isFailing || isLate ? alert.value : firstValue
+    }
+
     /// The most telling is the lowest: the gravest, then the first to fire, a whole service before its
     /// routes, and the highest share before a count. So an incident keeps its subject until it ends.
     var rank: (Int, Timestamp, Int, Double, Timestamp, Labels) {
@@ -62,6 +69,12 @@ public struct IncidentMember: Sendable {
     func began(with incident: IncidentMembership) -> Bool {
         start.isWithin(IncidentMembership.together, of: incident.start)
             || noticedAt.isWithin(IncidentMembership.together, of: incident.noticedAt)
+    }
+
+    /// Whether a time is in its first window, and agrees with its onset.
+    func mayHaveBegun(at time: Timestamp) -> Bool {
+        let earliest = noticedAt.saturatingSubtract(rule?.meaning.window ?? 0)
+        return earliest <= time && time <= noticedAt && start.isWithin(uncertainty, of: time)
     }
 
     /// - Parameter time: the evaluation up to which lines are examined.

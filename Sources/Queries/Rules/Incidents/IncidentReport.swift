@@ -196,7 +196,7 @@ public struct IncidentReport: Sendable {
         object.string("namespace", entry.key.namespace)
         object.string("group", entry.key.group)
         if let revision = entry.revision { object.string("revision", revision) }
-        let value = member.isFailing ? alert.value : member.firstValue
+        let value = member.shownValue
         object.string("value", GoNumber.scientific(value))
         if !alert.isEvent, let statement = member.rule?.meaning.statement(of: value) {
             object.string("statement", statement)

@@ -102,6 +102,8 @@ struct OngoingIncident {
         let alert = other.alert
         if alert.formerIncident == membership.id || labelSets.contains(alert.labels) { return true }
         guard mayCause(other) else { return false }
+        // Any other alert may fire soon after an outage by chance.
+        guard other.isSymptom else { return other.mayHaveBegun(at: membership.start) }
         // A proxy reports the same route as the service behind it.
         if routeStarts[other.route]?.isWithin(IncidentMembership.together, of: other.start) == true
         {
@@ -112,7 +114,7 @@ struct OngoingIncident {
         // No page is lost if a warning joins the wrong incident.
         let isWarning = other.severity <= .warning
         let isNear = other.start.isWithin(IncidentMembership.forming, of: membership.start)
-        if other.isSymptom && isNear && (isWarning || !isExplained) { return true }
+        if isNear && (isWarning || !isExplained) { return true }
         guard let service = alert.service, failingServices.contains(service) else { return false }
         return other.start.isWithin(other.uncertainty, of: membership.start)
     }

@@ -56,7 +56,7 @@ class LongStopTests(ShippingTest):
         self.until(
             lambda: f"has missed logs: rotation has deleted files of {log}" in self.summaries()
         )
-        self.assertEqual(len(self.entries()), 3)
+        self.until(lambda: len(self.entries()), equals=3)
 
     def test_a_log_group_of_the_stop_is_read_from_its_creation(self) -> None:
         logs = self.closing(FakeCloudWatchLogs())
